@@ -3,6 +3,7 @@
 
 import { sharedText } from '../support/compact-strings.ts';
 import type { HealthCheck, Instance, StringMap } from './service.ts';
+import { mapKeys } from './string-map.ts';
 
 export const stampKeys = {
   originCluster: 'syncer-origin-cluster',
@@ -109,5 +110,5 @@ export function withoutUncopied(properties: StringMap): StringMap {
 
 /** Returns the properties without a stamp, as an application wrote them. */
 export function withoutStamp(properties: StringMap): StringMap {
-  return Object.fromEntries(Object.entries(properties).filter(([key]) => !allKeys.has(key)));
+  return mapKeys(properties, (key) => (allKeys.has(key) ? undefined : key));
 }

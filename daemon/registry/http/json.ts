@@ -66,6 +66,19 @@ export function stringMapIn(value: unknown, what: string): StringMap {
   return json as StringMap;
 }
 
+/** Like `stringMapIn`, for servers that accept any value. What is no string becomes its JSON. */
+export function stringifiedMapIn(value: unknown, what: string): StringMap {
+  if (isMissing(value)) return emptyMap;
+  const json = objectOf(value, what);
+  if (Object.values(json).every((each) => typeof each === 'string')) return json as StringMap;
+  return Object.fromEntries(
+    Object.entries(json).map(([key, each]) => [
+      key,
+      typeof each === 'string' ? each : JSON.stringify(each),
+    ]),
+  );
+}
+
 export function stringAt(json: Json, key: string): string {
   const value = json[key] ?? '';
   if (typeof value === 'string') return value;

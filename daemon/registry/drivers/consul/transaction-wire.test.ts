@@ -16,3 +16,7 @@ it.each([0, 4])('finds the index of a transaction in JSON indented by %i', (inde
 it('does not take the login page of a proxy for a transaction', () => {
   expect(() => decodeTransactionIndex('<html>Sign in</html>')).toThrow('no JSON');
 });
+
+it('does not take a truncated answer for a transaction', () => {
+  expect(() => decodeTransactionIndex(`{"Results":[${JSON.stringify(node)}`)).toThrow('no JSON');
+});

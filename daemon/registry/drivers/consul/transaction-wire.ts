@@ -83,7 +83,8 @@ export function decodeTransactionErrors(body: unknown): ReadonlyMap<number, stri
  * was written, so it is searched instead of parsed. Within a string, the quotes would be escaped.
  */
 export function decodeTransactionIndex(text: string): number {
-  if (!/^\s*\{\s*"Results":/.test(text)) objectOf(parsed(text), 'answer');
+  const isWhole = /^\s*\{\s*"Results":/.test(text) && /"Errors":\s*null\b[^{}]*\}\s*$/.test(text);
+  if (!isWhole) objectOf(parsed(text), 'answer');
   // Our node comes first.
   const from = text.search(/"(?:Service|Check)":\s*\{/);
   const matches = from < 0 ? [] : text.slice(from).matchAll(/"ModifyIndex":\s*(\d+)/g);

@@ -2,7 +2,8 @@
 // `AnswerError` that names the place.
 
 import type { StringMap } from '../../../model/service.ts';
-import { AnswerError, emptyMap, objectOf, positive, type Json } from '../../http/json.ts';
+import { mapKeys } from '../../../model/string-map.ts';
+import { stringifiedMapIn, AnswerError, objectOf, positive, type Json } from '../../http/json.ts';
 
 export type EurekaStatus = 'UP' | 'DOWN' | 'STARTING' | 'OUT_OF_SERVICE' | 'UNKNOWN';
 
@@ -240,17 +241,6 @@ function text(json: Json, key: string): string {
 
 /** The server's own serialiser marks an empty map with `@class`. */
 function mapOf(value: unknown, what: string): StringMap {
-  if (value === undefined || value === null) return emptyMap;
-  const json = objectOf(value, what);
-  // Under churn, each delta has thousands of these.
-  const isPlain =
-    !('@class' in json) && Object.values(json).every((each) => typeof each === 'string');
-  if (isPlain) return json as StringMap;
-  const entries = Object.entries(json).filter(([key]) => key !== '@class');
-  return Object.fromEntries(
-    entries.map(([key, each]) => {
-      const isText = ['string', 'number', 'boolean'].includes(typeof each);
-      return [key, isText ? String(each) : JSON.stringify(each)];
-    }),
-  );
+  const map = stringifiedMapIn(value, what);
+  return '@class' in map ? mapKeys(map, (key) => (key === '@class' ? undefined : key)) : map;
 }

@@ -105,10 +105,9 @@ export function originSiteIn(metadata: StringMap): string | undefined {
 
 /** Returns the properties in the metadata of a native application. */
 export function nativeProperties(metadata: StringMap): StringMap {
-  const own = Object.entries(metadata).filter(
-    ([key]) => !leases.has(key) && (key === secureKey || !ours.has(key)),
+  return mapKeys(metadata, (key) =>
+    !leases.has(key) && (key === secureKey || !ours.has(key)) ? key : undefined,
   );
-  return Object.fromEntries(own);
 }
 
 /**

@@ -2,7 +2,14 @@
 // wrong shape.
 
 import type { StringMap } from '../../../model/service.ts';
-import { AnswerError, emptyMap, listOf, objectOf, positive, type Json } from '../../http/json.ts';
+import {
+  stringifiedMapIn,
+  AnswerError,
+  listOf,
+  objectOf,
+  positive,
+  type Json,
+} from '../../http/json.ts';
 import { leaseKeys } from './metadata-keys.ts';
 
 /** Shown in consoles, and as the agent of our subscriptions. */
@@ -162,7 +169,7 @@ function decodeHost(value: unknown, cluster: string, location: ServiceLocation):
   // Over gRPC, a server accepts an instance without an address.
   const ip = text({ ip: '', ...host }, 'ip');
   const port = count(host, 'port');
-  const metadata = mapOf(host.metadata);
+  const metadata = stringifiedMapIn(host.metadata, 'metadata');
   const metadataMs = (key: string): number | undefined => positive(Number(metadata[key]));
   return {
     ...location,
@@ -192,16 +199,6 @@ function count(json: Json, key: string): number {
   const value = json[key];
   if (!Number.isSafeInteger(value)) throw new AnswerError(`${key} is no whole number`);
   return value as number;
-}
-
-function mapOf(value: unknown): StringMap {
-  if (value === undefined || value === null) return emptyMap;
-  const json = objectOf(value, 'metadata');
-  if (Object.values(json).every((each) => typeof each === 'string')) return json as StringMap;
-  const entries = Object.entries(json);
-  return Object.fromEntries(
-    entries.map(([key, each]) => [key, typeof each === 'string' ? each : JSON.stringify(each)]),
-  );
 }
 
 /** Returns whether a service has other settings than a registration gives it. 2.x has `clusters` for `clusterMap`. */

@@ -3,13 +3,15 @@
 import { expect, it } from 'vitest';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
+import { silentLogger } from '../../../support/logger.ts';
 import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { Cache } from '../../informer/cache.ts';
 import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
 import { ok, refused } from './driver.fixture.ts';
 import { MongoDb } from './mongodb.ts';
 import { createServerDefaults } from './server-defaults.ts';
-import { createSink, type SinkOptions } from './sink.ts';
+import { createSink } from './sink.ts';
 
 const tenant = { domain: 'default', project: 'default' };
 const { signal } = new AbortController();
@@ -97,8 +99,13 @@ it('does not replace a copy again and again because the server raises its health
       capabilities,
       mongodb: new MongoDb(api, capabilities),
       defaults: createServerDefaults(capabilities, () => 0),
-      informer: { wrote: () => undefined, deleted: () => undefined },
-    } as unknown as SinkOptions);
+      informer: { wrote: () => undefined, deleted: () => undefined, cacheOf: () => new Cache() },
+      logger: silentLogger,
+      lacks: () => false,
+      lacksService: () => false,
+      creating: () => undefined,
+      detailsWritten: () => undefined,
+    });
     const ref = { ...tenant, serviceId: 's', instanceId: 'i' };
     const result = await sink.put(
       { intent: 'put', ref, key, copy, existing, confirmed: true, service: undefined },

@@ -1,6 +1,11 @@
 // The requests that find, create, change and delete services (servicecenter.md §4).
 
-import { serviceKeyText, type Service, type ServiceKey } from '../../../model/service.ts';
+import {
+  isSameKey,
+  serviceKeyText,
+  type Service,
+  type ServiceKey,
+} from '../../../model/service.ts';
 import {
   readInstanceStamp,
   readServiceStamp,
@@ -52,7 +57,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     // Try the default id first. This is only one call, and cannot find another service by its
     // alias.
     const byId = await api.service(key, defaultServiceId(key), true, signal);
-    if (!byId.ok || (byId.value !== undefined && sameKey(byId.value, key))) return byId;
+    if (!byId.ok || (byId.value !== undefined && isSameKey(byId.value, key))) return byId;
     const query = new URLSearchParams({
       type: 'microservice',
       env: key.environment,
@@ -76,7 +81,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     if (!own.ok) return own;
     // The name may be the alias of another service. Then that one was found, and ours does not
     // exist.
-    const found = own.value !== undefined && sameKey(own.value, key) ? own.value : undefined;
+    const found = own.value !== undefined && isSameKey(own.value, key) ? own.value : undefined;
     return { ok: true, value: found };
   };
 
@@ -98,7 +103,7 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     }
     const made = await api.service(service, id.value, true, signal, 'write');
     if (!made.ok) return failedBy(made.error, what);
-    if (made.value === undefined || !sameKey(made.value, service)) {
+    if (made.value === undefined || !isSameKey(made.value, service)) {
       // The server answers 200 with the id of the service that has this alias. It has created
       // nothing (§4).
       if (alias === '') return conflict(`${what}: the registry answered another service's id`);
@@ -206,8 +211,4 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
 function existed({ serviceId, properties }: ListedService): WriteResult<EnsuredService> {
   const ours = readServiceStamp(properties) !== undefined;
   return { ok: true, value: { serviceId, created: false, ours } };
-}
-
-function sameKey(service: ListedService, key: ServiceKey): boolean {
-  return serviceKeyText(service) === serviceKeyText(key);
 }
