@@ -165,6 +165,23 @@ describe('WriteBudget', () => {
     expect(waited).toBeLessThanOrEqual(callsInFlight * callMs(writesPerCall) + callMs(1));
   });
 
+  it.each([
+    { writesPerCall: 1, most: 64 },
+    { writesPerCall: 64, most: 512 },
+    { writesPerCall: 127, most: 508 },
+  ])(
+    'has at most $most writes in flight in calls of $writesPerCall, even if latency never grows',
+    ({ writesPerCall, most }) => {
+      const limiter = new ConcurrencyLimiter(writesPerCall);
+      const limits = new Set<number>();
+      for (let nowMs = 0; nowMs < 50_000; nowMs += 1) {
+        limiter.succeeded(10, true, nowMs);
+        limits.add(limiter.limit);
+      }
+      expect(Math.max(...limits)).toBe(most);
+    },
+  );
+
   it('backs off from a registry that becomes slow, and recovers with it', async () => {
     const slow = { fromMs: 3_000, toMs: 15_000 };
     const serviceMs = (_chance: () => number, nowMs: number): number =>

@@ -5,6 +5,11 @@
 
 /** Enough for a distant registry, without taking too many of its connections. */
 export const maxCalls = 64;
+/**
+ * The limit for calls with many writes. Their latency is mostly our own work, which looks like a distant registry. More
+ * writes in flight only live long enough to fill the heap.
+ */
+const maxWrites = 512;
 /** Concurrent writes before anything is known, so that changes that belong together are written together. */
 const firstWrites = 8;
 /**
@@ -44,6 +49,7 @@ export class ConcurrencyLimiter {
   readonly #writesPerCall: number;
   /** Fewest calls. With batches it is two: while one is in flight, the next one is filled. */
   readonly #minCalls: number;
+  readonly #maxCalls: number;
   /**
    * `first`: nothing is known yet, and a few writes together are no reason to experiment. `trying`: doubles the number
    * each time. `holding`: keeps the number that was found.
@@ -62,6 +68,10 @@ export class ConcurrencyLimiter {
   constructor(writesPerCall = 1) {
     this.#writesPerCall = writesPerCall;
     this.#minCalls = writesPerCall === 1 ? 1 : 2;
+    this.#maxCalls = Math.max(
+      this.#minCalls,
+      Math.min(maxCalls, Math.floor(maxWrites / writesPerCall)),
+    );
     this.#calls = Math.max(this.#minCalls, firstWrites / writesPerCall);
   }
 
@@ -130,7 +140,7 @@ export class ConcurrencyLimiter {
     const pays =
       best === undefined || latencyMs <= best.latencyMs * maxLatencyGrowth ** Math.log2(times);
     if (pays) this.#best = { calls: this.#calls, latencyMs, paid: best !== undefined };
-    if (this.#calls < maxCalls && (pays || times < maxOvershoot)) {
+    if (this.#calls < this.#maxCalls && (pays || times < maxOvershoot)) {
       this.#set(this.#calls * 2, nowMs);
       return;
     }
@@ -160,7 +170,7 @@ export class ConcurrencyLimiter {
   }
 
   #set(calls: number, nowMs: number): void {
-    this.#calls = Math.min(maxCalls, Math.max(this.#minCalls, calls));
+    this.#calls = Math.min(this.#maxCalls, Math.max(this.#minCalls, calls));
     this.#latencies = [];
     this.#sinceMs = nowMs;
   }

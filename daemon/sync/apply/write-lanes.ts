@@ -98,14 +98,13 @@ export class WriteLanes {
 
   /** Returns the first of these priorities that has a write which has been waiting since `sinceMs`. */
   #firstOf(among: readonly number[], sinceMs = Infinity): number | undefined {
-    const has = (priority: number): boolean => {
+    for (const priority of among) {
       const key = this.#lanes[priority]?.first;
-      return key !== undefined && (sinceMs === Infinity || this.#sinceMs(key) <= sinceMs);
-    };
-    const first = among.find(has);
-    // Services and copies take turns, so that consumers need not wait until thousands of services have been made.
-    return first === prepare && this.#wasPreparing && this.#lanes[fill]?.first !== undefined
-      ? fill
-      : first;
+      if (key === undefined || (sinceMs !== Infinity && this.#sinceMs(key) > sinceMs)) continue;
+      // Services and copies take turns, so that consumers need not wait until thousands of services have been made.
+      const yields = priority === prepare && this.#wasPreparing;
+      return yields && this.#lanes[fill]?.first !== undefined ? fill : priority;
+    }
+    return undefined;
   }
 }
