@@ -22,6 +22,15 @@ it('reads an import back after its last write, and other changes in between', as
   expect(sizes()).toEqual([32, 1, 32, 4]);
 });
 
+it('reads none of the groups at once if hundreds of copies were just written', async () => {
+  const { clock, schedule, timesOf } = start({ pacing: { minIntervalMs: 900 } });
+  await clock.advanceAsync(100);
+  for (let number = 0; number < 300; number += 1) schedule.countCopy(1);
+  schedule.hintImported('copies');
+  await clock.advanceAsync(1_000);
+  expect(timesOf('copies')).toEqual([600]);
+});
+
 it('reads it back after 15 s if the writes go on, however often a watch reports them', async () => {
   const { clock, schedule, sizes } = await importing();
   const writeUntil = async (endMs: number) => {

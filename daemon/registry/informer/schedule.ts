@@ -198,7 +198,8 @@ class ReadSchedule implements Schedule {
   }
 
   hintImported(group: Group): void {
-    if (this.#imported.isEmpty && this.#hinted.size < groupsPerRead) this.hint(group);
+    const isFew = this.#imported.isEmpty && this.#hinted.size < groupsPerRead && !this.isImporting;
+    if (isFew) this.hint(group);
     else if (!this.#stopped) this.#imported.add(group);
   }
 
