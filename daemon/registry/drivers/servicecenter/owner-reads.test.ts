@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { copyOf, ok, refOf, signal } from '../../writer/writer.fixture.ts';
 import type { ServiceCenterApi } from './api.ts';
@@ -16,7 +17,7 @@ function start(size: number | undefined) {
   const read = createOwnerReads(api, () => size);
   const readAll = (serviceId = 's') =>
     Promise.all(ids.map((instanceId) => read({ ...refOf(), serviceId, instanceId }, signal)));
-  return { api, readAll };
+  return { api, read, readAll };
 }
 
 it.each([
@@ -30,6 +31,16 @@ it.each([
   );
   expect(api.instances).toHaveBeenCalledTimes(lists);
   expect(api.instance).toHaveBeenCalledTimes(singles);
+});
+
+it('shares a list among the reads that different answers have started in one turn of the event loop', async () => {
+  const { api, read } = start(20);
+  const reads = ids.map(async (instanceId) => {
+    await setImmediate();
+    return read({ ...refOf(), instanceId }, signal);
+  });
+  await Promise.all(reads);
+  expect([api.instances.mock.calls.length, api.instance.mock.calls.length]).toEqual([1, 0]);
 });
 
 it('shares no list with another service, or with callers that come after its request', async () => {

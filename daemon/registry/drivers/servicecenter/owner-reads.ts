@@ -1,6 +1,7 @@
 // Reads a copy past the server's cache before it is changed or removed. If many of one service are due at once, as in
 // a restart of its application, one list answers for all.
 
+import { setImmediate } from 'node:timers/promises';
 import type { Instance } from '../../../model/service.ts';
 import type { InstanceRef, ServiceRef } from '../../driver.ts';
 import type { Result } from '../../result.ts';
@@ -9,7 +10,7 @@ import type { ServiceCenterApi } from './api.ts';
 /** A request costs the server and us about as much as this many instances in a list. */
 const instancesPerRequest = 8;
 
-/** The reads of one service that were asked for at the same time. */
+/** The reads of one service in one turn of the event loop. Each answer in that turn lets the write queue begin one. */
 interface Batch {
   count: number;
   /** Resolves when no more can join. */
@@ -27,7 +28,7 @@ export function createOwnerReads(
     const key = `${domain}\n${project}\n${serviceId}`;
     const batch = open.get(key) ?? {
       count: 0,
-      closed: afterPromises().then(() => void open.delete(key)),
+      closed: setImmediate().then(() => void open.delete(key)),
     };
     open.set(key, batch);
     batch.count += 1;
@@ -46,8 +47,4 @@ export function createOwnerReads(
     if (!list.ok) return list;
     return { ok: true, value: list.value?.find((each) => each.instanceId === instanceId) };
   };
-}
-
-function afterPromises(): Promise<void> {
-  return new Promise((resolve) => process.nextTick(resolve));
 }
