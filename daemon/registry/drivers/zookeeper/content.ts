@@ -1,6 +1,7 @@
 // Defines which nodes matter, and parses them: those of all layouts, and the syncer's own.
 
 import type { Instance, Service } from '../../../model/service.ts';
+import { hash52 } from '../../../support/hash.ts';
 import { isYamlRuleName, readUrlRule, readYamlRule, type DubboRule } from './dubbo/rules.ts';
 import { copyIn, parseUrl, readProvider } from './layouts/dubbo-url.ts';
 import {
@@ -44,14 +45,14 @@ export type Content =
       readonly application: DubboApplication;
     }
   /**
-   * A node that we wrote for consumers of the copy `of`. `text` is its data, or empty if the name
-   * contains everything.
+   * A node that we wrote for consumers of the copy `of`. `hash` is that of its data, which is empty if
+   * the name contains everything.
    */
   | {
       readonly is: 'projection';
       readonly payload: Payload;
       readonly of: string;
-      readonly text: string;
+      readonly hash: number;
     }
   | { readonly is: 'copy'; readonly copy: Instance }
   | { readonly is: 'service'; readonly service: Service }
@@ -227,7 +228,7 @@ function readDubboNode(
   }
   const url = parseUrl(name);
   const of = copyIn(url);
-  if (of !== undefined) return { is: 'projection', payload: 'dubbo', of, text: '' };
+  if (of !== undefined) return { is: 'projection', payload: 'dubbo', of, hash: hash52('') };
   if (url === undefined) return other;
   const provider = dubboDefaults ? url : { ...url, ignoresImplied: true };
   const native = readProvider(provider, url.parameters.interface ?? first);
@@ -250,7 +251,7 @@ function readCuratorNode(path: string, data: Buffer): Extract<Content, { payload
   const of = copyNamed(path.slice(path.lastIndexOf('/') + 1));
   const read = readCurator(data);
   const payload = payloads[read?.payload?.['@class'] ?? ''] ?? 'other';
-  if (of !== undefined) return { is: 'projection', payload, of, text: data.toString() };
+  if (of !== undefined) return { is: 'projection', payload, of, hash: hash52(data) };
   switch (read?.payload?.['@class']) {
     case springClass: {
       const native = readSpring(read);

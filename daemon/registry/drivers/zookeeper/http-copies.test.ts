@@ -63,6 +63,19 @@ describe('an application that is called over HTTP', () => {
     expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
   });
 
+  it('gets its content back if somebody edits it, and is not written again otherwise', async () => {
+    const path = '/services/stock/syncer-copy-c1';
+    await syncer.put(plain, restInstance);
+    const written = server.text(path);
+    const write = vi.spyOn(syncer.context.store, 'write');
+    await syncer.reconcile();
+    expect(write).not.toHaveBeenCalled();
+    server.put(path, written.replace('10.9.0.1', '10.9.0.2'));
+    await syncer.reconcile();
+    expect(server.text(path)).toBe(written);
+    expect(write).toHaveBeenCalledExactlyOnceWith([expect.objectContaining({ kind: 'set', path })]);
+  });
+
   it('stays when the last application of its service leaves', async () => {
     server.put('/services/stock/6a156682', springInstance);
     expect(await syncer.put({ ...plain, version: '0.0.1' }, restInstance)).toMatchObject({

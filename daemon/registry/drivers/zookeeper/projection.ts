@@ -3,6 +3,8 @@
 // whole service. So a copy is only in a folder while all nodes there have its class.
 
 import type { Instance, Service } from '../../../model/service.ts';
+import { sharedText } from '../../../support/compact-strings.ts';
+import { hash52 } from '../../../support/hash.ts';
 import { isDubboApplication } from '../../codec/dubbo/metadata.ts';
 import type { Content, Payload, Roots } from './content.ts';
 import type { Levels } from './dubbo/levels.ts';
@@ -24,17 +26,22 @@ const payloadOf = {
   dubbo: 'dubbo',
 } as const satisfies Readonly<Record<LayoutName, Payload>>;
 
-/** A node that a copy needs. */
-export interface Projected {
+/** A node that a copy needs, without its data, which would be a fifth of the memory of a copy. */
+export interface NodeSummary {
   readonly path: string;
-  readonly data: string;
-  /** What the tree would read of it. */
-  readonly value?: Content;
+  /** Of its data. */
+  readonly hash: number;
   /**
    * Several copies share this node. It is written before them, and stays while one of them needs
    * it.
    */
-  readonly shared?: boolean;
+  readonly shared?: boolean | undefined;
+}
+
+export interface Projected extends NodeSummary {
+  readonly data: Buffer;
+  /** What the tree would read of it. */
+  readonly value?: Content;
 }
 
 export interface Projector {
@@ -44,8 +51,9 @@ export interface Projector {
   isRead(layout: LayoutName): boolean;
   /** Whether a copy can be in the folder of this name for Spring Cloud. */
   isOpen(name: string): boolean;
-  /** The result is cached until something changes that it depends on. */
   nodesOf(copy: Instance, service: Service): readonly Projected[];
+  /** Returns the last result of `nodesOf`, unless something has changed that it depends on. */
+  lastNodesOf(copy: Instance, service: Service): readonly NodeSummary[] | undefined;
   /**
    * Returns the nodes that an existing copy may have. That of a Dubbo provider has another name if it
    * was written before its start time.
@@ -105,11 +113,11 @@ export function createProjector({
     const instances = levels.of(url).places.flatMap(({ root, app }) => {
       const { data, metadata, revision } = writeDubboApplication(url, app, id);
       return [
-        { path: `${roots.dubbo}/metadata/${app}/${revision}`, data: metadata, shared: true },
-        { path: `${root}/${app}/${id}`, data },
+        { ...nodeWith(`${roots.dubbo}/metadata/${app}/${revision}`, metadata), shared: true },
+        nodeWith(`${root}/${app}/${id}`, data),
       ];
     });
-    return [{ path: join(providers, urlText(url)), data: '' }, ...instances];
+    return [nodeWith(join(providers, urlText(url)), ''), ...instances];
   };
 
   const nodesAt = (copy: Instance, service: Service, atMs: number): readonly Projected[] => {
@@ -118,14 +126,10 @@ export function createProjector({
     const used = layouts();
     if (url !== undefined) return used.includes('dubbo') ? dubboNodes(url, id) : [];
     const projected: Projected[] = [];
-    const add = (folder: string, payload: Payload, data: string): void => {
-      const value = {
-        is: 'projection',
-        payload,
-        of: nodeName(copy.instanceId),
-        text: data,
-      } as const;
-      projected.push({ path: join(folder, id), data, value });
+    const add = (folder: string, payload: Payload, text: string): void => {
+      const { path, data, hash } = nodeWith(join(folder, id), text);
+      const value = { is: 'projection', payload, of: nodeName(copy.instanceId), hash } as const;
+      projected.push({ path, data, hash, value });
     };
     // This is the name of a Dubbo application. With another class of payload under it, readers of
     // `/services` would ignore the whole service.
@@ -153,7 +157,7 @@ export function createProjector({
   };
   const cache = new WeakMap<
     Instance,
-    { readonly by: string; readonly service: Service; readonly nodes: readonly Projected[] }
+    { readonly by: string; readonly service: Service; readonly nodes: readonly NodeSummary[] }
   >();
 
   return {
@@ -161,12 +165,15 @@ export function createProjector({
     isOpen,
     isRead: (layout) => wanted.includes(layout) || index.counts.native.has(payloadOf[layout]),
     nodesOf(copy, service) {
-      const by = fingerprint(copy, service);
-      const before = cache.get(copy);
-      if (before?.by === by && before.service === service) return before.nodes;
       const nodes = nodesAt(copy, service, nowMs());
-      cache.set(copy, { by, service, nodes });
+      const summaries = nodes.map(({ path, hash, shared }) => ({ path, hash, shared }));
+      cache.set(copy, { by: sharedText(fingerprint(copy, service)), service, nodes: summaries });
       return nodes;
+    },
+    lastNodesOf(copy, service) {
+      const last = cache.get(copy);
+      const isCurrent = last?.service === service && last.by === fingerprint(copy, service);
+      return isCurrent ? last.nodes : undefined;
     },
     nodesSince(copy, service) {
       const now = nodesAt(copy, service, nowMs());
@@ -175,4 +182,9 @@ export function createProjector({
       return [...new Map(nodes.map((node) => [node.path, node])).values()];
     },
   };
+}
+
+function nodeWith(path: string, text: string): Projected {
+  const data = Buffer.from(text);
+  return { path, data, hash: hash52(data) };
 }

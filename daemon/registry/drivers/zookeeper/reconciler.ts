@@ -2,16 +2,16 @@
 // Copies move to the layouts that are used here, and leave a folder that another kind of
 // application uses.
 
-import type { Instance } from '../../../model/service.ts';
+import type { Instance, Service } from '../../../model/service.ts';
 import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
 import type { BuiltInEnvironment } from '../../plugin/definition.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { ZooKeeperError, type Write } from './client/protocol.ts';
 import type { Node } from './content.ts';
-import { sharedRecordPath, writeOf, writeShared } from './sink.ts';
+import { isWritten, sharedRecordPath, writeOf, writeShared } from './sink.ts';
 import { isOutdated, isDenied } from './failures.ts';
 import type { Context } from './context.ts';
-import type { Projected } from './projection.ts';
+import type { NodeSummary, Projected } from './projection.ts';
 import { nodeName } from './records.ts';
 import { encodeService, servicePath } from './services.ts';
 import { splitIntoCalls } from './transactions.ts';
@@ -99,8 +99,22 @@ export function createReconciler(
     return 'ok' in data ? undefined : { kind: 'create', path, data };
   };
 
+  /** Returns the nodes of a copy, and adds those that need a write to `unwritten`. */
+  const nodesOf = (
+    copy: Instance,
+    service: Service,
+    unwritten: Map<string, Projected>,
+  ): readonly NodeSummary[] => {
+    const last = projector.lastNodesOf(copy, service);
+    if (last?.every((node) => isWritten(context, node)) === true) return last;
+    const nodes = projector.nodesOf(copy, service);
+    for (const node of nodes) if (!isWritten(context, node)) unwritten.set(node.path, node);
+    return nodes;
+  };
+
   const align = async (signal: AbortSignal): Promise<void> => {
-    const wanted = new Map<string, Projected>();
+    const wanted = new Set<string>();
+    const unwritten = new Map<string, Projected>();
     const sharedRecords = new Set<string>();
     const copies = new Set<string>();
     const serviceRecords = new Map<string, Write>();
@@ -122,9 +136,9 @@ export function createReconciler(
       if (service === undefined && isPastGrace(node)) {
         surplus.push({ kind: 'delete', path: node.path, version: node.version });
       }
-      for (const each of service === undefined ? [] : projector.nodesOf(copy, service)) {
+      for (const each of service === undefined ? [] : nodesOf(copy, service, unwritten)) {
         if (each.shared === true) sharedRecords.add(sharedRecordPath(roots.own, each.path));
-        wanted.set(each.path, each);
+        wanted.add(each.path);
       }
     }
     for (const node of index.projections()) {
@@ -144,12 +158,12 @@ export function createReconciler(
     let count = 0;
     for (const writes of splitIntoCalls(surplus, (each) => [each]))
       count += await attempt(writes, signal);
-    const missing = [...wanted.values()].flatMap((each) =>
+    const missing = [...unwritten.values()].flatMap((each) =>
       each.shared === true ? [] : writeOf(tree, each),
     );
     missing.push(...serviceRecords.values());
     signal.throwIfAborted();
-    await writeShared(context, [...wanted.values()]);
+    await writeShared(context, [...unwritten.values()]);
     for (const writes of splitIntoCalls(missing, (each) => [each]))
       count += await attempt(writes, signal);
     if (count > 0) logger.info({ count }, 'copies were brought in line with the applications here');

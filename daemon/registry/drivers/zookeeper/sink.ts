@@ -18,7 +18,7 @@ import type { Content, Roots } from './content.ts';
 import type { Context } from './context.ts';
 import { isOutdated, tryRead, tryWrite } from './failures.ts';
 import { listedBytes } from './node-index.ts';
-import type { Projected } from './projection.ts';
+import type { NodeSummary, Projected } from './projection.ts';
 import { nodeName, recordText } from './records.ts';
 import { storedServices } from './services.ts';
 import { join, parentOf, type Tree, type TreeWrite } from './tree.ts';
@@ -190,14 +190,23 @@ function deletionsOf(tree: Tree<Content>, nodes: readonly Projected[]): readonly
 }
 
 /** Returns the writes that one of our nodes needs to get this content. */
-export function writeOf(
-  tree: Tree<Content>,
-  { path, data, value }: Projected,
-): readonly TreeWrite<Content>[] {
+export function writeOf(tree: Tree<Content>, node: Projected): readonly TreeWrite<Content>[] {
+  const { path, data, value } = node;
   const there = tree.get(path);
-  if (there === undefined) return [{ kind: 'create', path, data: Buffer.from(data), value }];
-  const isSame = there.value.is === 'projection' && there.value.text === data;
-  return isSame ? [] : [{ kind: 'set', path, data: Buffer.from(data), version: there.version }];
+  if (there === undefined) return [{ kind: 'create', path, data, value }];
+  return hasContent(tree, node) ? [] : [{ kind: 'set', path, data, version: there.version }];
+}
+
+function hasContent(tree: Tree<Content>, { path, hash }: NodeSummary): boolean {
+  const there = tree.get(path)?.value;
+  return there?.is === 'projection' && there.hash === hash;
+}
+
+/** Whether one of our nodes needs no write. */
+export function isWritten({ tree, roots }: Context, node: NodeSummary): boolean {
+  return node.shared === true
+    ? tree.get(sharedRecordPath(roots.own, node.path)) !== undefined
+    : hasContent(tree, node);
 }
 
 /**
@@ -214,7 +223,7 @@ export async function writeShared(
     if (tree.get(record) !== undefined) continue;
     const writes: readonly Write[] = [
       { kind: 'create', path: record, data: Buffer.alloc(0) },
-      { kind: 'create', path, data: Buffer.from(data) },
+      { kind: 'create', path, data },
     ];
     // Another copy has written the same node at the same time.
     await store.write(writes).catch((error: unknown) => {
