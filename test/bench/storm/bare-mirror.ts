@@ -1,10 +1,12 @@
 // The limit of the benchmark: polls one registry, and registers and deletes in the other. It proves no removal, checks
-// no owner, stores nothing, and never reads the registry that it writes. With `checks`, it adds only the reads that make
-// a removal safe: one past the origin's cache for each service, and one of the owner for each copy.
+// no owner, stores nothing, and never reads the registry that it writes. With `checks`, it adds only what makes a
+// removal safe: a read past the origin's cache for each service, a read of the owner for each copy, and no removal from
+// when over half of the instances are missing until as many are back.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { Agent, request } from 'undici';
-import { clientOf, createServices, services } from './applications.ts';
+import { isMassLoss } from '../../../daemon/registry/informer/loss-window.ts';
+import { clientOf, createServices, instances, services } from './applications.ts';
 import { Finder } from './finder.ts';
 
 const pauseMs = 100;
@@ -41,6 +43,9 @@ export async function mirror(
   };
   await createServices(client);
   const written = new Map<number, ReadonlySet<string>>();
+  /** By service: the copies to remove. */
+  const dead = new Map<string, readonly string[]>();
+  let isHolding = false;
   while (!signal.aborted) {
     const writes: Promise<void>[] = [wait(pauseMs)];
     for (const [index, found] of await finder.changed()) {
@@ -51,8 +56,14 @@ export async function mirror(
         if (!before.has(instance.instanceId)) writes.push(client.register(serviceId, instance));
       }
       const gone = [...before].filter((instanceId) => !now.has(instanceId));
-      if (gone.length > 0) writes.push(remove(serviceId, gone));
+      if (gone.length > 0) dead.set(serviceId, [...(dead.get(serviceId) ?? []), ...gone]);
       written.set(index, now);
+    }
+    const listed = [...written.values()].reduce((sum, { size }) => sum + size, 0);
+    isHolding = checks && (isHolding ? listed < instances : isMassLoss(instances, listed));
+    if (!isHolding) {
+      for (const [serviceId, ids] of dead) writes.push(remove(serviceId, ids));
+      dead.clear();
     }
     await Promise.all(writes);
   }

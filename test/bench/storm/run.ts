@@ -26,6 +26,11 @@ const eachKind: readonly Restart[] = ['allStopFirst', 'rolling'];
 const lookEveryMs = 50;
 const limitMs = 60_000;
 const lastStateGoal = { atMost: 1 };
+const figureNames: Readonly<Record<Restart, string>> = {
+  allStopFirst:
+    'restart of 2,000 instances in 5 s, all stop first: last state at the other site after',
+  rolling: 'rolling restart of 2,000 instances in 5 s: last state at the other site after',
+};
 
 /** Runs the benchmark. Takes a minute. */
 export async function runStormBench(context: BenchContext): Promise<object> {
@@ -37,13 +42,15 @@ export async function runStormBench(context: BenchContext): Promise<object> {
     ? await withBareMirror(context, restarts, true)
     : undefined;
   const limits = { 'bare mirror': bare, 'bare mirror that checks removals': checking };
-  const figures = Object.entries(limits).map(([of, limit]) => ({
-    name: 'restart of 2,000 instances in 5 s: last state at the other site after',
-    unit: 's',
-    measured: syncers === undefined ? Number.NaN : worstOf(syncers),
-    limit: { of, value: limit === undefined ? Number.NaN : worstOf(limit) },
-    ...(syncers && limit && { goal: lastStateGoal }),
-  }));
+  const figures = eachKind.flatMap((kind) =>
+    Object.entries(limits).map(([of, limit]) => ({
+      name: figureNames[kind],
+      unit: 's',
+      measured: syncers === undefined ? Number.NaN : worstOf(syncers, kind),
+      limit: { of, value: limit === undefined ? Number.NaN : worstOf(limit, kind) },
+      ...(syncers && limit && { goal: lastStateGoal }),
+    })),
+  );
   return {
     registry: benchRegistryKind(),
     quick: context.quick,
@@ -62,16 +69,20 @@ export async function runStormBench(context: BenchContext): Promise<object> {
 /** The figure of the headline benchmark. */
 export const stormStep: Step = async (context) => [
   {
-    name: 'rolling restart of 2,000 instances in 5 s: last state at the other site after',
+    name: figureNames.rolling,
     unit: 's',
-    measured: worstOf(await withSyncers(context, ['rolling', 'rolling'])),
-    limit: { of: 'bare mirror', value: worstOf(await withBareMirror(context, ['rolling'])) },
+    measured: worstOf(await withSyncers(context, ['rolling', 'rolling']), 'rolling'),
+    limit: {
+      of: 'bare mirror',
+      value: worstOf(await withBareMirror(context, ['rolling']), 'rolling'),
+    },
     goal: lastStateGoal,
   },
 ];
 
-function worstOf({ restarts }: { restarts: readonly { secondsToLastState: number }[] }): number {
-  return Math.max(...restarts.map((each) => each.secondsToLastState));
+function worstOf({ restarts }: Awaited<ReturnType<typeof withBareMirror>>, kind: Restart): number {
+  const ofKind = restarts.filter(({ restart }) => restart === kind);
+  return Math.max(...ofKind.map((each) => each.secondsToLastState));
 }
 
 async function withSyncers(context: BenchContext, restarts: readonly Restart[]) {
