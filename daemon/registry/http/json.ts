@@ -38,7 +38,7 @@ export function listOf(value: unknown, what: string): readonly unknown[] {
 // Servers leave out what is empty.
 
 const emptyList: readonly never[] = Object.freeze([]);
-export const emptyMap: StringMap = Object.freeze({});
+const emptyMap: StringMap = Object.freeze({});
 
 function isMissing(value: unknown): value is undefined | null {
   return value === undefined || value === null;
