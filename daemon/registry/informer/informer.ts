@@ -414,6 +414,7 @@ export class Informer<Data = undefined> {
         !this.#store.partitionOf(ref).tracker.isRead ||
         this.#store.writes.isUnread(this.#groupOf(ref), instanceKey(ref)),
       hasUnreadPut: (group, beforeMs) => this.#store.writes.hasUnreadPut(group, beforeMs),
+      countUnreadWrites: () => this.#store.writes.unreadCount,
     };
   }
 }

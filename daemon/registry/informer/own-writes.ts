@@ -19,6 +19,10 @@ export class OwnWrites {
     this.#deletions = new RecentWrites(clock, maxAgeMs);
   }
 
+  get unreadCount(): number {
+    return this.#unread.size;
+  }
+
   put(group: Group, key: string): void {
     this.#unread.recordPut(group, key, true);
     this.#deletions.confirm('', key);

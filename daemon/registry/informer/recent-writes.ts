@@ -27,6 +27,11 @@ export class RecentWrites<Value> {
     this.#maxAgeMs = maxAgeMs;
   }
 
+  /** Counts the writes, some of which may have expired. */
+  get size(): number {
+    return this.#groups.values().reduce((sum, { size }) => sum + size, 0);
+  }
+
   recordPut(group: string, key: string, value: Value): void {
     this.#record(group, key, value);
   }

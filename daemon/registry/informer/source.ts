@@ -293,4 +293,6 @@ export interface InformerContext<Data = undefined> {
   hasUnreadWrite(ref: InstanceRef): boolean;
   /** Whether the group has a put from before `beforeMs` that no complete page has covered. */
   hasUnreadPut(group: Group, beforeMs: number): boolean;
+  /** Returns about how many of our puts and deletions the cache does not show yet. */
+  countUnreadWrites(): number;
 }

@@ -64,7 +64,7 @@ async function world() {
   );
   for (const [name, instances] of listed) listings.record(name, 5, instances);
   const asked: string[] = [];
-  const fake: { index: number; error: RegistryError | undefined } = { index: 5, error: undefined };
+  const fake = { index: 5, error: undefined as RegistryError | undefined, unreadWrites: 0 };
   /** How long the next summaries take. */
   const delaysMs: number[] = [];
   const detector = new ChangeDetector({
@@ -87,6 +87,7 @@ async function world() {
     clock,
     logger: silentLogger,
     names: () => new Set(listed.keys()),
+    countUnreadWrites: () => fake.unreadWrites,
   });
   const pollWhenDue = vi.fn();
   const read = { ...(await scheduledRead(clock)), pollWhenDue };
@@ -114,6 +115,21 @@ describe('an unknown change', () => {
     expect(asked).toEqual(['all', 'read orders']);
     await search();
     expect(asked).toHaveLength(2);
+  });
+
+  it('is found by index while a large import is unread, and with one answer again after it', async () => {
+    const { detector, search, asked, write, fake } = await world();
+    fake.unreadWrites = 27_000;
+    write('orders', 2);
+    detector.suspect(fake.index);
+    await search();
+    expect(asked.splice(0)).toEqual(['index of billing', 'index of orders', 'read orders']);
+
+    fake.unreadWrites = 0;
+    write('billing', 2);
+    detector.suspect(fake.index);
+    await search();
+    expect(asked).toEqual(['all', 'read billing']);
   });
 
   it.each([

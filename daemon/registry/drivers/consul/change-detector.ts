@@ -13,6 +13,8 @@ import type { Listings } from './listings.ts';
 
 /** The summary has some 400 bytes per instance. Parsing this many blocks the process for 0.2 s. */
 const maxSummaryInstances = 30_000;
+/** With more, the summary is mostly an import that is read back anyway, and would add a third to its peak memory. */
+const maxUnreadWrites = 5_000;
 const summaryRetryIntervalMs = 600_000;
 /** Services up to this size are simply read, because asking for their index costs as much. */
 const smallService = 4;
@@ -34,6 +36,7 @@ export interface ChangeDetectorOptions {
   readonly logger: Logger;
   /** Returns every name that may have changed. */
   names(): ReadonlySet<string>;
+  countUnreadWrites(): number;
 }
 
 export class ChangeDetector {
@@ -67,7 +70,8 @@ export class ChangeDetector {
   /** Notes that any service may have changed, up to this index. */
   suspect(index: number): void {
     this.#changedIndex = Math.max(this.#changedIndex, index);
-    if (this.#usesSummary()) this.#pending.add(bySummary);
+    const isSummaryCheap = this.#options.countUnreadWrites() <= maxUnreadWrites;
+    if (this.#usesSummary() && isSummaryCheap) this.#pending.add(bySummary);
     else this.#pending.add(nativesByIndex).add(copiesByIndex);
   }
 

@@ -23,11 +23,11 @@ export class IndexCursor {
    * Judges the changes up to this index. After `unknown`, the caller has to search. `undecided`: the answer that
    * explains the next index may be on its way.
    */
-  advanceTo(index: number, isImporting = false): 'explained' | 'undecided' | 'unknown' {
+  advanceTo(index: number, awaitsIndex = false): 'explained' | 'undecided' | 'unknown' {
     const from = this.#index;
     while (this.#explained.delete(this.#index + 1)) this.#index += 1;
     if (this.#index >= index) return 'explained';
-    if (this.#index > from || (isImporting && this.#explained.size < maxOvertaking))
+    if (this.#index > from || (awaitsIndex && this.#explained.size < maxOvertaking))
       return 'undecided';
     this.#index = index;
     for (const each of this.#explained) if (each <= index) this.#explained.delete(each);

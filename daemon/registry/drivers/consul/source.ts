@@ -54,7 +54,7 @@ export interface ConsulSourceOptions extends DriverEnvironment {
   readonly api: ConsulApi;
   readonly client: Pick<Client, 'address'>;
   readonly serverCheck: ServerCheck;
-  readonly transactions: Pick<Transactions, 'isImporting'>;
+  readonly transactions: Pick<Transactions, 'awaitsIndex'>;
   readonly informer: InformerContext<EntryData>;
   readonly tools: Tools;
   readonly dropped: Pick<DroppedAddresses, 'read'>;
@@ -106,6 +106,7 @@ export class ConsulSource implements Source<EntryData> {
       clock,
       logger,
       names: () => this.#allNames(),
+      countUnreadWrites: () => informer.countUnreadWrites(),
     });
     // The operator's limit would not cover these queries.
     this.#serviceWatches = options.isCapped
@@ -285,7 +286,7 @@ export class ConsulSource implements Source<EntryData> {
     const nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
     const changes = this.#cursor.advanceTo(
       names.value.index,
-      this.#options.transactions.isImporting,
+      this.#options.transactions.awaitsIndex,
     );
     if (changes === 'unknown' || nodesIndex !== this.#nodesIndex || beganMs >= this.#searchAtMs) {
       this.#searchAtMs = Infinity;

@@ -130,7 +130,7 @@ it.each([
 ])('tells whether large transactions are an import: %s', async (_what, index, expected) => {
   const seen: boolean[] = [];
   const transact = () => {
-    seen.push(transactions.isImporting);
+    seen.push(transactions.awaitsIndex);
     return Promise.resolve({ ok: true, value: { done: true, index } } as const);
   };
   const transactions = createTransactions({ transact }, '{}');

@@ -32,7 +32,7 @@ type Submitted =
 
 export interface Transactions {
   /** Whether a large transaction is in flight, whose answer will probably name its index. */
-  readonly isImporting: boolean;
+  readonly awaitsIndex: boolean;
   /** Applies these operations together or not at all. Rejects only if `signal` is aborted. */
   submit(operations: readonly EncodedOperation[], signal: AbortSignal): Promise<Result<Submitted>>;
   /** Sends any number of reads. Returns Consul's message for each rejected one, by its position. */
@@ -150,7 +150,7 @@ export function createTransactions(
   };
 
   return {
-    get isImporting() {
+    get awaitsIndex() {
       return hadIndex && [...inFlight].some(({ length }) => length >= largeBatch);
     },
 
