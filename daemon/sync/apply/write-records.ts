@@ -71,6 +71,7 @@ export function measureDelay(
     dueMs: plans.of(keyText)?.since.get(event.planned.copyId),
     // The time that a change waited for the end of a pause is no delay.
     pausedUntilMs: Math.max(state.peers.pauses.endedMs(peer.cluster), peer.resumedMs),
+    isOutdated: () => state.view.copy(event.ref)?.hash !== event.hash,
   });
 }
 

@@ -44,6 +44,20 @@ it.each([
   expect(readBack.meter('beijing').lately(1_000)).toEqual(expected);
 });
 
+it('stops looking for a copy that has been changed or removed since', async () => {
+  const clock = new VirtualClock();
+  let reads = 0;
+  const readInstance = async () => {
+    reads += 1;
+    return { ok: true, value: undefined } as const;
+  };
+  const readBack = new ReadBack({ ...driver, readInstance }, clock);
+  const change = { originTimeMs: clock.nowMs(), spreadMs: 0, receivedAtMs: clock.nowMs() };
+  readBack.written(peer, change, ref, copyHash(found), { isOutdated: () => reads === 2 });
+  await clock.advanceAsync(10_000);
+  expect(reads).toBe(2);
+});
+
 it('finds out whether the last leader has written a copy, while samples are due', async () => {
   const clock = new VirtualClock();
   clock.advance(60_000);

@@ -31,6 +31,15 @@ interface Changed {
   readonly clockErrorMs: number;
 }
 
+interface Write {
+  /** Since when the copy has differed from the plan, monotonic. */
+  readonly dueMs?: number | undefined;
+  /** When writing was last paused, milliseconds since 1970. */
+  readonly pausedUntilMs?: number;
+  /** Whether the copy has been changed or removed since, so that no further read can find this write. */
+  readonly isOutdated?: () => boolean;
+}
+
 export class ReadBack {
   readonly #driver: Pick<RegistryDriver, 'readInstance' | 'normalise'>;
   readonly #clock: Clock;
@@ -73,17 +82,13 @@ export class ReadBack {
     return answer.ok && answer.value !== undefined && this.#equals(answer.value, hash);
   }
 
-  /**
-   * Reads back a copy that was just written with this hash, if a sample is due.
-   * @param waited `dueMs`: since when the copy has differed from the plan, monotonic; `pausedUntilMs`: when writing was
-   * last paused, milliseconds since 1970
-   */
+  /** Reads back a copy that was just written with this hash, if a sample is due. */
   written(
     peer: PeerState,
     source: Pick<PeerInstance, 'originTimeMs' | 'spreadMs' | 'receivedAtMs'>,
     ref: InstanceRef,
     hash: number,
-    { dueMs, pausedUntilMs = 0 }: { dueMs?: number | undefined; pausedUntilMs?: number } = {},
+    { dueMs, pausedUntilMs = 0, isOutdated }: Write = {},
   ): void {
     // The age of a record from a snapshot says nothing about the delay.
     if (source.receivedAtMs === 0 || peer.clockOffsetMs === undefined) return;
@@ -98,7 +103,7 @@ export class ReadBack {
       // The clock offset is known to within half a round trip.
       clockErrorMs: (peer.roundTripMs ?? 0) / 2,
     };
-    void this.#sample(peer.cluster, changed, ref, hash);
+    void this.#sample(peer.cluster, changed, ref, hash, isOutdated);
   }
 
   stop(): void {
@@ -113,7 +118,13 @@ export class ReadBack {
     return this.#clock.monotonicMs() >= this.#dueMs(site);
   }
 
-  async #sample(site: string, changed: Changed, ref: InstanceRef, hash: number): Promise<void> {
+  async #sample(
+    site: string,
+    changed: Changed,
+    ref: InstanceRef,
+    hash: number,
+    isOutdated: Write['isOutdated'],
+  ): Promise<void> {
     const { signal } = this.#abort;
     // The registry has acknowledged the write. Unless a reading shows otherwise, consumers see it from now on.
     const writtenMs = this.#clock.nowMs();
@@ -121,6 +132,7 @@ export class ReadBack {
     try {
       for (const waitMs of waitsMs) {
         if (waitMs > 0) await sleep(this.#clock, waitMs, signal);
+        if (isOutdated?.() === true) return;
         const askedMs = this.#clock.nowMs();
         const answer = await this.#driver.readInstance(ref, signal);
         if (answer.ok && answer.value !== undefined && this.#equals(answer.value, hash)) {

@@ -77,6 +77,24 @@ it('restart loops take three calls per change at two servers, and leave nothing 
 });
 
 it.each([
+  ['reads a list after a second if that is cheap', 0, 1],
+  ['waits longer for the source if lists are slow', 150, 0],
+])('without a push, a read-back %s', async (_title, listMs, early) => {
+  const { callsIn, put, slowLists, unsubscribe } = await setUp(1);
+  unsubscribe();
+  slowLists(listMs);
+  let isRead = false;
+  const { lists = 0 } = await callsIn(
+    3_000,
+    () => void put(1, 'other').then(() => (isRead = true)),
+  );
+  // The first list is that of the write.
+  expect(lists).toBe(1 + early);
+  await callsIn(3_000);
+  expect(isRead).toBe(true);
+});
+
+it.each([
   ['at once at the servers themselves', true, false, 1],
   ['only after the lag at what may be load balancers', false, false, 0],
   ['only after the lag while a server does not answer', true, true, 0],

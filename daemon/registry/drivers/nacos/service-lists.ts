@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import { expiringMap, type ExpiringMap } from '../../../support/expiring-map.ts';
+import { RecentMean } from '../../../support/recent-mean.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import type { NacosApi } from './api.ts';
 import { locationKey, type NacosInstance, type ServiceLocation } from './wire.ts';
@@ -13,8 +14,11 @@ type ListResult = ReturnType<NacosApi['service']>;
 /** `WriteHistory` still has every write that a list of this age may lack. */
 const recentMs = 2_000;
 const maxRecent = 64;
-/** A server pushes a write after half a second, and the source then reads its service. */
-const sourceWaitMs = 1_000;
+/**
+ * A server pushes a write after half a second, and the source then reads its service. If lists are slow, both are late, and
+ * further lists would take the server's time from the writes. `maxMs` is as long as `WriteHistory` has a write.
+ */
+const sourceWait = { minMs: 1_000, perListMs: 25, maxMs: 5_000 };
 
 interface Waiter {
   readonly sinceMs: number;
@@ -28,6 +32,7 @@ export class ServiceLists {
   readonly #clock: Clock;
   readonly #shared = new Map<string, { readonly read: () => ListResult; callers: number }>();
   readonly #waiters = new Map<string, Set<Waiter>>();
+  readonly #listMs = new RecentMean(2 * sourceWait.maxMs);
   readonly #recent: ExpiringMap<string, readonly NacosInstance[]>;
 
   constructor(
@@ -48,7 +53,10 @@ export class ServiceLists {
     const read = async (): ListResult => {
       const start = this.#clock.monotonicMs();
       const listed = await this.#api.service({ project, group, name });
-      if (listed.ok) this.#recent.set(key, listed.value, { start });
+      if (!listed.ok) return listed;
+      const nowMs = this.#clock.monotonicMs();
+      this.#listMs.add(nowMs - start, nowMs);
+      this.#recent.set(key, listed.value, { start });
       return listed;
     };
     const list = this.#shared.get(key) ?? { read: createSharedRead(read), callers: 0 };
@@ -70,7 +78,7 @@ export class ServiceLists {
     const waiter = { sinceMs: this.#clock.monotonicMs(), resolve };
     const waiters = this.#waiters.get(key) ?? new Set();
     this.#waiters.set(key, waiters.add(waiter));
-    const timer = this.#clock.after(sourceWaitMs, () => resolve(undefined));
+    const timer = this.#clock.after(this.#sourceWaitMs(), () => resolve(undefined));
     const value = await untilAborted(promise, signal).finally(() => {
       timer.cancel();
       waiters.delete(waiter);
@@ -91,6 +99,11 @@ export class ServiceLists {
     for (const waiter of this.#waiters.get(key) ?? []) {
       if (waiter.sinceMs <= beganMs) waiter.resolve(instances);
     }
+  }
+
+  #sourceWaitMs(): number {
+    const listMs = this.#listMs.valueAt(this.#clock.monotonicMs()) ?? 0;
+    return Math.min(sourceWait.maxMs, Math.max(sourceWait.minMs, sourceWait.perListMs * listMs));
   }
 }
 
