@@ -12,6 +12,7 @@ import type { Listing } from './entries.ts';
 import { nacosSettings } from './options.ts';
 import type { PushEvents } from './push/subscriptions.ts';
 import { idsWith } from './service-id.ts';
+import { copyOf, orders } from './site.fixture.ts';
 import { NacosSource, type SourceOptions } from './source.ts';
 import type { NacosInstance } from './wire.ts';
 
@@ -100,7 +101,7 @@ async function setUp() {
   onTestFinished(() => informer.stop());
   await clock.advanceAsync(1_100);
   requests.length = 0;
-  return { clock, server, requests, reported, push };
+  return { clock, server, requests, reported, push, informer };
 }
 
 it.each(['pushed', 'only counted'])(
@@ -125,6 +126,17 @@ it('only counts while nothing changes, and reads everything every 30 s', async (
   const { clock, requests } = await setUp();
   await clock.advanceAsync(61_000);
   expect(requests).toEqual(['all', 'all']);
+});
+
+it('reads everything after an import instead of during it', async () => {
+  const { clock, requests, informer } = await setUp();
+  for (let id = 0; id < 9_000; id += 1) {
+    informer.context.wrote(orders, copyOf(id));
+    if (id % 200 === 199) await clock.advanceAsync(1_000);
+  }
+  expect(requests).not.toContain('all');
+  await clock.advanceAsync(5_000);
+  expect(requests).toContain('all');
 });
 
 it('reads everything instead of many changed services', async () => {

@@ -46,6 +46,8 @@ import type { WriteHistory } from './write-history.ts';
 
 /** While the registry pushes, the counts find new services, and a full read repairs what the pushes missed. */
 const pushed = { minIntervalMs: 500, fullReadMs: 30_000 };
+/** During an import, a full read takes the server seconds, and mostly returns copies that were just read back. */
+const pushedInImport = { ...pushed, fullReadMs: 120_000 };
 const polled = { minIntervalMs: 0, fullReadMs: 0 };
 /** Many changes at once, as in an import, must not cost the registry more than polling. */
 const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
@@ -175,8 +177,9 @@ export class NacosSource implements Source<Listing> {
 
   pacing(): Pacing {
     const { costMs, maxCostMs } = this.#cost;
-    const isPushed = this.#subscriptions.covers && this.#options.informer.settled;
-    const { minIntervalMs, fullReadMs } = isPushed ? pushed : polled;
+    const { settled, importing } = this.#options.informer;
+    const isPushed = this.#subscriptions.covers && settled;
+    const { minIntervalMs, fullReadMs } = isPushed ? (importing ? pushedInImport : pushed) : polled;
     const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
     // Not `watched`, because only polls find new services.
     return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
