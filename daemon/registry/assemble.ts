@@ -191,6 +191,8 @@ function createWriterCache<Data>(
         if (entry.origin !== undefined && entry.listed) yield entry;
       }
     },
+    lacks: (key, serviceId) =>
+      context.current && context.cacheOf(key).service(serviceId) === undefined,
     service: (serviceId) => context.cache.service(serviceId),
     // Where services are real, only the sink knows which of them takes the copies now.
     serviceIdOf: (key) =>

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { ReadLoad } from '../driver.ts';
-import { Budget } from './budget.ts';
+import { Budget } from '../../support/budget.ts';
 import { Cost } from './cost.ts';
 import { ReadAccount } from './read-account.ts';
 

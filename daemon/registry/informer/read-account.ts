@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../support/clock.ts';
 import type { ReadLoad } from '../driver.ts';
-import { Budget } from './budget.ts';
+import { Budget } from '../../support/budget.ts';
 import { maxPauseMs } from './trust.ts';
 
 /** Reads may use in advance what the limit allows for this time, so that a few in a row do not wait. */

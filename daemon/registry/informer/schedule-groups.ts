@@ -1,7 +1,7 @@
 // The schedule's rules for a source that polls group by group: which groups are read early, which are left out, and
 // how much of the server's time the polls get. The figures were measured at a ServiceCenter (servicecenter.md §11).
 
-import { Budget } from './budget.ts';
+import { Budget } from '../../support/budget.ts';
 import type { Group, PerGroupPacing } from './schedule-types.ts';
 
 /** All reads together may take this part of the server's time, on average. */

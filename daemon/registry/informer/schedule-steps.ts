@@ -1,6 +1,6 @@
 // Tells when the costly parts of a read (`Step`) may run again.
 
-import { Budget } from './budget.ts';
+import { Budget } from '../../support/budget.ts';
 import { Cost } from './cost.ts';
 import type { Step } from './schedule-types.ts';
 

@@ -10,7 +10,7 @@ import { createKeyedLock } from '../../support/keyed-lock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { ReadLoad } from '../driver.ts';
-import { Budget } from './budget.ts';
+import { Budget } from '../../support/budget.ts';
 import { Cost } from './cost.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { ReadAccount } from './read-account.ts';

@@ -16,6 +16,27 @@ it('creates a service without a write, and its copies carry the content', async 
   expect(carried.get('i')).toBe('{"description":"new","from":"south"}');
 });
 
+it('takes a current cache for the list only among very many new services', async () => {
+  const { calls, instances, cachedServices, state, clock } = setUp();
+  // Only a list shows this instance, in any service.
+  instances.set('i', native);
+  const isListed = async (name: string): Promise<boolean> => {
+    const result = await calls.ensureService({ ...service, name }, 'south', signal);
+    return result.ok && !result.value.ours;
+  };
+  const listed = await Promise.all(Array.from({ length: 100 }, (_, at) => isListed(`new-${at}`)));
+  expect(listed.filter(Boolean)).toHaveLength(32);
+
+  cachedServices.add('cached');
+  expect(await isListed('cached')).toBe(true);
+  state.answering = false;
+  expect(await isListed('while-reads-fail')).toBe(true);
+  state.answering = true;
+  expect(await isListed('at-once')).toBe(false);
+  clock.advance(1_000);
+  expect(await isListed('later')).toBe(true);
+});
+
 it('rewrites only the copies that carry other content', async () => {
   const { calls, put, carried, requests } = setUp();
   await calls.ensureService(service, 'south', signal);

@@ -3,6 +3,8 @@
 // the catalog.
 
 import { serviceKeyText, type Service, type ServiceKey } from '../../model/service.ts';
+import { Budget } from '../../support/budget.ts';
+import type { Clock } from '../../support/clock.ts';
 import { createKeyedLock } from '../../support/keyed-lock.ts';
 import { contentIn, contentTextOf, type ServiceContent } from '../codec/service-content.ts';
 import type { EnsuredService, WriteResult } from '../driver.ts';
@@ -15,7 +17,15 @@ import type { CarriedService, ImpliedServices, ServiceWriter, Sink } from './sin
 /** Requests in flight while the copies of a service are rewritten. */
 const rewriteConcurrency = 6;
 
+/**
+ * Limits the lists that confirm that a service is new. Beyond that, as in an import, a current cache decides: creating the
+ * service writes nothing, and an application may register in it right after any list, too.
+ */
+const confirmations = { burst: 32, intervalMs: 1_000 };
+
 export interface CachedServices {
+  /** Whether the cache is current, and has no such service. */
+  lacks(key: ServiceKey, serviceId: string): boolean;
   service(serviceId: string): Service | undefined;
   serviceIdOf(key: ServiceKey): string | undefined;
 }
@@ -64,17 +74,27 @@ export interface ImpliedServiceWriterOptions<Raw> {
   readonly cache: CachedServices;
   readonly catalog: ServiceCatalog;
   readonly writesPerCall: number;
+  readonly clock: Clock;
   readonly instances: Pick<InstanceWriter<Raw>, 'rewrite'>;
 }
 
 export function createImpliedServiceWriter<Raw>(
   options: ImpliedServiceWriterOptions<Raw>,
 ): ServiceWriter {
-  const { sink, services, cache, catalog } = options;
+  const { sink, services, cache, catalog, clock } = options;
   const lock = createKeyedLock();
   const idOf = (service: Service): string => cache.serviceIdOf(service) ?? services.idOf(service);
   const areCopies = (members: readonly Raw[]): boolean =>
     members.every((raw) => stampIn(sink, raw) !== undefined);
+
+  const confirming = new Budget(1, confirmations.burst * confirmations.intervalMs);
+  const isAssumedNew = (key: ServiceKey, serviceId: string): boolean => {
+    if (!cache.lacks(key, serviceId)) return false;
+    const nowMs = clock.monotonicMs();
+    if (confirming.balanceMs(nowMs) < confirmations.intervalMs) return true;
+    confirming.spend(confirmations.intervalMs, nowMs);
+    return false;
+  };
 
   const withMembers = <T>(
     key: ServiceKey,
@@ -123,7 +143,7 @@ export function createImpliedServiceWriter<Raw>(
         return { ok: true, value: { serviceId, created, ours: areCopies(members) } };
       };
       return withMembers(service, serviceId, signal, ensure, async () =>
-        (await services.lacks?.(serviceId, signal)) === true
+        ((await services.lacks?.(serviceId, signal)) ?? isAssumedNew(service, serviceId))
           ? { ok: true, value: [] }
           : services.list(serviceId, signal),
       );

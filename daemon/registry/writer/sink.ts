@@ -102,7 +102,7 @@ export interface ImpliedServices<Raw> {
   keyOf(serviceId: string): ServiceKey | undefined;
   /** Returns the registrations of a service, past all caches. One without a stamp makes the service native. */
   list(serviceId: string, signal: AbortSignal): Promise<SinkResult<readonly Raw[]>>;
-  /** A cheaper check that there is no such service yet. It only spares the list before the service is created. */
+  /** A cheaper check than `list` that a service to be created does not exist yet. Without it, an import trusts the cache. */
   lacks?(serviceId: string, signal: AbortSignal): Promise<boolean>;
   /** Returns true if the copy already carries this content, and need not be rewritten. */
   carries?(raw: Raw, service: CarriedService): boolean;

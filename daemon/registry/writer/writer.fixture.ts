@@ -53,6 +53,7 @@ export function setUp(changes: Partial<Sink<Instance>> = {}) {
   /** The content of its service that each copy carries. */
   const carried = new Map<string, string | undefined>();
   const requests: string[] = [];
+  const cachedServices = new Set<string>();
   /** `overtaken`: how many of the next writes somebody else wins. */
   const state = { overtaken: 0, answering: true };
   const write = (request: string, apply: () => unknown) => {
@@ -103,6 +104,7 @@ export function setUp(changes: Partial<Sink<Instance>> = {}) {
       copies: () =>
         [...instances.keys()].map((id) => ({ ...refOf(id), ref: refOf(id), leaseMs: leaseMsOf() })),
       leaseMsOf,
+      lacks: (_key, serviceId) => state.answering && !cachedServices.has(serviceId),
       service: () => undefined,
       serviceIdOf: () => undefined,
       wrote: () => undefined,
@@ -120,6 +122,7 @@ export function setUp(changes: Partial<Sink<Instance>> = {}) {
     instances,
     carried,
     requests,
+    cachedServices,
     state,
     clock,
     term,

@@ -107,6 +107,7 @@ export function createWriter<Raw>(options: WriterOptions<Raw>): Writer<Raw> {
             cache,
             catalog,
             writesPerCall,
+            clock,
             instances,
           }),
         };

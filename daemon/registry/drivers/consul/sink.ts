@@ -162,7 +162,7 @@ export function createSink({
 
 /** A service consists of the instances with one name and the same key in their metadata. */
 function createServices(api: ConsulApi, tools: Tools): ImpliedServices<ExistingEntry> {
-  /** During an import, a single list of names shows which of many services do not exist yet. */
+  /** A single list of names shows which of several services do not exist yet. */
   const sharedNames = createSharedRead(() => api.consistentNames());
   return {
     kind: 'implied',
