@@ -29,7 +29,7 @@ export class RecentWrites<Value> {
 
   /** Counts the writes, some of which may have expired. */
   get size(): number {
-    return this.#groups.values().reduce((sum, { size }) => sum + size, 0);
+    return [...this.#groups.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   recordPut(group: string, key: string, value: Value): void {
