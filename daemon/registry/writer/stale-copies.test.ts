@@ -10,6 +10,8 @@ describe('with a probe of the other servers', () => {
       answers: true,
       has: new Map<string, Instance>(),
       asked: [] as string[],
+      /** For each offer to list: how many single requests that would save. */
+      offers: [] as number[],
       stall: Promise.resolve(),
     };
     const world = setUp({
@@ -18,7 +20,10 @@ describe('with a probe of the other servers', () => {
         ...(listed && { keyOf: ({ instanceId }) => instanceId }),
         probe: {
           others: () => ['other'],
-          list: () => Promise.resolve(listed),
+          list(_server, gets) {
+            other.offers.push(gets);
+            return Promise.resolve(listed);
+          },
           async get({ instanceId }) {
             other.asked.push(instanceId);
             await other.stall;
@@ -89,6 +94,18 @@ describe('with a probe of the other servers', () => {
     stall.resolve(undefined);
     await clock.advanceAsync(1);
     expect([other.asked.length, left()]).toEqual([50, []]);
+  });
+
+  it('checks once a second under churn, so that one list can answer for many copies', async () => {
+    const { clock, other, removeAll } = withOtherServer(new Set());
+    await clock.advanceAsync(71_000);
+    other.offers.length = 0;
+    for (let id = 0; id < 100; id += 1) {
+      await removeAll(`${id}`);
+      await clock.advanceAsync(20);
+    }
+    expect(other.offers).toEqual([1, 49]);
+    expect(other.asked).toEqual([]);
   });
 
   it('deletes a copy whose registration reached a server long after its removal', async () => {

@@ -3,7 +3,7 @@
 // An application's instance would expire there soon, but the lease of a copy is long.
 
 import type { InstanceStamp } from '../../model/stamp.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { sleep, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef } from '../driver.ts';
@@ -18,6 +18,8 @@ import type { ReplicaProbe, Replicas, Sink } from './sink.ts';
  * not know a renewed copy gets it again half a second later, even if the copy was removed meanwhile.
  */
 const checksAfterMs = [1_000, 3_000, 8_000];
+/** Checks that become due within this time after a batch wait for each other, so that one list can answer them. */
+const batchEveryMs = 1_000;
 /** Until then, a removal may still be on its way to a healthy server. */
 const forwardingMs = 5_000;
 /** Servers give up forwarding after 30 s (Eureka's `maxTimeForReplication`), so nothing arrives later. */
@@ -121,15 +123,20 @@ export class StaleCopies<Raw> {
 
   /** Checks one batch after the other. At a slow server, requests would otherwise pile up until all of them time out. */
   async #check(probe: ReplicaProbe<Raw>, server: string, tombstone: Tombstone): Promise<void> {
+    if (!this.#isLatest(tombstone)) return;
     const isRunning = this.#waiting.has(server);
     const waiting = this.#waiting.get(server) ?? new Set();
     this.#waiting.set(server, waiting.add(tombstone));
     if (isRunning) return;
+    const { clock } = this.#options;
     try {
       while (waiting.size > 0) {
         const batch = [...waiting];
         waiting.clear();
+        const nextMs = clock.monotonicMs() + batchEveryMs;
         await this.#probeAll(probe, server, await this.#suspectsAt(probe, server, batch));
+        const restMs = nextMs - clock.monotonicMs();
+        if (restMs > 0) await sleep(clock, restMs, this.#stopping.signal);
       }
     } finally {
       this.#waiting.delete(server);

@@ -70,7 +70,7 @@ it('leaves a copy at the other servers that has moved to another service of its 
 
 it.each([
   { gets: 100, size: 2_000, isListed: true },
-  { gets: 99, size: 10, isListed: undefined },
+  { gets: 29, size: 10, isListed: undefined },
   { gets: 100, size: 2_001, isListed: undefined },
 ])('lists another server only if that saves work: %j', async ({ gets, size, isListed }) => {
   const identity = identityFor(key);

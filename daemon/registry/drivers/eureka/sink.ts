@@ -33,7 +33,7 @@ const epochStep = 10_000_000_000;
 /** Lists come from a response cache, so even one that was requested after a write may lack it for this long. */
 const maxListDelayMs = 600_000;
 /** A list replaces requests for single instances if these are many, and cost more: each about as much as 20 entries. */
-const listInstead = { minGets: 100, entriesPerGet: 20 };
+const listInstead = { minGets: 30, entriesPerGet: 20 };
 
 export interface SinkOptions {
   readonly api: EurekaApi;
