@@ -125,6 +125,17 @@ describe('LeaseKeeper', () => {
     expect(takeRenewals(perSecond)).toBe(0);
   });
 
+  it('spreads the renewals of copies that were imported together, and then sends no more than expected', async () => {
+    const { clock, keeper, perSecond } = setUp(0, 86_400, Infinity, () => 25_000);
+    for (let index = 0; index < 1_000; index++) keeper.keep(ref(index), 86_400, true);
+    await clock.advanceAsync(25_000);
+    expect(Math.max(...perSecond.values())).toBeLessThanOrEqual(80);
+    expect(takeRenewals(perSecond)).toBe(1_000);
+    await clock.advanceAsync(250_000);
+    expect(Math.max(...perSecond.values())).toBeLessThanOrEqual(80);
+    expect(takeRenewals(perSecond)).toBe(10_000);
+  });
+
   it.each([
     ['renews a canary if the registry expects renewals', () => 25_000, 10],
     ['does not renew a canary otherwise', undefined, 0],

@@ -19,6 +19,9 @@ const lateShare = 2 / 3;
 /** Renewals are due in slots of this length, so that they fill batches. */
 const slotMs = 1000;
 
+/** A slot is crowded if it has this many renewals, and twice its even share. */
+const crowdedSlot = 20;
+
 /** How many batches may be in flight. */
 const maxBatches = 2;
 
@@ -233,7 +236,20 @@ export class LeaseKeeper {
   #renewed(lease: Lease, atMs: number): void {
     lease.renewedMs = atMs;
     const dueMs = lease.leaseMs * renewalShare * (0.9 + 0.2 * this.#options.random.next());
-    this.#schedule(lease, atMs + Math.min(dueMs, this.#maxIntervalMs));
+    const maxMs = this.#maxIntervalMs;
+    this.#schedule(lease, dueMs < maxMs ? atMs + dueMs : this.#uncrowdedMs(atMs, maxMs));
+  }
+
+  /**
+   * Returns the latest time within the interval whose slot is not crowded. Otherwise, copies that were imported
+   * together would be renewed together for ever. Jitter would spread them too, but with more renewals.
+   */
+  #uncrowdedMs(fromMs: number, intervalMs: number): number {
+    const capacity = Math.max(crowdedSlot, (2 * this.#leases.size * slotMs) / intervalMs);
+    const sizeAt = (atMs: number): number => this.#slots.get(Math.floor(atMs / slotMs))?.size ?? 0;
+    let dueMs = fromMs + intervalMs;
+    while (dueMs > fromMs + intervalMs / 2 && sizeAt(dueMs) >= capacity) dueMs -= slotMs;
+    return dueMs;
   }
 
   #schedule(lease: Lease, dueMs: number): void {
