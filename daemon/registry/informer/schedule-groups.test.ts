@@ -143,6 +143,15 @@ describe('a source that polls group by group', () => {
     expect(reads.some(({ read }) => read.throttled.has('mixed'))).toBe(false);
   });
 
+  it('leaves out a group from its first write if we write into many, until a pause', async () => {
+    const { clock, schedule, reads } = startSite({ groups: 500 });
+    for (let index = 0; index < 34; index += 1) schedule.wrote(`g${index}`, () => index === 33);
+    await clock.advanceAsync(1_000);
+    expect([...(reads.at(-1)?.read.throttled ?? [])]).toEqual(['g32']);
+    await clock.advanceAsync(1_000);
+    expect(reads.at(-1)?.read.throttled.size).toBe(0);
+  });
+
   it('throttles restarting applications for half a second, however often they were read meanwhile', async () => {
     const { clock, schedule, reads } = startSite({ groups: 100 });
     for (let index = 0; index < 30 * 100; index += 1) {

@@ -29,9 +29,10 @@ const smallGroup = { maxSize: 50, weight: 0.5 };
 const maxThrottleMs = 5_000;
 /**
  * While we write copy after copy into a group, each poll would read all of them again. So from the `writes`-th in a
- * row, a group without natives is left out until `pauseMs` after the last one, but for at most `maxMs`.
+ * row, or from the first if we write into many `groups`, a group without natives is left out until `pauseMs` after the
+ * last one, but for at most `maxMs`.
  */
-const filling = { writes: 5, pauseMs: 1_500, maxMs: maxThrottleMs };
+const filling = { writes: 5, groups: 32, pauseMs: 1_500, maxMs: maxThrottleMs };
 
 /** After a change by an application, changes of other groups are likely for this long. */
 const burstMs = 10_000;
@@ -110,7 +111,8 @@ export class GroupSchedule {
     };
     run.lastMs = nowMs;
     run.writes += 1;
-    if (run.writes % filling.writes === 0) run.isLeftOut = !hasNatives();
+    const isOneOfMany = run.writes === 1 && this.#runs.size >= filling.groups;
+    if (isOneOfMany || run.writes % filling.writes === 0) run.isLeftOut = !hasNatives();
     this.#runs.set(group, run);
   }
 

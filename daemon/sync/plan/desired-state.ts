@@ -92,7 +92,8 @@ export class DesiredState extends Contributions {
       (key) => this.#offered(key, view).instances,
     );
     const instances = without(offered, twins, 'twin', leftOut);
-    if (clusters.size < 2 && (local?.natives.size ?? 0) === 0) return { instances, leftOut };
+    const hasRivals = clusters.size > 1 || (local?.natives.size ?? 0) > 0;
+    if (instances.length === 0 || !hasRivals) return { instances, leftOut };
     const lost = conflictsIn(instances, local, this.#moves);
     return { instances: without(instances, lost, 'conflict', leftOut), leftOut };
   }

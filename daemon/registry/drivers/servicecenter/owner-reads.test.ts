@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../support/virtual-clock.ts';
 import { copyOf, ok, refOf, signal } from '../../writer/writer.fixture.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { createOwnerReads } from './owner-reads.ts';
@@ -14,10 +15,11 @@ function start(size: number | undefined) {
     ),
     instances: vi.fn<ServiceCenterApi['instances']>(() => ok(stored)),
   };
-  const read = createOwnerReads(api, () => size);
+  const clock = new VirtualClock();
+  const read = createOwnerReads(api, clock, () => size);
   const readAll = (serviceId = 's') =>
     Promise.all(ids.map((instanceId) => read({ ...refOf(), serviceId, instanceId }, signal)));
-  return { api, read, readAll };
+  return { api, clock, read, readAll };
 }
 
 it.each([
@@ -44,12 +46,26 @@ it('shares a list among the reads that different answers have started in one tur
 });
 
 it('shares no list with another service, or with callers that come after its request', async () => {
-  const { api, readAll } = start(20);
+  const { api, clock, readAll } = start(20);
   api.instances.mockReturnValueOnce(new Promise(() => undefined));
   void readAll();
   await readAll('other');
-  await readAll();
+  await Promise.all([readAll(), clock.advanceAsync(10)]);
   expect(api.instances.mock.calls.map(([, serviceId]) => serviceId)).toEqual(['s', 'other', 's']);
+});
+
+it('gathers the reads of a few milliseconds while another one is under way', async () => {
+  const { api, clock, read } = start(20);
+  api.instance.mockReturnValueOnce(new Promise(() => undefined));
+  void read({ ...refOf(), serviceId: 'other' }, signal);
+  await setImmediate();
+  const reads = [];
+  for (const instanceId of ids) {
+    reads.push(read({ ...refOf(), instanceId }, signal));
+    await clock.advanceAsync(2);
+  }
+  await Promise.all(reads);
+  expect([api.instances.mock.calls.length, api.instance.mock.calls.length]).toEqual([1, 1]);
 });
 
 it('does not take a failed list for an empty one', async () => {

@@ -66,6 +66,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
 
   const readOwner = createOwnerReads(
     api,
+    options.clock,
     (ref) => informer.cacheOf(ref).instancesOf(ref.serviceId)?.size,
   );
 
