@@ -120,6 +120,7 @@ describe('an unknown change', () => {
   it('is found by index while a large import is unread, and with one answer again after it', async () => {
     const { detector, search, asked, write, fake } = await world();
     fake.unreadWrites = 27_000;
+    expect(detector.method).toBe('service by service');
     write('orders', 2);
     detector.suspect(fake.index);
     await search();

@@ -70,8 +70,7 @@ export class ChangeDetector {
   /** Notes that any service may have changed, up to this index. */
   suspect(index: number): void {
     this.#changedIndex = Math.max(this.#changedIndex, index);
-    const isSummaryCheap = this.#options.countUnreadWrites() <= maxUnreadWrites;
-    if (this.#usesSummary() && isSummaryCheap) this.#pending.add(bySummary);
+    if (this.#usesSummary()) this.#pending.add(bySummary);
     else this.#pending.add(nativesByIndex).add(copiesByIndex);
   }
 
@@ -106,8 +105,11 @@ export class ChangeDetector {
   }
 
   #usesSummary(): boolean {
-    const { clock, cache } = this.#options;
-    return clock.monotonicMs() >= this.#summaryRetryAtMs && cache.size <= maxSummaryInstances;
+    return (
+      !this.isSummaryRefused &&
+      this.#options.cache.size <= maxSummaryInstances &&
+      this.#options.countUnreadWrites() <= maxUnreadWrites
+    );
   }
 
   async #compareSummaries(): Promise<Result<readonly string[]>> {

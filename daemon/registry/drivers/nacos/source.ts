@@ -177,9 +177,7 @@ export class NacosSource implements Source<Listing> {
 
   pacing(): Pacing {
     const { costMs, maxCostMs } = this.#cost;
-    const { settled, importing } = this.#options.informer;
-    const isPushed = this.#subscriptions.covers && settled;
-    const { minIntervalMs, fullReadMs } = isPushed ? (importing ? pushedInImport : pushed) : polled;
+    const { minIntervalMs, fullReadMs } = this.#intervals();
     const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
     // Not `watched`, because only polls find new services.
     return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
@@ -230,6 +228,12 @@ export class NacosSource implements Source<Listing> {
     const isListed = cached?.listed === true && sameAddress(cached.data, copy);
     if (isListed) informer.cache.invalidate(cached.key);
     if (isListed || settings.addresses.length > 1) this.#hint(locationKey(copy));
+  }
+
+  #intervals(): typeof polled {
+    const { settled, importing } = this.#options.informer;
+    if (!this.#subscriptions.covers || !settled) return polled;
+    return importing ? pushedInImport : pushed;
   }
 
   async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
