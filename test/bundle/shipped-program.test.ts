@@ -5,6 +5,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { copyProductionTree, sqliteAddon } from '../../build/package/production-tree.ts';
@@ -81,6 +82,13 @@ async function startSite(cluster: string, settings: object): Promise<TestDaemon>
 
 const untilMapped = ({ dataDir }: TestDaemon) =>
   poll(() => readMappingFile(dataDir)?.find(({ cluster }) => cluster === 'origin'), limitMs);
+
+it('has a code cache that this Node accepts in another folder', async () => {
+  const code = `
+    import { runScript } from '${pathToFileURL(path.join(root, 'daemon/support/code-cache.ts')).href}';
+    console.log(runScript(new URL('script.js', '${pathToFileURL(program).href}')).isCached);`;
+  expect((await run(process.execPath, ['-e', code])).stdout.trim()).toBe('true');
+});
 
 it('gossips in one worker, and stores the mapping with better-sqlite3 in another', async () => {
   const site = await startSite('single', {});
