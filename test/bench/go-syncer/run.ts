@@ -15,7 +15,7 @@ const sizes = {
 };
 const changes = 30;
 /** Meant to load the registry no more than a Go syncer does, which a figure checks. */
-const maxReadShare = '2%';
+const maxReadShare = '1.5%';
 
 /** Takes under four minutes. Calls `onWaiting` after the imports, when it only waits for ticks of the Go syncer. */
 export async function goSyncerStep(
