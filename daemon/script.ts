@@ -1,5 +1,5 @@
 // The entry of the bundle from which `syncer daemon` starts: the whole program as one script, with a code cache. That
-// saves a third of the start and 10 MB. The other commands need so little of the program that modules are faster.
+// saves a third of the start. The other commands need so little of the program that modules are faster.
 
 import { processIo } from './cli/io.ts';
 import { runCli } from './cli/run-cli.ts';
