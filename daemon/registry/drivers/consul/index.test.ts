@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AnswerError } from '../../http/json.ts';
+import { copyOf, service, signal } from '../../writer/writer.fixture.ts';
 import { fakeConsul, started } from './fake-consul.fixture.ts';
 import { decodeTransactionErrors } from './transaction-wire.ts';
 import { decodeChecks, decodeInstances, decodeNames } from './wire.ts';
@@ -70,6 +71,34 @@ describe('a Consul that misbehaves', () => {
     fake.address = '10.0.0.2';
     fake.nodesIndex += 1;
     await expect.poll(() => reported().slice(2)).toEqual(Array(2).fill('rest://10.0.0.2:80'));
+  });
+
+  it('has a node with a new address during an import: its instances get it afterwards', async () => {
+    const { fake, url } = await fakeConsul();
+    fake.instead = (request, response) => {
+      const isWrite = request.method === 'PUT';
+      if (isWrite) response.end('{"Results":[],"Errors":null}');
+      return isWrite;
+    };
+    const { driver, reason, changes } = started(url);
+    await expect.poll(reason).toBe('answering');
+    const imported = { ...service, name: 'imported' };
+    const ensured = await driver.ensureService(imported, 'south', signal);
+    const serviceId = ensured.ok ? ensured.value.serviceId : '';
+    const copies = Array.from({ length: 400 }, (_none, id) => ({
+      ...copyOf({ id: `${id}` }),
+      serviceId,
+      endpoints: ['rest://10.1.0.1:80'],
+    }));
+    const puts = await Promise.all(
+      copies.map((copy) => driver.putInstance(imported, copy, signal)),
+    );
+    expect(puts.filter(({ ok }) => !ok)).toEqual([]);
+    fake.address = '10.0.0.2';
+    fake.nodesIndex += 1;
+    const reported = () =>
+      changes.flatMap(({ instances }) => instances.flatMap((e) => e.endpoints));
+    await expect.poll(reported, { timeout: 20_000 }).toContain('rest://10.0.0.2:80');
   });
 
   it('also returns services whose names differ only in case: they are not confused', async () => {

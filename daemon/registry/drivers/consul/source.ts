@@ -44,7 +44,7 @@ const maxHintPauseMs = 5_000;
 /** A write to a watched service rarely changes another one too, so the search for that can wait. */
 const lateSearchMs = 1_000;
 /** Each transaction of an import ends the query for the names, for which Consul looks at every instance. */
-const importPauseMs = 400;
+const importPauseMs = 1_000;
 
 const serversHidden = permissionError(
   'it no longer lists its own servers, so it hides others, too: set registry.credentials.token',
@@ -282,8 +282,10 @@ export class ConsulSource implements Source<EntryData> {
     if (!checks.ok) return checks;
     const changed = this.#finder.compare(names.value, checks.value.value);
     this.#continuity.saw(names.value.index);
-    // Instances without an address of their own change with their node.
-    const nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
+    // Instances without an address of their own change with their node. Each transaction of an import raises that index
+    // too. Meanwhile, the change of a node is a gap between our transactions, which the cursor finds.
+    const nodes = this.#informer.importing ? undefined : this.#watches.nodes.last;
+    const nodesIndex = nodes?.index ?? this.#nodesIndex;
     const changes = this.#cursor.advanceTo(
       names.value.index,
       this.#options.transactions.awaitsIndex,
