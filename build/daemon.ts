@@ -7,7 +7,7 @@ import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Script from '../daemon/script.ts';
-import { runScript, wrapper } from '../daemon/support/code-cache.ts';
+import { runScript, wrapper } from '../daemon/app/code-cache.ts';
 import manifest from '../package.json' with { type: 'json' };
 
 const root = fileURLToPath(new URL('..', import.meta.url));

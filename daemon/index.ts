@@ -30,6 +30,6 @@ if (isNodeEnough(process.versions)) {
 async function loadProgram(): Promise<Pick<typeof Script, 'runCli'>> {
   const isBuilt = !import.meta.url.endsWith('.ts');
   if (!isBuilt || process.argv[2] !== 'daemon') return import('./cli/run-cli.ts');
-  const { runScript } = await import('./support/code-cache.ts');
+  const { runScript } = await import('./app/code-cache.ts');
   return runScript(new URL('./script.js', import.meta.url)).exports as typeof Script;
 }

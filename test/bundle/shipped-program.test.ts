@@ -85,7 +85,7 @@ const untilMapped = ({ dataDir }: TestDaemon) =>
 
 it('has a code cache that this Node accepts in another folder', async () => {
   const code = `
-    import { runScript } from '${pathToFileURL(path.join(root, 'daemon/support/code-cache.ts')).href}';
+    import { runScript } from '${pathToFileURL(path.join(root, 'daemon/app/code-cache.ts')).href}';
     console.log(runScript(new URL('script.js', '${pathToFileURL(program).href}')).isCached);`;
   expect((await run(process.execPath, ['-e', code])).stdout.trim()).toBe('true');
 });
