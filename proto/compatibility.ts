@@ -7,11 +7,11 @@ import type { Locale } from './text/translate.ts';
 export const levelKey = 'compatibility';
 
 /** The oldest first. */
-export const levels = ['0.1.0', '0.2.0', '0.3.0'] as const;
+export const levels = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'] as const;
 export type Level = (typeof levels)[number];
 
 /** For new configurations. */
-export const newestLevel: Level = '0.3.0';
+export const newestLevel: Level = '0.4.0';
 /** The level of a site without the setting, unless 0.1.0 was the last to use its data. It never changes. */
 export const defaultLevel: Level = '0.2.0';
 

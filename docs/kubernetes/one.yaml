@@ -45,7 +45,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.3.0
+          image: servicecenter-syncer:0.4.0
           env:
             # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
             - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }

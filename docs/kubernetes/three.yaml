@@ -80,7 +80,7 @@ spec:
                   matchLabels: { app: syncer-etcd }
       containers:
         - name: etcd
-          image: servicecenter-syncer:0.3.0
+          image: servicecenter-syncer:0.4.0
           command: [/usr/lib/servicecenter-syncer/etcd/etcd]
           args:
             - --name=$(POD)
@@ -154,7 +154,7 @@ spec:
                   matchLabels: { app: syncer }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.3.0
+          image: servicecenter-syncer:0.4.0
           env:
             - { name: SYNCER_MODE, value: cluster }
             # Must be unique in the pool. If another site uses this file too, give this StatefulSet another name.
