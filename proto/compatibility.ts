@@ -5,6 +5,8 @@ import type { Locale } from './text/translate.ts';
 
 /** The key in the configuration. */
 export const levelKey = 'compatibility';
+/** The key that sets the level of an empty data directory only. */
+export const initialLevelKey = 'initialCompatibility';
 
 /** The oldest first. */
 export const levels = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'] as const;
@@ -164,6 +166,10 @@ const changeNames = Object.keys(changes) as readonly ChangeName[];
 
 export function isLevel(value: unknown): value is Level {
   return levels.includes(value as Level);
+}
+
+export function lowerLevel(one: Level, other: Level): Level {
+  return levels.indexOf(one) < levels.indexOf(other) ? one : other;
 }
 
 /** Whether a site at this level has the changed behaviour. */

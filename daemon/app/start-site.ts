@@ -48,6 +48,12 @@ export async function openSite(context: StartContext) {
   onStop('data directory', () => lock.release());
   const restoredMs = handleRestore(dataDir, clock.nowMs());
   context.rules?.keepLevel();
+  if (context.rules?.isRebuilt === true) {
+    loggerOf('store').warn(
+      { compatibility: config.compatibility },
+      `rules-in-force.json is missing or damaged: the rules of the settings apply, at level ${config.compatibility}`,
+    );
+  }
   const goSyncer = takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
   const security = await choosePoolSetup(config, configAccess, {

@@ -14,7 +14,9 @@ import { levelOfData } from './rules-record.ts';
 import { rememberName } from './site-name.ts';
 
 let dataDir = '';
+let variables: ConfigInput['environment'] = {};
 beforeEach(() => {
+  variables = {};
   dataDir = mkdtempSync(join(tmpdir(), 'syncer-level-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
 });
@@ -23,7 +25,7 @@ function load(flags: ConfigInput['flags'] = {}, more: Partial<ConfigInput> = {})
   const machine = { hostname: 'a', stateRoot: dataDir, levelOfData };
   const input = {
     flags: { dataDir, ...flags },
-    environment: {},
+    environment: variables,
     readFile: readConfigText,
     machine,
     ...more,
@@ -56,6 +58,12 @@ async function start(flags: ConfigInput['flags'] = {}, outcome: 'ready' | 'fails
   return rules;
 }
 
+async function expectSettledAt(level: string): Promise<void> {
+  const rules = await start();
+  expect([rules.config.compatibility, rules.isUnjudged]).toEqual([level, false]);
+  expect(load().config.compatibility).toBe(level);
+}
+
 describe.each([
   ['nobody', '0.2.0'],
   ['the first build of 0.1.0', '0.1.0'],
@@ -72,12 +80,60 @@ describe.each([
     }
   });
 
+  it('gets the initial level only if it is new, and no later one', async () => {
+    for (const initial of ['0.3.0', '0.4.0', undefined]) {
+      variables = { SYNCER_INITIAL_COMPATIBILITY: initial };
+      await expectSettledAt(version === 'nobody' ? '0.3.0' : level);
+    }
+  });
+
+  it.each([
+    [['rules-in-force.json']],
+    [['rules-in-force.json', 'site.json']],
+    [['level.json', 'site.json', 'state.db']],
+  ] as const)('keeps its level without %s', async (names) => {
+    await start();
+    variables = { SYNCER_INITIAL_COMPATIBILITY: '0.4.0' };
+    for (const lose of [(file: string) => writeFileSync(file, ''), rmSync]) {
+      for (const name of names) lose(dataPath(dataDir, name));
+      await expectSettledAt(level);
+    }
+  });
+
   it('gets the level of a setting only once it is known what that removes, unless it is new', async () => {
     const rules = await start({ compatibility: '0.3.0' });
     expect([rules.config.compatibility, rules.isUnjudged]).toEqual(
       version === 'nobody' ? ['0.3.0', false] : [level, true],
     );
   });
+});
+
+it('keeps the level of a variable that an initial level replaces', async () => {
+  variables = { SYNCER_COMPATIBILITY: '0.3.0' };
+  await start();
+  for (const initial of ['0.4.0', undefined]) {
+    variables = { SYNCER_INITIAL_COMPATIBILITY: initial };
+    await expectSettledAt('0.3.0');
+  }
+});
+
+it('still judges a raise that had not come into force when the record was lost', async () => {
+  await start();
+  rmSync(dataPath(dataDir, 'rules-in-force.json'));
+  const { config, isUnjudged, isRebuilt } = await start({ compatibility: '0.4.0' });
+  expect([config.compatibility, isUnjudged, isRebuilt]).toEqual(['0.2.0', true, true]);
+});
+
+it.each([
+  ['empty', ''],
+  [
+    'of a later version',
+    '{"levelOfData":"9.0.0","values":{},"settings":{"values":{},"file":"","modifiedMs":0,"outline":[]}}',
+  ],
+])('asks for the level if its only record is %s', async (_what, text) => {
+  writeFileSync(dataPath(dataDir, 'rules-in-force.json'), text);
+  await expect(start()).rejects.toMatchObject({ code: 'data-dir.level-unknown' });
+  expect((await start({ compatibility: '0.1.0' })).config.compatibility).toBe('0.1.0');
 });
 
 it('follows the version that used the data after a downgrade', async () => {

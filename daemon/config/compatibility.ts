@@ -3,21 +3,29 @@
 import {
   defaultLevel,
   formerDefaults,
+  initialLevelKey,
   isLevel,
   levelKey,
   type Level,
 } from '../../proto/compatibility.ts';
 import { optionsKey } from './driver-options.ts';
 import { builtInOptions } from './fields.ts';
+import type { Machine } from './input.ts';
 import { findKey } from './keys.ts';
 import type { RawValue } from './layers.ts';
 import type { ValueSource } from './problems.ts';
 import type { Config } from './schema.ts';
 
 /** Adds the level of the data directory unless one is set, and returns the level of the settings. */
-export function deriveLevel(values: Map<string, RawValue>, ofData: Level = defaultLevel): Level {
+export function deriveLevel(
+  values: Map<string, RawValue>,
+  machine: Machine,
+  dataDir: string,
+): Level {
   const given = values.get(levelKey)?.value;
   if (isLevel(given)) return given;
+  const initial = values.get(initialLevelKey)?.value as Level | undefined;
+  const ofData = machine.levelOfData?.(dataDir, initial) ?? defaultLevel;
   if (ofData !== defaultLevel) put(values, levelKey, ofData, { kind: 'derived', from: 'dataDir' });
   return ofData;
 }

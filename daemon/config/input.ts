@@ -14,7 +14,7 @@ export interface Machine {
   /** What the data directory remembers about the name of its site; `undefined` if it is new. */
   readonly knownName?: (dataDir: string) => KnownName | undefined;
   /** The compatibility level of the site in this data directory, if its settings name none. */
-  readonly levelOfData?: (dataDir: string) => Level;
+  readonly levelOfData?: (dataDir: string, initial?: Level) => Level;
   /** Stays when the host name changes. Missing if the system has none. */
   readonly id?: string;
   /** What the data directory remembers about its node; `undefined` if it has not run on this machine. */

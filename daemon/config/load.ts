@@ -89,7 +89,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   problems.push(...combined.problems);
   problems.push(...replaceGoSyncer(goSyncer.finding, values, { ...input, layers, notices }));
   derive(values, wrong, { ...machine, node: nodeRecord.name, dataDir }, notices);
-  const levelOfSettings = deriveLevel(values, machine.levelOfData?.(dataDir));
+  const levelOfSettings = deriveLevel(values, machine, dataDir);
   const level = input.levelInForce ?? levelOfSettings;
   addFormerDefaults(values, level);
   problems.push(...combinationProblems(values));

@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { changesBetween, isLevel, levelKey } from '../../proto/compatibility.ts';
+import { defaultLevel, isLevel, levelKey, type Level } from '../../proto/compatibility.ts';
 import type { Rules } from '../model/rules.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigEntry } from './load.ts';
@@ -48,6 +48,10 @@ export const defaultRuleValues = ruleValuesOf(
   configKeys.map((key) => ({ key: key.path, value: key.defaultValue })),
 );
 
+export function levelIn({ [levelKey]: level }: RuleValues): Level {
+  return isLevel(level) ? level : defaultLevel;
+}
+
 export function hasRules(values: RuleValues): boolean {
   return differingKeys(values, defaultRuleValues).some((key) => key !== levelKey);
 }
@@ -86,7 +90,7 @@ export function pickValues(values: RuleValues, keys: readonly string[]): RuleVal
 /** Whether the change of a key may share or accept more. It cannot if it only adds rules that exclude. */
 export function mayWiden(before: unknown, after: unknown): boolean {
   // The same rules select other instances at another level, whether it is higher or lower.
-  if (isLevel(before) && isLevel(after)) return changesBetween(before, after).length > 0;
+  if (isLevel(before) && isLevel(after)) return before !== after;
   if (!Array.isArray(before) || !Array.isArray(after)) return false;
   const known = setOf(before);
   const rest = after.filter((rule) => known.has(textOf(rule)) || !excludes(rule));

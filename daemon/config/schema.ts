@@ -86,6 +86,7 @@ export const configSchema = z.strictObject({
     .enum(levels)
     .prefault(defaultLevel)
     .register(keyFacts, { flag: 'compatibility', argument: 'version' }),
+  initialCompatibility: z.enum(levels).exactOptional().register(keyFacts, {}),
   mode: z
     .enum(['single', 'cluster'])
     .prefault('single')

@@ -4,8 +4,15 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { levelKey, lowerLevel } from '../../proto/compatibility.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import { hasRules, pickValues, stricterValues, type RuleValues } from '../config/rule-values.ts';
+import {
+  hasRules,
+  levelIn,
+  pickValues,
+  stricterValues,
+  type RuleValues,
+} from '../config/rule-values.ts';
 import { siteRulesSchema, type SiteRules } from '../store/data-dir/rules-schema.ts';
 import type { Rule } from '../model/rules.ts';
 import {
@@ -181,10 +188,21 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     return site?.id === stored.id && site.revision > stored.revision ? site : undefined;
   }
 
+  /** Returns our rules. The level of an empty data directory says nothing about a site that has run before. */
+  #offered(stored: SiteRules | undefined, former: string | undefined): RuleValues {
+    const { rules, single } = this.#options;
+    if (rules.hasOwnLevel) return rules.values;
+    if (stored !== undefined) return { ...rules.values, [levelKey]: levelIn(stored.values) };
+    // Only 0.1.0 led replicas without sharing its rules.
+    const isUpgrade = former !== undefined && former !== single();
+    return isUpgrade ? { ...rules.values, [levelKey]: '0.1.0' } : rules.values;
+  }
+
   /** Returns the rules that the site should have: those in etcd, or ours. */
   #preferred(stored: SiteRules | undefined, former: string | undefined): SiteRules {
     const { node, rules, overrides } = this.#options;
-    const { values, site: known } = rules;
+    const known = rules.site;
+    const values = this.#offered(stored, former);
     if (stored === undefined) {
       const isFromLeader = former === node;
       return known ?? { values, id: randomUUID(), revision: 1, isFromLeader, decided: [], node };
@@ -208,7 +226,12 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     }
     // etcd was lost, and a new replica was the first in the new one.
     if (known !== undefined && stored.decided.length === 0) return known;
-    const site = revised(stricterValues(stored.values, values));
+    // With an initial level, the higher one is that of an empty data directory, and the lower one what the site has had.
+    const level = rules.initialLevel && lowerLevel(levelIn(stored.values), levelIn(values));
+    const site = revised({
+      ...stricterValues(stored.values, values),
+      ...(level && { [levelKey]: level }),
+    });
     return isDeepStrictEqual(site.values, stored.values) ? stored : site;
   }
 

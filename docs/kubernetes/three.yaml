@@ -160,8 +160,8 @@ spec:
             # Must be unique in the pool. If another site uses this file too, give this StatefulSet another name.
             - name: SYNCER_NODE
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
-            - { name: SYNCER_COMPATIBILITY, value: 0.3.0 }
+            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
+            - { name: SYNCER_INITIAL_COMPATIBILITY, value: 0.4.0 }
             - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # The other two, and behind a comma any syncer of another site.

@@ -62,7 +62,7 @@ const layout = {
     messages: under('notify', 'language', 'afterSeconds', 'strict'),
   },
   advanced: {
-    compatibility: ['compatibility'],
+    compatibility: ['compatibility', 'initialCompatibility'],
     log: under('log', 'level', 'format', 'file', 'fileMaxMb', 'filesKept'),
     other: ['metrics.bind', 'dataDir', ...under('goSyncer', 'dataDir', 'version')],
   },

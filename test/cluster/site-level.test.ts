@@ -85,3 +85,58 @@ it('a file that is restored from before a raise does not take it back without a 
   await one.set();
   await expectLevel([one], '0.1.0');
 });
+
+/** Gives a machine the variable of the plain manifests. */
+function inManifest(machine: RulesMachine): RulesMachine {
+  machine.environment = { SYNCER_INITIAL_COMPATIBILITY: '0.4.0' };
+  return machine;
+}
+
+it('new replicas get the initial level', async () => {
+  const all = ['a', 'b', 'c'].map((node) => inManifest(site.machine(node)));
+  await expectLevel(await startAll(...all), '0.4.0');
+});
+
+it.each([
+  ['0.2.0', {}],
+  ['0.3.0', { SYNCER_COMPATIBILITY: '0.3.0' }],
+])(
+  'replicas keep %s under an initial level, and give it to an empty volume',
+  async (level, old) => {
+    const used = [site.machine('a'), site.machine('b')];
+    for (const one of used) one.environment = old;
+    await startAll(...used);
+    await expectLevel(await startAll(...[site.machine('c'), ...used].map(inManifest)), level);
+  },
+);
+
+it.each(['a', 'b'])('an empty volume that is upgraded first has 0.1.0 if %s led', async (node) => {
+  await site.ledBy(node);
+  const all: RulesMachine[] = [];
+  for (const one of [site.machine('a'), upgraded('b'), upgraded('c')]) {
+    all.push(...(await startAll(inManifest(one))));
+    await expectLevel(all, '0.1.0');
+  }
+});
+
+it('an empty volume that is the first in a new etcd gets the level of a used one', async () => {
+  const used = await site.machine('b').start('single');
+  used.kill();
+  await expectLevel(await startAll(...[site.machine('a'), used].map(inManifest)), '0.2.0');
+});
+
+it('a replica that loses its record does not take back a raise at another', async () => {
+  const [one, other] = await startAll(upgraded('a'), upgraded('b'));
+  await one!.set('compatibility', '0.3.0');
+  await site.settle();
+  writeFileSync(dataPath(other!.dataDir, 'rules-in-force.json'), '');
+  await expectLevel(await startAll(other!, one!), '0.3.0');
+});
+
+it('a raise under an initial level can be undone', async () => {
+  const one = await inManifest(upgraded('a')).start('single');
+  await one.set('compatibility', '0.4.0');
+  const { access } = (await one.start('single')).running;
+  await site.done(access.rollBack(access.view().version));
+  await expectLevel([one], '0.1.0');
+});

@@ -7,9 +7,11 @@ replicas: 1
 # names of their pods, as in three.yaml.
 siteInNodeNames: true
 
-# The version whose behaviour the site has. A site that already runs keeps its own value, or '' if it has none.
-# "syncer compatibility" shows what a higher one would change.
+# The version whose behaviour the site has, also if it already runs. So this default is the same in every release.
+# "syncer compatibility" shows what another one would change.
 compatibility: 0.3.0
+# With compatibility: '', the level of an empty volume. A site that already runs keeps its level.
+initialCompatibility: ''
 
 registry:
   # servicecenter, eureka, nacos, consul, zookeeper, kubernetes (this cluster), or an external driver.

@@ -12,13 +12,19 @@ import { holdDataDir } from '../../config/data-dir.ts';
 import type { ConfigInput } from '../../config/input.ts';
 import { configKeys } from '../../config/keys.ts';
 import { readYaml } from '../../config/layers.ts';
+import { ruleSettingsOf } from '../../config/live/active-rules.ts';
 import { isLocked } from '../../config/live/diff.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import { readConfigText } from '../../config/machine.ts';
 import { differingKeys, isOfRules, ruleValuesOf } from '../../config/rule-values.ts';
-import { readRulesRecord } from '../../config/rules-record.ts';
+import {
+  levelOfData,
+  readRulesRecord,
+  rebuiltRecord,
+  writeRulesRecord,
+} from '../../config/rules-record.ts';
 import { declarationOf, type DataFileName } from '../../store/data-dir/table.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { loadChecked } from '../load-checked.ts';
@@ -57,6 +63,7 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
     const text = file.edited(readConfigText(file.path), newSiteEdits(file.path, dataDir, current));
     // As the previous version too: going back to the settings of the old site would mix the two.
     file.write(text, text);
+    recordNewRules(file, text, dataDir);
     const failure = carryHistory(backup, dataDir, { from: from.name, to: to.name });
     // No log is open yet.
     if (failure !== undefined) process.emitWarning(`the history stays in ${backup}: ${failure}`);
@@ -87,6 +94,14 @@ function saveOldSite(file: ConfigFile, dataDir: string, backup: string): void {
     );
   replaceFile(path.join(backup, 'settings.yaml'), editedText(text, ofFlags));
   moveSiteFiles(dataDir, backup);
+}
+
+/** Otherwise the next start would report the record as lost. */
+function recordNewRules(file: ConfigFile, text: string, dataDir: string): void {
+  const loaded = file.load(text);
+  if (loaded.config === undefined) return;
+  const settings = ruleSettingsOf(loaded, file.path, text);
+  writeRulesRecord(dataDir, rebuiltRecord(dataDir, settings, levelOfData(dataDir)));
 }
 
 function moveSiteFiles(from: string, to: string, except?: DataFileName): void {

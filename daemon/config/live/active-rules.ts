@@ -3,9 +3,8 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { defaultLevel, levelKey } from '../../../proto/compatibility.ts';
+import { defaultLevel, levelKey, type Level } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/system/emitter.ts';
-import { writeJson } from '../../store/data-dir/json.ts';
 import type {
   ConfirmationReason,
   RuleSettings,
@@ -30,7 +29,13 @@ import {
   type RuleConfig,
   type RuleValues,
 } from '../rule-values.ts';
-import { levelOfData, readRulesRecord } from '../rules-record.ts';
+import {
+  isUnused,
+  levelOfData,
+  readRulesRecord,
+  rebuiltRecord,
+  writeRulesRecord,
+} from '../rules-record.ts';
 import type { Config } from '../schema.ts';
 import type { RulesStatus, RuleStep } from './types.ts';
 import { ConfigFile } from './file.ts';
@@ -59,11 +64,18 @@ export interface ActiveRulesOptions {
   readonly settings: RuleSettings;
   /** Without it, nothing is remembered. */
   readonly dataDir?: string;
+  /** The setting `initialCompatibility`. */
+  readonly initialLevel?: Level | undefined;
   /** Called if the data directory cannot be written. */
   readonly unstored?: (error: unknown) => void;
 }
 
 export class ActiveRules {
+  readonly initialLevel: Level | undefined;
+  /** False if the data directory was empty at the start, and the settings named no level. */
+  readonly hasOwnLevel: boolean;
+  /** Whether a site has run in the data directory, but has left no usable record of its rules. */
+  readonly isRebuilt: boolean;
   readonly #options: ActiveRulesOptions;
   readonly #changes = new Emitter();
   #record: RulesRecord;
@@ -75,18 +87,21 @@ export class ActiveRules {
   #exportTaken: RuleStep | undefined;
   #onExportTaken: ((step: RuleStep) => void) | undefined;
 
+  /** Throws `data-dir.level-unknown`. */
   constructor(options: ActiveRulesOptions) {
-    const { dataDir, settings } = options;
+    const { dataDir, settings, initialLevel } = options;
     const found = dataDir === undefined ? undefined : readRulesRecord(dataDir);
     const config = found && configOf(found);
+    const isNew = dataDir === undefined || isUnused(dataDir);
+    const level = dataDir === undefined ? defaultLevel : levelOfData(dataDir, initialLevel);
     this.#options = options;
     this.#latest = settings;
-    const level =
-      found?.levelOfData ?? (dataDir === undefined ? defaultLevel : levelOfData(dataDir));
-    // Behaviour that a site has had is changed with a plan, also if its rules were not recorded.
-    const values = { ...settings.values, ...(level !== defaultLevel && { [levelKey]: level }) };
-    const fresh = { values, settings: { ...settings, values }, levelOfData: level };
-    this.#record = found && config ? found : fresh;
+    this.initialLevel = initialLevel;
+    this.hasOwnLevel = !isNew || settings.namesLevel === true;
+    this.isRebuilt = !isNew && config === undefined;
+    if (isNew) this.#record = { values: settings.values, settings, levelOfData: level };
+    else if (found && config) this.#record = { ...found, levelOfData: level };
+    else this.#record = rebuiltRecord(dataDir, settings, level);
     this.#config = config ?? configOf(this.#record) ?? defaultRuleConfig;
   }
 
@@ -317,7 +332,7 @@ export class ActiveRules {
   #write(): void {
     const { dataDir, unstored } = this.#options;
     try {
-      if (dataDir !== undefined) writeJson(dataDir, 'rules-in-force.json', this.#record);
+      if (dataDir !== undefined) writeRulesRecord(dataDir, this.#record);
     } catch (error) {
       // The change itself is in the configuration file or in etcd, and the next start finds it there.
       unstored?.(error);
@@ -336,10 +351,10 @@ export async function openRules(
   start: RulesStart,
   unstored: (error: unknown) => void,
 ): Promise<ActiveRules> {
-  const { node, dataDir, mode } = start.config;
+  const { node, dataDir, mode, initialCompatibility: initialLevel } = start.config;
   const file = new ConfigFile(start.input);
   const settings = ruleSettingsOf(start.loaded, file.path, file.read() ?? '');
-  const rules = new ActiveRules({ node, dataDir, settings, unstored });
+  const rules = new ActiveRules({ node, dataDir, settings, initialLevel, unstored });
   if (mode === 'single') await rules.takeExport();
   return rules;
 }

@@ -58,8 +58,8 @@ const recordSchema = z.object({
 });
 export type RulesRecord = z.infer<typeof recordSchema>;
 
-/** The format of 0.2.0. */
-const levellessSchema = recordSchema.omit({ levelOfData: true });
+/** The format of 0.2.0. A record with the level of a later version must not pass for it. */
+const levellessSchema = recordSchema.extend({ levelOfData: z.never().exactOptional() });
 export type LevellessRecord = z.infer<typeof levellessSchema>;
 
 /** The format of 0.1.0. */

@@ -2,6 +2,7 @@
 // They are lazy, because a command reads few of them.
 
 import * as z from 'zod';
+import { levels } from '../../../proto/compatibility.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { rulesFileSchema } from './rules-schema.ts';
 import type { DataFileName } from './table.ts';
@@ -41,6 +42,9 @@ export const schemas = {
   }),
 
   'rules-in-force.json': rulesFileSchema,
+
+  /** Repeats the levels in `rules-in-force.json`. If that is lost, the settings have the rules, but not what they mean. */
+  'level.json': z.lazy(() => z.object({ inForce: z.enum(levels), ofSettings: z.enum(levels) })),
 
   /** The registry that the settings, given by their hash, have led to. */
   'registry.json': z.lazy(() => z.object({ settings: z.string(), identity: z.string() })),

@@ -73,8 +73,12 @@ spec:
             - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: {{ .Values.kubernetes.namespace }}' }
             {{- end }}
             {{- with .Values.compatibility }}
-            # For a new site. A running one keeps its own value, or none: "syncer compatibility" shows what this would change.
+            # Also changes the level of a running site: "syncer compatibility" shows what that would do.
             - { name: SYNCER_COMPATIBILITY, value: {{ . }} }
+            {{- end }}
+            {{- with .Values.initialCompatibility }}
+            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
+            - { name: SYNCER_INITIAL_COMPATIBILITY, value: {{ . }} }
             {{- end }}
             - { name: SYNCER_CLUSTER_NAME, value: {{ quote .Values.clusterName }} } # HERE: another name at every site
             {{- with .Values.registry.addresses }}
