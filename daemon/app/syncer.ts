@@ -79,13 +79,15 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   let engine: ReplicaEngine | undefined;
 
   const start = async (): Promise<SyncerAddresses> => {
+    const startedMs = context.clock.nowMs();
     const site = await openSite(context);
     context.onStop('gateway', () => site.gateway?.stop(exitReason === 'restart'));
     const stores = await openStores(context, site);
     const sync = createSync(context, site, stores.coordinator);
     engine = sync.engine;
     engine.setMove(moveOf(config.move));
-    await sync.engine.start();
+    const isRestored = (site.restored?.().atMs ?? 0) >= startedMs;
+    await sync.engine.start(isRestored);
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
     await shareWithFirst(context, stores.coordinator);
 

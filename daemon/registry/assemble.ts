@@ -157,6 +157,7 @@ export function assembleDriver<Raw, Data = undefined>(
     wake: () => informer.wake(),
     awaited: (isAwaited) => informer.awaited(isAwaited),
     stopWaiting: () => informer.stopWaiting(),
+    ownersWaitMs,
     witnesses: () => informer.markers(),
     builtIn: {
       adoptInstance,

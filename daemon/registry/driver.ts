@@ -232,6 +232,8 @@ export interface RegistryDriver {
    * missing now is reported as an `absence`.
    */
   stopWaiting?(): void;
+  /** How long owners get to register again where their leases are unknown, as after a start. Default: two minutes. */
+  readonly ownersWaitMs?: number | undefined;
   /** Set for built-in drivers: the writes that they start by themselves. */
   readonly background?: BackgroundWrites;
   /**

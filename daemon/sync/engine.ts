@@ -13,7 +13,6 @@ import type { RegistryCondition } from '../registry/driver.ts';
 import { every } from '../support/clock.ts';
 import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
-import { ContinuityMarkers } from './local/continuity-markers.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
 import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
@@ -42,6 +41,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly heldSources: HeldSources;
   /** Whether this replica writes to the registry. */
   readonly leads: boolean;
+  /** `isRestored`: the store has just come from a backup. */
+  start(isRestored?: boolean): Promise<void>;
   /** Takes the copies that are called through the pool out of service, before the gateway ends. */
   stopCalls(timeoutMs: number): Promise<void>;
   /** The first step of `stop`: plans nothing more, and drops the writes that are not done after `drainMs`. */
@@ -121,8 +122,7 @@ function createLifecycle(
   coordinator: EngineCoordinator,
   hooks: CommandHooks,
 ): Pick<ReplicaEngine, 'start' | 'stopWriting' | 'stop'> {
-  const { state, store, driver, log, decisions, objectives, canary, events } = parts;
-  const markers = new ContinuityMarkers(driver, store);
+  const { state, store, driver, log, decisions, objectives, canary, events, markers } = parts;
   const subscriptions: (() => void)[] = [];
 
   const saveMarkers = (): void => {
@@ -159,13 +159,14 @@ function createLifecycle(
   return {
     stopWriting,
 
-    async start() {
+    async start(isRestored = false) {
       const saved = await store.loadState();
       await parts.portKeeper.start(saved);
       await decisions.load(saved);
       objectives.load(saved);
       const hasLog = await log.load(saved);
       parts.exporter.markersStoredAt(markers.revisionOf(saved));
+      if (isRestored && log.unconfirmedKeys().length > 0) parts.exporter.restored();
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
       parts.moveMemory.load(saved);
@@ -191,6 +192,7 @@ function createLifecycle(
       saveMarkers();
       parts.downWatch.stop();
       await driver.stop();
+      parts.startGap.stop();
       state.peers.saveLastHeard();
       decisions.stop(restarts);
       objectives.save();

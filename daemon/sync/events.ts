@@ -21,7 +21,8 @@ import type { CallGrants } from './export/call-grants.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import { mayHaveLost } from './local/condition.ts';
+import { mayHaveEndedLeases, mayHaveLost } from './local/condition.ts';
+import type { ContinuityMarkers } from './local/continuity-markers.ts';
 import { refOf } from './local/local-view.ts';
 import type { Canary } from './measure/canary.ts';
 import type { ConsumerViews } from './measure/consumer-views.ts';
@@ -45,6 +46,7 @@ interface EventDependencies {
   readonly logger: Logger;
   readonly log: ExportLog;
   readonly exporter: Exporter;
+  readonly markers: ContinuityMarkers;
   readonly grants: CallGrants | undefined;
   readonly moveMemory: MoveMemory;
   readonly role: Role;
@@ -66,6 +68,7 @@ export class Events implements RegistryObserver {
 
   constructor(deps: EventDependencies) {
     this.#deps = deps;
+    deps.exporter.onCondition((condition) => this.#conditionChanged(condition));
   }
 
   /** The content of the registry has changed. */
@@ -96,9 +99,13 @@ export class Events implements RegistryObserver {
     this.#deps.changed();
   }
 
-  /** The registry answers again, stopped answering, or is unknown for another reason now. */
   condition(condition: RegistryCondition): void {
-    const { state, dirty, clock, logger, decisions, exporter, leases, queue } = this.#deps;
+    this.#deps.exporter.condition(condition, this.#deps.clock.nowMs());
+  }
+
+  /** The registry answers again, stopped answering, or is unknown for another reason now. */
+  #conditionChanged(condition: RegistryCondition): void {
+    const { state, dirty, logger, decisions, markers, leases, queue } = this.#deps;
     const before = state.condition;
     state.setCondition(condition);
     if (before.state !== condition.state) {
@@ -112,7 +119,7 @@ export class Events implements RegistryObserver {
       registryVersion: this.#deps.driver.facts().version,
       registryNames: { kind, ignoresCase },
     });
-    exporter.condition(condition, clock.nowMs());
+    if (mayHaveEndedLeases(condition)) markers.revoke();
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (state.moves.hasLostNatives) dirty.markAll();
     if (before.state === 'unknown' && condition.state === 'answering') {

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CallGateway } from '../model/calls.ts';
 import type { Objective } from '../model/objective.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
+import { ownersWaitMs } from '../registry/default-options.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -22,7 +23,9 @@ import { CallGrants, type DialScope } from './export/call-grants.ts';
 import { Exporter } from './export/exporter.ts';
 import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
+import { StartGap } from './export/start-gap.ts';
 import { DecisionLog } from './history/decision-log.ts';
+import { ContinuityMarkers } from './local/continuity-markers.ts';
 import { missingNatives } from './local/missing-natives.ts';
 import { Canary } from './measure/canary.ts';
 import { ConsumerViews } from './measure/consumer-views.ts';
@@ -130,7 +133,7 @@ function keepRecords({
 }
 
 function createHeldSources(
-  { state, held, log, decisions }: Writing,
+  { state, held, log, exporter, decisions }: Writing,
   { refused }: Reconciler,
 ): HeldSources {
   const { view, peers } = state;
@@ -144,7 +147,7 @@ function createHeldSources(
         ? peer.instanceCount + (peer.health.withheld ?? 0)
         : undefined;
     },
-    awaited: () => missingNatives({ state, log }),
+    awaited: () => missingNatives({ state, log, exporter }),
     answerOf: (copyId) => refused.answerOf(copyId),
     incidents: () => decisions.incidents,
     elsewhere: () =>
@@ -235,10 +238,13 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
 
 /** The export log, and the role that decides who writes it. */
 function addExport(parts: Planning, coordinator: EngineCoordinator) {
-  const { state, store, clock } = parts;
+  const { state, store, driver, clock } = parts;
   const log = new OfferingLog(state.cluster, store);
   log.pauses = state.peers.pauses;
-  const exporter = new Exporter(log, state.view, state.rules);
+  const markers = new ContinuityMarkers(driver, store);
+  const startGap = new StartGap(clock, driver.ownersWaitMs ?? ownersWaitMs.default);
+  const exporter = new Exporter(log, state.view, state.rules, startGap);
+  startGap.onEnd = () => exporter.review(clock.nowMs());
   const followerLog = new FollowerLog(log, () => !state.leads, clock);
   /** Drivers do not announce a change of their unexported places, so this also runs with the housekeeping. */
   const noteUnexported = (): void => {
@@ -250,7 +256,7 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   };
   const moveMemory = new MoveMemory({ ...parts, log, exporter });
   const exporting = { ...parts, log, exporter, followerLog, noteUnexported, moveMemory };
-  return { ...exporting, role: coordinator.createRole(exporting) };
+  return { ...exporting, markers, startGap, role: coordinator.createRole(exporting) };
 }
 
 /** The writers of copies and canaries, and the subscribers to their writes. */

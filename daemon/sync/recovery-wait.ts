@@ -8,6 +8,7 @@ import type { RegistryDriver } from '../registry/driver.ts';
 import { isWaitForOwners } from '../registry/informer/trust.ts';
 import { overrideKeys, type OverrideStore } from '../store/overrides.ts';
 import { sleep, type Clock } from '../support/clock.ts';
+import type { StartGap } from './export/start-gap.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import type { SyncState } from './plan/state.ts';
 
@@ -19,6 +20,7 @@ const timeoutMs = 5_000;
 export interface RecoveryWaitDependencies {
   readonly state: SyncState;
   readonly driver: Pick<RegistryDriver, 'stopWaiting' | 'wake'>;
+  readonly startGap: Pick<StartGap, 'end'>;
   readonly overrides: OverrideStore;
   readonly decisions: DecisionLog;
   readonly clock: Clock;
@@ -58,7 +60,8 @@ export class RecoveryWait {
   }
 
   #end(): void {
-    const { driver } = this.#deps;
+    const { driver, startGap } = this.#deps;
+    startGap.end();
     driver.stopWaiting?.();
     driver.wake();
   }

@@ -28,6 +28,7 @@ export class Application {
   readonly #clock: Clock;
   readonly #registry: ModelRegistry;
   #version = 0;
+  #stalledUntilMs = 0;
   #endsWithRegistration = false;
 
   constructor(options: ApplicationOptions) {
@@ -61,6 +62,10 @@ export class Application {
   crash(): void {
     this.alive = false;
   }
+  /** Runs on, but does not reach the registry for a while. */
+  stall(forMs: number): void {
+    this.#stalledUntilMs = this.#clock.monotonicMs() + forMs;
+  }
   /** Writes new properties. */
   change(): void {
     this.#version++;
@@ -83,7 +88,7 @@ export class Application {
   }
 
   get #reachable(): boolean {
-    return this.#registry.isReachable;
+    return this.#registry.isReachable && this.#clock.monotonicMs() >= this.#stalledUntilMs;
   }
   get #known(): boolean {
     this.#registry.expire();

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { MemoryDisk } from './memory-store.ts';
-import { range, startReading } from './reading-engine.ts';
+import { ownersWaitMs, range, startReading } from './reading-engine.ts';
 
 async function killedAfterNewInstances(): Promise<MemoryDisk> {
   const disk = new MemoryDisk();
@@ -14,7 +14,7 @@ async function killedAfterNewInstances(): Promise<MemoryDisk> {
 
 it('takes what was exported after the last continuity markers for absent, not for seen leaving', async () => {
   const { engine, read, proven } = await startReading(await killedAfterNewInstances());
-  await read(range(2, 10), 1_000);
+  await read(range(2, 10), ownersWaitMs);
   expect(engine.exportSource.size).toBe(10);
   expect(proven()).toEqual(['i/s/1']);
 });
@@ -24,7 +24,7 @@ it('proves nothing after a change of the leader', async () => {
   const { engine, read, proven } = await startReading(await killedAfterNewInstances(), {
     election,
   });
-  await read(range(2, 10), 20_000);
+  await read(range(2, 10), ownersWaitMs);
   expect([engine.exportSource.size, proven()]).toEqual([10, []]);
 });
 

@@ -6,6 +6,7 @@ import { defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
 import { Exporter } from '../../daemon/sync/export/exporter.ts';
+import { endedGap } from '../../daemon/sync/export/start-gap.fixture.ts';
 import { OfferingLog } from '../../daemon/sync/export/offers.ts';
 import { LocalView } from '../../daemon/sync/local/local-view.ts';
 import { compileRules } from '../../daemon/sync/rules/rules.ts';
@@ -33,7 +34,7 @@ function site() {
       kept: true,
     };
     view.apply(change);
-    const exporter = new Exporter(log, view, rules);
+    const exporter = new Exporter(log, view, rules, endedGap());
     exporter.condition({ state: 'answering' }, 1);
     exporter.changed(change);
     await store.flush();

@@ -27,10 +27,17 @@ export const range = (first: number, last: number): Instance[] =>
     version: '',
   }));
 
+/** How long the engine waits for what an earlier process exported. */
+export const ownersWaitMs = 30_000;
+
 /** Starts a process with a clock of its own, so that it is killed when that is no longer advanced. */
 export async function startReading(
   disk: MemoryDisk,
-  shared: { readonly election?: Election; readonly overrides?: OverrideStore } = {},
+  shared: {
+    readonly election?: Election;
+    readonly overrides?: OverrideStore;
+    readonly isRestored?: boolean;
+  } = {},
 ) {
   const clock = new VirtualClock();
   const logger = silentLogger;
@@ -43,6 +50,7 @@ export async function startReading(
   });
   const driver = {
     ...feed,
+    ownersWaitMs,
     wake: () => undefined,
     facts: () => ({}),
     stop: async () => feed.stop(),
@@ -59,7 +67,7 @@ export async function startReading(
     rules: defaultRules,
     limits: defaultGuardLimits,
   });
-  await engine.start();
+  await engine.start(shared.isRestored);
   const read = async (instances: readonly Instance[], thenMs: number): Promise<void> => {
     feed.seen({ services: [service], instances, registered: ({ instanceId }) => instanceId });
     await clock.advanceAsync(thenMs);

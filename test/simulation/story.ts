@@ -19,6 +19,8 @@ export type Step = { readonly atMs: number; readonly site: number } & (
     }
   | { readonly kind: 'mass-restart' }
   | { readonly kind: 'daemon-kill'; readonly forMs: number; readonly wipe: boolean }
+  /** Syncer and registry end together, and the registry loses its data. */
+  | { readonly kind: 'reboot'; readonly forMs: number }
   | { readonly kind: 'daemon-stop'; readonly forMs: number }
   | { readonly kind: 'daemon-freeze'; readonly forMs: number }
   /** A process that seems dead gets a successor, and then runs again for a moment with outdated knowledge. */
@@ -111,6 +113,7 @@ function step(random: Random, sites: number): Step {
     case 20:
       return { ...at, kind: 'registry-manner', manner: 'incomplete', forMs };
     case 21:
+      return { ...at, kind: 'reboot', forMs };
     case 22:
       return { ...at, kind: 'registry-restart', keepsData: false };
     default:

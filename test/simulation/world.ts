@@ -144,7 +144,7 @@ export class World implements WorldState {
 
   async #startDaemon(site: Site): Promise<void> {
     if (site.engine !== undefined || site.stopping) return;
-    if (this.#wouldMissOutage(site)) {
+    if (site.clock.isFrozen || this.#hasForgottenOwners(site)) {
       this.clock.after(500, () => void this.#startDaemon(site));
       return;
     }
@@ -165,13 +165,10 @@ export class World implements WorldState {
     await engine.start();
   }
 
-  /**
-   * Whether a syncer that starts now could not know that owners are about to come back: the outage is over, or the syncer
-   * does not remember them. It would take them for gone (daemon/registry/informer/README.md).
-   */
-  #wouldMissOutage({ index, registry, disk, clock }: Site): boolean {
-    if (clock.isFrozen) return true;
-    if (!registry.isReachable) return disk.exported === undefined;
+  /** A syncer without its disk cannot know that owners are about to come back (docs/concepts/how-it-works.md). */
+  #hasForgottenOwners({ index, registry, disk }: Site): boolean {
+    if (disk.exported !== undefined) return false;
+    if (!registry.isReachable) return true;
     registry.expire();
     return this.apps.some((app) => app.site === index && app.alive && !registry.find(app));
   }
@@ -283,6 +280,13 @@ export class World implements WorldState {
       case 'daemon-kill':
         this.#killDaemon(site);
         if (step.wipe) site.disk.wipe();
+        later(step.forMs, () => void this.#startDaemon(site));
+        return;
+      case 'reboot':
+        this.#killDaemon(site);
+        site.registry.restart(false);
+        // One in four is slow, but back within its lease.
+        for (const app of own.filter((_, index) => index % 4 === 0)) app.stall(20_000);
         later(step.forMs, () => void this.#startDaemon(site));
         return;
       case 'daemon-stop':

@@ -2,10 +2,8 @@
 // gaps between answers, what an earlier run knew, and whether owners may still come back.
 
 import { isCanary, isCanaryService } from '../../model/canary.ts';
-import type { Instance } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { instanceKey } from '../codec/instance-fields.ts';
 import type {
   RegistryChange,
   RegistryCondition,
@@ -41,10 +39,6 @@ export class ChangeReporter {
   #ownersUntilMs: number | undefined;
   /** Whether all complete reads so far were empty, although the registry may have had content. */
   #wasEmpty = false;
-  /** Whether the registry was away before the first report. Nobody knows for how long, so any lease may have ended. */
-  #wasAway = false;
-  /** What the last run exported, and the first report after such a gap lacked. */
-  #unreturned: { readonly keys: Set<string>; readonly untilMs: number } | undefined;
 
   constructor(options: ChangeReporterOptions) {
     this.#options = options;
@@ -104,7 +98,6 @@ export class ChangeReporter {
   stopWaiting(): void {
     this.#continuity = { ...this.#continuity, waitEndedMs: this.#options.clock.monotonicMs() };
     this.#ownersUntilMs = undefined;
-    this.#unreturned = undefined;
   }
 
   /** The first call reports even an empty change. `hasKept` returns whether the registration of a marker still exists. */
@@ -136,11 +129,6 @@ export class ChangeReporter {
         this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
       }
     }
-    if (isFirst && this.#wasAway) {
-      const keys = new Set(this.#memory?.exported);
-      this.#unreturned = { keys, untilMs: clock.monotonicMs() + ownersWaitMs };
-    }
-    this.#noteReturns(instances);
     this.#synced = true;
   }
 
@@ -158,10 +146,7 @@ export class ChangeReporter {
     // The wait begins with the first read that has content.
     if (this.#wasEmpty && !mayBeEmpty) this.#ownersUntilMs = clock.monotonicMs() + ownersWaitMs;
     this.#wasEmpty = emptyFromStart && this.#synced;
-    const ownersUntilMs = Math.max(
-      this.#ownersUntilMs ?? -Infinity,
-      this.#unreturned?.untilMs ?? -Infinity,
-    );
+    const ownersUntilMs = this.#ownersUntilMs;
     this.reportCondition(
       deriveCondition({ clock, serversDiffer, held, emptyFromStart, ownersUntilMs }),
     );
@@ -169,17 +154,6 @@ export class ChangeReporter {
 
   /** Does nothing after `stop`, because requests then only fail because we close the connections. */
   reportCondition(condition: RegistryCondition): void {
-    if (!this.#synced && condition.state === 'unknown') {
-      this.#wasAway ||= condition.reason === 'unreachable' || condition.reason === 'server-error';
-    }
     if (this.#observer !== undefined) this.#reportCondition(condition);
-  }
-
-  #noteReturns(instances: readonly Instance[]): void {
-    if (this.#unreturned === undefined) return;
-    const { keys, untilMs } = this.#unreturned;
-    for (const instance of instances) keys.delete(instanceKey(instance));
-    const isOver = keys.size === 0 || this.#options.clock.monotonicMs() >= untilMs;
-    if (isOver) this.#unreturned = undefined;
   }
 }

@@ -213,34 +213,6 @@ describe('the condition', () => {
     expect(registry.condition).toBe('answering');
   });
 
-  describe('after a start at which the registry was away', () => {
-    async function startedAway(exported: readonly string[]): Promise<ScriptedRegistry> {
-      const registry = new ScriptedRegistry().add(['a/1']);
-      registry.listError = unreachable;
-      await registry.start({ known: 3, witnesses: ['1 a/1'], exported });
-      registry.listError = undefined;
-      while (registry.condition === 'unreachable') await registry.pass();
-      return registry;
-    }
-
-    it('waits until the exported instances are back', async () => {
-      const registry = await startedAway(['a/1', 'a/2']);
-      expect(registry.condition).toBe('waiting-for-owners');
-      await registry.add(['a/2']).pass();
-      expect(registry.condition).toBe('answering');
-    });
-
-    it('waits no longer than owners need', async () => {
-      const registry = await startedAway(['a/1', 'a/2']);
-      await registry.pass(2_500);
-      expect(registry.condition).toBe('answering');
-    });
-
-    it('does not wait if nothing is missing', async () => {
-      expect((await startedAway(['a/1'])).condition).toBe('answering');
-    });
-  });
-
   it('shows a doubt before the instances that may replace the held ones', async () => {
     const registry = await started(numbered('a/', 10));
     registry.remove(...numbered('a/', 8));

@@ -268,6 +268,7 @@ export function createPluginDriver(
       guard.stopWaiting(clock.monotonicMs());
       thread?.stopWaiting();
     },
+    ownersWaitMs: typeof options.ownersWaitMs === 'number' ? options.ownersWaitMs : undefined,
     witnesses: () => witnesses,
     normalise: (instance) => applyContentRules(instance, description.content),
     losses: (copy) => lossesByRules(copy, description.content),

@@ -18,6 +18,7 @@ import { PeerState } from '../peers/peer-state.ts';
 import { compileRules } from '../rules/rules.ts';
 import { CallGrants, type DialFacts } from './call-grants.ts';
 import { Exporter } from './exporter.ts';
+import { endedGap } from './start-gap.fixture.ts';
 import { FollowerLog } from './follower-log.ts';
 import { MirroredExports } from './mirrored-exports.ts';
 import { nullStore, OfferingLog } from './offers.ts';
@@ -48,7 +49,7 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
     viewed: true,
     isAnswering: true,
   };
-  const exporter = new Exporter(log, view, state.rules);
+  const exporter = new Exporter(log, view, state.rules, endedGap());
   const serve = vi.fn<(table: GrantTable) => void>();
   const read = vi.fn<() => DialFacts | undefined>(() => facts);
   const dialScope = { read, onChange: () => vi.fn() };

@@ -9,6 +9,7 @@ import { LocalView } from '../local/local-view.ts';
 import { compileRules } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
 import { Exporter } from './exporter.ts';
+import { endedGap } from './start-gap.fixture.ts';
 
 /** Keeps the state from one log to the next, like a store. */
 function keptExport(): ExportStateStore & StateStore {
@@ -175,7 +176,7 @@ it('proves what left while no syncer ran, but not what a restored backup may lac
   const before = await openLog(store);
   for (const index of [0, 1, 2]) before.upsert('instance', key(index), bytes('x'), 1);
   const log = await openLog(store);
-  const exporter = new Exporter(log, new LocalView(), compileRules(defaultRules));
+  const exporter = new Exporter(log, new LocalView(), compileRules(defaultRules), endedGap());
   exporter.condition({ state: 'answering' }, 1);
   const nothing = { services: [], instances: [], removedInstances: [], removedServices: [] };
   exporter.changed({ ...nothing, seenAtMs: 1, kept: true, doubted: ['s/2'] });

@@ -36,6 +36,7 @@ const maxResent = 20_000;
 const floorKey = 'export/floor';
 /** State key: whether everything in the log is offered to all sites. */
 const forAllKey = 'export/for-all';
+const partialKey = 'export/partial';
 
 /** The patterns of a record that is offered to all sites. */
 export const everybody: readonly string[] = ['*'];
@@ -58,6 +59,7 @@ export class ExportLog implements ExportSource {
   #health: ExportHealth = { state: 'unknown', reason: 'the registry has not been read yet' };
   #ready = false;
   #isLimited = false;
+  #isPartial = false;
   /** The stored value of `forAllKey`. */
   #isForAll = false;
   readonly #narrowed = new Set<string>();
@@ -94,6 +96,10 @@ export class ExportLog implements ExportSource {
   get size(): number {
     return this.#records.size;
   }
+  /** Whether the log may lack even the keys of instances whose owners are waited for. */
+  get isPartial(): boolean {
+    return this.#isPartial;
+  }
   /** Whether any record was ever offered to some sites only. */
   get isLimited(): boolean {
     return this.#isLimited;
@@ -116,6 +122,7 @@ export class ExportLog implements ExportSource {
       return false;
     }
     this.#epoch = kept.epoch;
+    this.#isPartial = state.get(partialKey) === 'true';
     const isForAll = state.get(forAllKey) === 'true';
     this.#isForAll = isForAll;
     for (const { key, ...stored } of kept.keys) this.#unconfirmed.set(key, { ...stored, isForAll });
@@ -297,6 +304,12 @@ export class ExportLog implements ExportSource {
     if (health.state === this.#health.state && health.reason === this.#health.reason) return false;
     this.#health = { ...this.#health, ...health };
     return true;
+  }
+
+  setPartial(isPartial: boolean): void {
+    if (isPartial === this.#isPartial) return;
+    this.#isPartial = isPartial;
+    this.#store.putState(partialKey, String(isPartial));
   }
 
   markReady(isReady = true): void {

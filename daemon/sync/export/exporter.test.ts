@@ -6,6 +6,7 @@ import { canaryService } from '../measure/canary.ts';
 import { leaseCheck } from '../rules/copy.ts';
 import { compileRules } from '../rules/rules.ts';
 import { Exporter } from './exporter.ts';
+import { endedGap } from './start-gap.fixture.ts';
 import { nullStore, OfferingLog } from './offers.ts';
 
 const service: Service = { ...canaryService, serviceId: 's', name: 'orders' };
@@ -25,7 +26,12 @@ async function setUp(rules: readonly Rule[]) {
   const log = new OfferingLog('a', nullStore);
   await log.load(new Map());
   const view = new LocalView();
-  const exporter = new Exporter(log, view, compileRules({ ...defaultRules, export: rules }));
+  const exporter = new Exporter(
+    log,
+    view,
+    compileRules({ ...defaultRules, export: rules }),
+    endedGap(),
+  );
   exporter.condition({ state: 'answering' }, 1);
   const read = (services: readonly Service[], instances: readonly Instance[]): void => {
     const change = { services, instances, removedInstances: [], removedServices: [], seenAtMs: 1 };

@@ -2,6 +2,7 @@
 // are never exported again, so nothing can echo.
 
 import { errorMessage } from '../../../proto/error-message.ts';
+import { Emitter } from '../../../proto/system/emitter.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
 import { encodeHealthReason } from '../../model/health-reason.ts';
 import { because } from '../../model/reason.ts';
@@ -20,25 +21,32 @@ import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 import { everybody, type ExportLog } from './export-log.ts';
+import type { StartGap } from './start-gap.ts';
 
 export class Exporter {
   readonly #log: ExportLog;
   readonly #view: LocalView;
+  readonly #gap: StartGap;
+  readonly #conditions = new Emitter<[RegistryCondition]>();
+  /** Subscribes to the condition of the registry: that of the driver, or the wait for what an earlier process exported. */
+  readonly onCondition = this.#conditions.on;
   #rules: CompiledRules;
+  #driverCondition: RegistryCondition | undefined;
   #condition: RegistryCondition | undefined;
-  /** Whether the registry provably kept its content while we were away. */
-  #kept = false;
-  /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
-  readonly #uncertain = new Set<string>();
+  #isRestored = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
   /** By the key of the record that could not be made. */
   readonly #invalid = new Map<string, UnexportedService>();
 
-  constructor(log: ExportLog, view: LocalView, rules: CompiledRules) {
+  constructor(log: ExportLog, view: LocalView, rules: CompiledRules, gap: StartGap) {
+    this.#gap = gap;
     this.#log = log;
     this.#view = view;
     this.#rules = rules;
+    log.onChange(() => {
+      if (!this.#writes) this.#updateCondition(0);
+    });
   }
 
   /** The services with a record that cannot be sent. */
@@ -47,9 +55,19 @@ export class Exporter {
     return [...new Map(Array.from(this.#invalid.values(), (each) => [each.name, each])).values()];
   }
 
+  /** Whether the driver misses nothing, and only instances of an earlier process are waited for. */
+  get awaitsEarlierExport(): boolean {
+    return this.#condition !== this.#driverCondition;
+  }
+
   /** Loaded records after this revision are newer than the stored continuity markers, which prove nothing about them. */
   markersStoredAt(revision: number): void {
-    for (const key of this.#log.unconfirmedKeysAfter(revision)) this.#uncertain.add(key);
+    this.#gap.doubt(this.#log.unconfirmedKeysAfter(revision));
+  }
+
+  /** The loaded log is from a backup, so other sites may have copies of instances that it lacks. */
+  restored(): void {
+    this.#isRestored = true;
   }
 
   /** Stops writing: from now on the log mirrors the leader's. */
@@ -60,11 +78,9 @@ export class Exporter {
   /** Starts writing after a takeover, and brings the log in line with the view. */
   lead(nowMs: number): void {
     this.#writes = true;
-    // We may never have seen what the previous leader exported.
-    this.#kept = false;
     this.#putAll(nowMs);
     this.#log.markReady();
-    if (this.#condition !== undefined) this.condition(this.#condition, nowMs);
+    this.#conclude(nowMs);
     this.#log.notify();
   }
 
@@ -75,7 +91,7 @@ export class Exporter {
   confirm(newest: ReadonlySet<string>, nowMs: number): void {
     if (!this.#writes) return;
     this.#log.markUnconfirmed([...newest].filter((key) => !this.#isInView(key)));
-    if (this.#concludeAbsence(nowMs)) this.#log.notify();
+    this.review(nowMs);
   }
 
   #isInView(key: string): boolean {
@@ -86,10 +102,12 @@ export class Exporter {
 
   /** Brings a change that the view already shows into the log. */
   changed(change: RegistryChange): void {
-    if (!this.#writes) return;
+    if (!this.#writes) {
+      this.#gap.readAsFollower(change);
+      return;
+    }
     const nowMs = change.seenAtMs;
-    this.#kept ||= change.kept === true;
-    for (const key of change.doubted ?? []) this.#uncertain.add(`i/${key}`);
+    this.#gap.read(change);
     let wrote = false;
     for (const serviceId of this.#servicesOf(change)) {
       const local = this.#view.byId(serviceId);
@@ -119,25 +137,25 @@ export class Exporter {
       wrote = this.#log.remove(serviceRecordKey(ref), ref.proof, nowMs) || wrote;
     }
     if (!this.#log.ready) {
+      if (this.#isRestored && change.kept !== true) this.#log.setPartial(true);
       this.#log.markReady();
       wrote = true;
     }
-    wrote = this.#concludeAbsence(nowMs) || wrote;
+    wrote = this.#conclude(nowMs) || wrote;
     this.#noteWithheld();
     if (wrote) this.#log.notify();
   }
 
-  /** Derives the health of the export from the registry's condition. */
+  /** Takes the driver's condition. */
   condition(condition: RegistryCondition, nowMs: number): void {
-    this.#condition = condition;
-    if (!this.#writes) return;
-    const changed = this.#log.setHealth(
-      condition.state === 'answering'
-        ? { state: 'healthy', reason: '' }
-        : { state: 'unknown', reason: encodeHealthReason(condition.reason, condition.detail) },
-    );
-    const wrote = this.#concludeAbsence(nowMs);
-    if (changed || wrote) this.#log.notify();
+    this.#driverCondition = condition;
+    this.#gap.condition(condition);
+    this.review(nowMs);
+  }
+
+  /** Decides again about the records that the registry has not shown. */
+  review(nowMs: number): void {
+    if (this.#conclude(nowMs)) this.#log.notify();
   }
 
   /** Applies new rules. What they exclude gets a tombstone: a person has decided it. */
@@ -169,22 +187,54 @@ export class Exporter {
     this.#log.withhold(Math.max(0, this.#view.nativeInstances - exported));
   }
 
-  /**
-   * Removes the keys that the last process exported and the registry no longer shows. If the registry has kept its
-   * content since then, these instances have really left. Otherwise nobody knows, and the removal only claims absence.
-   */
-  #concludeAbsence(nowMs: number): boolean {
-    if (!this.#log.ready || this.#condition?.state !== 'answering') return false;
-    const unconfirmed = this.#log.unconfirmedKeys();
-    for (const key of unconfirmed) {
-      const isProven = this.#kept && !this.#uncertain.has(key);
-      this.#log.remove(key, isProven ? 'tombstone' : 'absence', nowMs, {
-        offeredTo: this.#audienceOf(key),
-        deregistered: true,
-      });
+  /** Removes what has left since an earlier process, and derives the export's health. Returns whether the log changed. */
+  #conclude(nowMs: number): boolean {
+    const log = this.#log;
+    const { revision } = log;
+    const mayRemove = this.#writes && log.ready && this.#driverCondition?.state === 'answering';
+    this.#updateCondition(mayRemove ? this.#removeUnconfirmed(nowMs) : 0);
+    const condition = this.#condition;
+    if (!this.#writes || condition === undefined) return false;
+    const isChanged = log.setHealth(
+      condition.state === 'answering'
+        ? { state: 'healthy', reason: '' }
+        : { state: 'unknown', reason: encodeHealthReason(condition.reason, condition.detail) },
+    );
+    return isChanged || log.revision !== revision;
+  }
+
+  /** Returns how many instances stay, because their owners may still register again. Services stay as long. */
+  #removeUnconfirmed(nowMs: number): number {
+    const gap = this.#gap;
+    const remove = (key: string): void => {
+      const offeredTo = this.#audienceOf(key);
+      this.#log.remove(key, gap.proofOf(key), nowMs, { offeredTo, deregistered: true });
+    };
+    let awaited = 0;
+    for (const key of this.#log.unconfirmedKeys()) {
+      if (!key.startsWith('i/')) continue;
+      if (gap.awaits(key)) awaited += 1;
+      else remove(key);
     }
-    this.#uncertain.clear();
-    return unconfirmed.length > 0;
+    if (gap.isOver) this.#log.setPartial(false);
+    if (awaited > 0) return awaited;
+    for (const key of this.#log.unconfirmedKeys()) remove(key);
+    gap.forgetProofs();
+    return 0;
+  }
+
+  #updateCondition(awaited: number): void {
+    const isPartial = this.#log.isPartial && !this.#gap.isOver;
+    const before = this.#condition;
+    let condition = this.#driverCondition;
+    if (condition?.state === 'answering' && (isPartial || awaited > 0)) {
+      const waiting = this.#gap.waitingFor(isPartial ? undefined : awaited);
+      if (before?.state === 'unknown' && before.detail === waiting.detail) return;
+      condition = waiting;
+    }
+    if (condition === undefined || condition === before) return;
+    this.#condition = condition;
+    this.#conditions.emit(condition);
   }
 
   /** Returns to whom a record is offered whose content is no longer known; `undefined` if nobody knows. */

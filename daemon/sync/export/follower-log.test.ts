@@ -11,6 +11,7 @@ import { LocalView } from '../local/local-view.ts';
 import { compileRules } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
 import { Exporter } from './exporter.ts';
+import { endedGap } from './start-gap.fixture.ts';
 import { FollowerLog, viewedWithinMs } from './follower-log.ts';
 import { nullStore, OfferingLog } from './offers.ts';
 
@@ -85,7 +86,12 @@ describe('a follower’s export log', () => {
 
   it('keeps what the leader exported last when it takes over, until its own view must show it', async () => {
     const { leader, follower, mirror, stream, clock } = await place();
-    const exporter = new Exporter(follower, new LocalView(), compileRules(defaultRules));
+    const exporter = new Exporter(
+      follower,
+      new LocalView(),
+      compileRules(defaultRules),
+      endedGap(),
+    );
     exporter.follow();
     exporter.condition({ state: 'answering' }, 0);
     leader.upsert('instance', 'i/s/old', Buffer.from('1'), 1);

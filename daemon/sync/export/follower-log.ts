@@ -2,6 +2,7 @@
 // revisions are the same, so that peers can switch between replicas without a snapshot. While the leader is silent
 // the log stays as it is, and its health is unknown.
 
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import type {
   ExportRecord,
   ImportSink,
@@ -11,6 +12,7 @@ import type {
   RemovalRecord,
 } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
+import { isLoss } from '../local/condition.ts';
 import type { ExportLog } from './export-log.ts';
 
 /**
@@ -87,6 +89,8 @@ export class FollowerLog implements ImportSink {
 
   snapshotEnd(position: Position, health: PeerHeartbeat['health']): void {
     if (!this.#follows() || this.#named === undefined) return;
+    // A leader has no content to send for the instances that it has been waiting for since its start.
+    this.#log.setPartial(isLoss(decodeHealthReason(health.reason).code ?? ''));
     this.#log.mirrorSnapshotEnd(this.#named, position.revision);
     this.#named = undefined;
     this.#isComplete = true;
@@ -109,6 +113,7 @@ export class FollowerLog implements ImportSink {
   heartbeat(beat: PeerHeartbeat): void {
     this.#forgetOld();
     if (!this.#follows()) return;
+    if (beat.health.state === 'healthy') this.#log.setPartial(false);
     if (beat.health.withheld !== undefined) this.#log.withhold(beat.health.withheld);
     const { unmeasured = [], canary } = beat.health;
     const isChanged = canary?.originTimeMs !== this.#log.health.canary?.originTimeMs;

@@ -23,6 +23,13 @@ export function isLoss(reason: string): boolean {
   return reason === 'waiting-for-owners' || reason === 'suspicious-loss';
 }
 
+/** Whether applications may have lost their registrations, or cannot renew them. */
+export function mayHaveEndedLeases(condition: RegistryCondition): boolean {
+  if (condition.state === 'answering') return false;
+  const { reason } = condition;
+  return isLoss(reason) || reason === 'unreachable' || reason === 'server-error';
+}
+
 /** Whether the registry gives no usable answer at all. */
 export function isAway(condition: RegistryCondition): boolean {
   return condition.state === 'unknown' && !isResponding(condition.reason);

@@ -45,6 +45,11 @@ export class ContinuityMarkers {
     if (exportRevision !== undefined) this.#put(revisionKey, String(exportRevision));
   }
 
+  /** After an outage, surviving markers no longer show that what is missing has left. That holds until the next `save`. */
+  revoke(): void {
+    this.#put(revisionKey, '0');
+  }
+
   #put(key: string, value: string): void {
     if (this.#stored.get(key) === value) return;
     this.#stored.set(key, value);

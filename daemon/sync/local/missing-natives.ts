@@ -22,6 +22,7 @@ interface Sources {
     readonly driver: Pick<RegistryDriver, 'builtIn'>;
   };
   readonly log: { has(key: string): boolean };
+  readonly exporter: { readonly awaitsEarlierExport: boolean };
 }
 
 /** The driver reports a new condition whenever the number changes. */
@@ -37,7 +38,9 @@ export function missingNatives(sources: Sources): MissingNatives | undefined {
   return cache.get(condition);
 }
 
-function count({ state: { view, driver, condition }, log }: Sources): MissingNatives {
+function count({ state: { view, driver, condition }, log, exporter }: Sources): MissingNatives {
+  // What has been missing since the start was never in the view.
+  if (exporter.awaitsEarlierExport) return { instances: 0, exported: 0, services: [] };
   if (driver.builtIn === undefined) {
     const told = condition.state === 'unknown' ? condition.missing?.instances : 0;
     const instances = Math.min(told ?? 0, view.nativeInstances);

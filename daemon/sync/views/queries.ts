@@ -10,6 +10,7 @@ import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
 import { lookupExport, lookupOffered } from '../export/lookup.ts';
+import type { Exporter } from '../export/exporter.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import { createAddressTrial } from '../measure/address-trial.ts';
@@ -59,6 +60,7 @@ export interface QueryDependencies extends CallSources {
   readonly store: Pick<Store, 'audit' | 'writeError'>;
   readonly clock: Clock;
   readonly role: { readonly name: SyncStatus['role']; readonly epoch: number };
+  readonly exporter: Exporter;
   readonly log: OfferingLog;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;

@@ -8,6 +8,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import type { TamperDetector } from '../apply/tamper-detector.ts';
 import type { WriteQueue } from '../apply/write-queue.ts';
+import type { Exporter } from '../export/exporter.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import { wantedOf } from '../export/unexported.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
@@ -32,6 +33,7 @@ export interface StatusSources {
   readonly state: SyncState;
   readonly plans: Plans;
   readonly log: OfferingLog;
+  readonly exporter: Pick<Exporter, 'awaitsEarlierExport'>;
   readonly consumerViews: ConsumerViews;
   readonly merges: Pick<Merges, 'list'>;
   readonly visibility: Pick<Visibility, 'list'>;

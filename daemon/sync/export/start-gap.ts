@@ -1,0 +1,100 @@
+// Nobody in this process has watched the registry before its start. So an exported instance that is missing may have left,
+// or the registry may have lost it. Its owner gets time to register again, unless the registry proves that it has left.
+
+import { instanceRecordKey, type RemovalProof } from '../../model/records.ts';
+import type { RegistryChange, RegistryCondition } from '../../registry/driver.ts';
+import type { Clock, Timer } from '../../support/clock.ts';
+import { isAway, mayHaveEndedLeases } from '../local/condition.ts';
+
+export class StartGap {
+  /** Runs when the owners have had their time. */
+  onEnd: (() => void) | undefined;
+  readonly #clock: Clock;
+  readonly #waitMs: number;
+  /** Whether the registry has provably kept its content since the last run. */
+  #kept = false;
+  #hadOutage = false;
+  /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
+  readonly #doubted = new Set<string>();
+  /** Records whose removal our own driver has proven, but the leader may not have exported. */
+  readonly #left = new Set<string>();
+  /** Runs only while the registry responds, because nobody can register otherwise. */
+  #countdown: { readonly timer: Timer; readonly endMs: number } | undefined;
+  #isOver = false;
+
+  constructor(clock: Clock, waitMs: number) {
+    this.#clock = clock;
+    this.#waitMs = waitMs;
+  }
+
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  doubt(keys: Iterable<string>): void {
+    for (const key of keys) this.#doubted.add(key);
+  }
+
+  /** Takes the proofs from a change that continues our own last run. */
+  read({ kept, doubted = [] }: RegistryChange): void {
+    this.#kept ||= kept === true && !this.#hadOutage;
+    this.doubt(doubted.map((key) => `i/${key}`));
+  }
+
+  /** A follower's markers prove nothing, because it may never have seen what the leader exported. */
+  readAsFollower({ removedInstances }: RegistryChange): void {
+    if (this.#isOver) return;
+    for (const ref of removedInstances) this.#left.add(instanceRecordKey(ref));
+  }
+
+  condition(condition: RegistryCondition): void {
+    this.#hadOutage ||= mayHaveEndedLeases(condition);
+    if (isAway(condition)) this.stop();
+    else if (!this.#isOver) {
+      this.#countdown ??= {
+        timer: this.#clock.after(this.#waitMs, () => this.end()),
+        endMs: this.#clock.monotonicMs() + this.#waitMs,
+      };
+    }
+  }
+
+  /** Returns the proof for the removal of a record that the registry has not shown. */
+  proofOf(key: string): RemovalProof {
+    return this.#kept && !this.#doubted.has(key) ? 'tombstone' : 'absence';
+  }
+
+  awaits(key: string): boolean {
+    return !this.#isOver && !this.#left.has(key) && this.proofOf(key) === 'absence';
+  }
+
+  /** Frees the memory of the proofs, once every record of the last run is confirmed or removed. */
+  forgetProofs(): void {
+    this.#kept = false;
+    this.#doubted.clear();
+  }
+
+  /** Returns the condition of a wait for this many instances, or for an unknown number. */
+  waitingFor(instances: number | undefined): Extract<RegistryCondition, { state: 'unknown' }> {
+    const leftMs = (this.#countdown?.endMs ?? 0) - this.#clock.monotonicMs();
+    const untilMs = Math.round(this.#clock.nowMs() + leftMs);
+    const isCounted = instances !== undefined;
+    return {
+      state: 'unknown',
+      reason: 'waiting-for-owners',
+      detail: `${isCounted ? `${instances} instances are` : 'instances may be'} missing since the start`,
+      missing: isCounted ? { instances, services: 0, untilMs } : { untilMs },
+    };
+  }
+
+  end(): void {
+    this.stop();
+    this.#isOver = true;
+    this.#left.clear();
+    this.onEnd?.();
+  }
+
+  stop(): void {
+    this.#countdown?.timer.cancel();
+    this.#countdown = undefined;
+  }
+}

@@ -1,0 +1,152 @@
+// A start is a gap in observation: what was exported before is waited for, unless the registry proves that it has left.
+
+import { expect, it } from 'vitest';
+import type { Instance } from '../../daemon/model/service.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
+import { MemoryDisk } from './memory-store.ts';
+import { service } from './one-engine.ts';
+import { ownersWaitMs, range, startReading } from './reading-engine.ts';
+
+type Site = Awaited<ReturnType<typeof startReading>>;
+
+async function diskWithTen(): Promise<MemoryDisk> {
+  const disk = new MemoryDisk();
+  const site = await startReading(disk);
+  await site.read(range(1, 10), 6_000);
+  await site.stop();
+  return disk;
+}
+
+/** Reads a registry that has lost its data, so that every registration is new. */
+async function readAnew({ feed, clock }: Site, instances: readonly Instance[], thenMs = 1_000) {
+  feed.seen({ services: [service], instances, registered: () => '1000' });
+  await clock.advanceAsync(thenMs);
+}
+
+/** Other sites conclude an absence only from a healthy export. */
+const healthOf = ({ engine }: Site): string => engine.exportSource.health.state;
+
+async function startFollower(disk: MemoryDisk) {
+  const changes = new Emitter();
+  const election = { isLeader: false, epoch: 2, onChange: changes.on };
+  const site = await startReading(disk, { election });
+  return {
+    ...site,
+    mirror({ engine: { exportSource: log } }: Site) {
+      site.engine.followerLog.snapshotBegin(log);
+      site.engine.followerLog.upsert([...log.records()], 0);
+      site.engine.followerLog.snapshotEnd(log, log.health);
+    },
+    lead() {
+      election.isLeader = true;
+      changes.emit();
+    },
+  };
+}
+
+it('waits for the slow applications after a reboot, until the last one is back', async () => {
+  const site = await startReading(await diskWithTen());
+  for (const back of [8, 9]) {
+    await readAnew(site, range(1, back));
+    expect(healthOf(site)).toBe('unknown');
+    expect(site.engine.status()).toMatchObject({
+      condition: { reason: 'waiting-for-owners', missing: { instances: 10 - back } },
+      nativeInstances: back,
+      missing: { instances: 0 },
+    });
+  }
+  await readAnew(site, range(1, 10));
+  expect([healthOf(site), site.engine.condition.state]).toEqual(['healthy', 'answering']);
+});
+
+it.each(['time', 'person'])('exports the rest as absent when a %s ends the wait', async (by) => {
+  const site = await startReading(await diskWithTen());
+  const { epoch, revision } = site.engine.exportSource;
+  const changes = () => site.engine.exportSource.since({ epoch, revision }, 10);
+  await readAnew(site, range(1, 9), ownersWaitMs - 1);
+  expect(changes()).toEqual([]);
+  await (by === 'time' ? site.clock.advanceAsync(1) : site.engine.stopWaiting());
+  expect(changes()).toMatchObject([{ key: 'i/s/10', proof: 'absence' }]);
+  expect(healthOf(site)).toBe('healthy');
+});
+
+it('waits at a registry that has no markers', async () => {
+  const site = await startReading(await diskWithTen());
+  site.feed.seen({ services: [service], instances: range(2, 10) });
+  expect(healthOf(site)).toBe('unknown');
+});
+
+it('waits only for what is newer than all surviving registrations', async () => {
+  const site = await startReading(await diskWithTen());
+  await site.read(range(2, 9), 1_000);
+  expect(site.proven()).toEqual(['i/s/1']);
+  expect(site.engine.condition).toMatchObject({ missing: { instances: 1 } });
+});
+
+it('waits despite the markers if the registry was away at the start, but only for what is missing', async () => {
+  for (const [first, health] of [
+    [2, 'unknown'],
+    [1, 'healthy'],
+  ] as const) {
+    const site = await startReading(await diskWithTen());
+    site.feed.failed({ reason: 'unreachable', detail: '', interrupts: true });
+    await site.read(range(first, 10), 1_000);
+    expect(healthOf(site)).toBe(health);
+  }
+});
+
+it('gives the owners their whole time after another outage', async () => {
+  const site = await startReading(await diskWithTen());
+  await readAnew(site, range(1, 8));
+  site.feed.failed({ reason: 'unreachable', detail: '', interrupts: true });
+  await site.clock.advanceAsync(ownersWaitMs);
+  await readAnew(site, range(1, 8), ownersWaitMs - 1);
+  expect(healthOf(site)).toBe('unknown');
+});
+
+it('waits again after a restart during a wait, whatever markers have survived', async () => {
+  const disk = await diskWithTen();
+  const first = await startReading(disk);
+  await readAnew(first, range(3, 10), 10_000);
+  await first.stop();
+  // At Nacos, the copies that the first run has written again look like the old ones.
+  const second = await startReading(disk);
+  await second.read(range(3, 10), 1_000);
+  expect([healthOf(second), second.proven()]).toEqual(['unknown', []]);
+});
+
+it('waits after a restore for what the backup does not know, unless the registry has kept its data', async () => {
+  const kept = await startReading(await diskWithTen(), { isRestored: true });
+  await kept.read(range(1, 12), 1_000);
+  const lost = await startReading(await diskWithTen(), { isRestored: true });
+  await readAnew(lost, range(1, 12));
+  expect([kept, lost].map(healthOf)).toEqual(['healthy', 'unknown']);
+  await lost.clock.advanceAsync(ownersWaitMs);
+  expect(healthOf(lost)).toBe('healthy');
+});
+
+it('goes on waiting at a new leader, which got no record of the missing instances', async () => {
+  const leader = await startReading(await diskWithTen());
+  await readAnew(leader, range(1, 8));
+  const disk = new MemoryDisk();
+  const follower = await startFollower(disk);
+  follower.mirror(leader);
+  await readAnew(follower, range(1, 8));
+  expect(follower.engine.condition).toMatchObject({ reason: 'waiting-for-owners' });
+  await follower.stop();
+
+  const next = await startFollower(disk);
+  await readAnew(next, range(1, 8));
+  next.lead();
+  await next.clock.advanceAsync(15_000);
+  expect(healthOf(next)).toBe('unknown');
+  await next.clock.advanceAsync(ownersWaitMs);
+  expect(healthOf(next)).toBe('healthy');
+});
+
+it('does not wait at a new leader for an instance that it has seen leaving', async () => {
+  const follower = await startFollower(await diskWithTen());
+  for (const last of [10, 9, 9]) await follower.read(range(1, last), 100);
+  follower.lead();
+  expect([healthOf(follower), follower.engine.exportSource.size]).toEqual(['healthy', 10]);
+});
