@@ -43,11 +43,11 @@ export class GatewayProcess {
       interrupt,
       spawn: () => this.#spawn(),
       stop: () => void this.ask((gateway) => gateway.stop()),
-      ended: (code, stderr) => {
+      ended: (code, stderr, signal) => {
         this.#run?.rpc.$close();
         if (interrupt.aborted) return undefined;
         options.logger.error(
-          { code, stderr },
+          { code, signal, stderr },
           'the gateway has ended with its calls, and is started again',
         );
         options.onEnded();

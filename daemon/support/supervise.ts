@@ -10,7 +10,11 @@ export interface Supervision {
   /** Asks the process to end. */
   stop(child: ChildProcess): void;
   /** Called after each run. Returns the wait before the next one, or `undefined` if there is to be none. */
-  ended(code: number, stderr: string): number | undefined | Promise<number | undefined>;
+  ended(
+    code: number,
+    stderr: string,
+    signal?: NodeJS.Signals,
+  ): number | undefined | Promise<number | undefined>;
   readonly interrupt: AbortSignal;
 }
 
@@ -20,15 +24,17 @@ const keptCharacters = 64 * 1024;
 export async function supervise(supervision: Supervision): Promise<number> {
   const { interrupt } = supervision;
   for (;;) {
-    const { code, stderr } = await runOnce(supervision);
-    const delayMs = await supervision.ended(code, stderr);
+    const { code, stderr, signal } = await runOnce(supervision);
+    const delayMs = await supervision.ended(code, stderr, signal);
     if (delayMs === undefined) return code;
     await setTimeout(delayMs, undefined, { signal: interrupt }).catch(() => undefined);
     if (interrupt.aborted) return code;
   }
 }
 
-function runOnce(supervision: Supervision): Promise<{ code: number; stderr: string }> {
+function runOnce(
+  supervision: Supervision,
+): Promise<{ code: number; stderr: string; signal: NodeJS.Signals | undefined }> {
   const { interrupt } = supervision;
   return new Promise((resolve) => {
     const child = supervision.spawn();
@@ -38,9 +44,9 @@ function runOnce(supervision: Supervision): Promise<{ code: number; stderr: stri
     const keep = (text: string): void => void (stderr = (stderr + text).slice(-keptCharacters));
     child.stderr?.setEncoding('utf8').on('data', keep);
     child.once('error', ({ message }) => keep(message));
-    child.once('close', (code) => {
+    child.once('close', (code, signal) => {
       interrupt.removeEventListener('abort', stop);
-      resolve({ code: code ?? exitCodes.failure, stderr });
+      resolve({ code: code ?? exitCodes.failure, stderr, signal: signal ?? undefined });
     });
   });
 }

@@ -55,6 +55,8 @@ export async function runHistory(
       ...Object.fromEntries(inherited),
       TMPDIR: '/run',
     },
+    // Cores are written there.
+    cwd: folder,
     stdio: ['pipe', 'ignore', 'pipe'],
   });
   const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);

@@ -1,9 +1,10 @@
 // Runs a real daemon in its own process, with the flags that a person would use.
 
 import { spawn, type ChildProcess } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import { createInterface } from 'node:readline';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
@@ -31,6 +32,8 @@ export interface DaemonOptions {
   readonly clock?: TestClock;
   /** Changes the command line, for example to run it on a host of `netns.ts`. */
   readonly wrap?: (command: readonly string[]) => readonly string[];
+  /** Called if it, or a process that it supervises, ends by a signal that the test did not send. By default, that fails the run. */
+  readonly onCrash?: (report: string) => void;
 }
 
 export interface LogLine {
@@ -50,6 +53,8 @@ export interface TestDaemon {
   /** Resolves with its exit code, or null if a signal ended it. */
   readonly exited: Promise<number | null>;
   signal(name: NodeJS.Signals): void;
+  /** Announces a signal that the test sends in another way than by `signal` or `stop`. */
+  expectSignal(name: NodeJS.Signals): void;
   /** Stops it like a service manager. Returns its exit code, or null if a signal ended it. */
   stop(signal?: NodeJS.Signals): Promise<number | null>;
 }
@@ -91,7 +96,22 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
   });
   const log: LogLine[] = [];
   const noise: string[] = [];
-  collect(child, log, noise);
+  const lastWords = (): string =>
+    [...log.slice(-10).map((line) => JSON.stringify(line)), ...noise.slice(-30)].join('\n');
+  const sent = new Set<NodeJS.Signals>();
+  const send = (signal: NodeJS.Signals): void => {
+    sent.add(signal);
+    child.kill(signal);
+  };
+  const reportCrash = (who: string, signal: string): void =>
+    (options.onCrash ?? failRun)(`${who} ended by ${signal}. ${keepCore(child)}\n${lastWords()}`);
+  collect(child, noise, (line) => {
+    log.push(line);
+    if (isCrashOfChild(line)) reportCrash(`a child of the daemon ${node}`, String(line.signal));
+  });
+  child.once('exit', (_, signal) => {
+    if (signal !== null && !sent.has(signal)) reportCrash(`the daemon ${node}`, signal);
+  });
   const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
   let gone = false;
   void exited.then(() => (gone = true));
@@ -99,16 +119,15 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     () => log.find(({ msg }) => msg === 'ready') ?? (gone ? 'gone' : undefined),
     90_000,
   ).catch(() => undefined);
-  const lastWords = (): string =>
-    [...log.slice(-10).map((line) => JSON.stringify(line)), ...noise.slice(-30)].join('\n');
+
   if (ready === undefined || ready === 'gone') {
-    child.kill('SIGKILL');
+    send('SIGKILL');
     throw new Error(`the daemon of ${options.cluster} did not start:\n${lastWords()}`);
   }
   // Otherwise, a test only sees that it no longer answers.
-  child.once('close', (code, signal) => {
-    if (code === 0 || signal === 'SIGKILL' || signal === 'SIGTERM') return;
-    console.error(`the daemon ${node} ended with ${code ?? signal}:\n${lastWords()}`);
+  child.once('close', (code) => {
+    if (code === 0 || code === null) return;
+    console.error(`the daemon ${node} ended with ${code}:\n${lastWords()}`);
   });
   return {
     pid: child.pid ?? 0,
@@ -119,27 +138,51 @@ export async function startDaemon(options: DaemonOptions): Promise<TestDaemon> {
     dataDir,
     log,
     exited,
+    expectSignal: (name) => void sent.add(name),
     signal(name) {
-      child.kill(name);
+      send(name);
       if (name === 'SIGSTOP' || name === 'SIGCONT')
         clock.setFrozen(child.pid ?? 0, name === 'SIGSTOP');
     },
     async stop(signal = 'SIGTERM') {
-      if (signal === 'SIGKILL') child.kill(signal);
+      if (signal === 'SIGKILL') send(signal);
       else if (process.platform === 'win32')
-        await requestShutdown(dataDir).catch(() => child.kill());
+        await requestShutdown(dataDir).catch(() => send('SIGTERM'));
       else {
-        child.kill(signal);
+        send(signal);
         // A process that was paused with SIGSTOP must continue before it can end.
         child.kill('SIGCONT');
       }
-      const patience = setTimeout(() => child.kill('SIGKILL'), 20_000);
+      const patience = setTimeout(() => send('SIGKILL'), 20_000);
       const code = await exited;
       clearTimeout(patience);
       if (options.dataDir === undefined) await rm(dataDir, { recursive: true, force: true });
       return code;
     },
   };
+}
+
+/** Nobody may be waiting for the daemon, so the error is left uncaught. */
+function failRun(report: string): void {
+  queueMicrotask(() => {
+    throw new Error(report);
+  });
+}
+
+/** A daemon kills a child that hangs, and so do tests. */
+function isCrashOfChild({ level, signal }: LogLine): boolean {
+  return level === 'error' && typeof signal === 'string' && signal !== 'SIGKILL';
+}
+
+/** Moves a core out of the working directory, where the next one would replace it. Returns where to look. */
+function keepCore({ pid }: ChildProcess): string {
+  const core = [`core.${pid}`, 'core'].find((name) => existsSync(name));
+  if (core === undefined) return 'If there is a core, it is where the system collects them.';
+  const folder = resolvePath('dist', 'cores');
+  const kept = join(folder, `core.${pid}.${Date.now()}`);
+  mkdirSync(folder, { recursive: true });
+  renameSync(core, kept);
+  return `Its core is ${kept}.`;
 }
 
 /** Windows has no signal that asks a process to stop, so the tray does the same. */
@@ -152,12 +195,12 @@ async function requestShutdown(dataDir: string): Promise<void> {
   }
 }
 
-function collect(child: ChildProcess, log: LogLine[], noise: string[]): void {
+function collect(child: ChildProcess, noise: string[], onLine: (line: LogLine) => void): void {
   for (const stream of [child.stdout, child.stderr]) {
     if (stream === null) continue;
     createInterface({ input: stream }).on('line', (line) => {
       try {
-        log.push(JSON.parse(line) as LogLine);
+        onLine(JSON.parse(line) as LogLine);
       } catch {
         // A stack trace or a warning from Node, for the error message.
         noise.push(line);

@@ -63,7 +63,7 @@ export class SecondDaemon {
         const timer = clock.after(stopTimeoutMs, () => child.kill('SIGKILL'));
         child.once('close', () => timer.cancel());
       },
-      ended: (code, stderr) => this.#afterExit(code, stderr),
+      ended: (code, stderr, signal) => this.#afterExit(code, stderr, signal),
     });
   }
 
@@ -144,15 +144,19 @@ export class SecondDaemon {
   }
 
   /** Whatever has ended it, it starts again: the move needs it, and a person may correct its settings meanwhile. */
-  #afterExit(code: number, stderr: string): number | undefined {
-    if (this.#interrupt.signal.aborted || this.#isLeaving) return undefined;
+  #afterExit(code: number, stderr: string, signal?: NodeJS.Signals): number | undefined {
+    const isWanted = this.#interrupt.signal.aborted || this.#isLeaving;
+    if (isWanted && signal === undefined) return undefined;
     const lastWords = code === 0 || code === 1 ? [] : stderr.trim().split('\n').slice(-2);
     this.#isAnswering = false;
     this.#worstCondition = undefined;
-    this.#problem = lastWords.join(' ').slice(0, 1_000) || `exit code ${code}`;
+    this.#problem = lastWords.join(' ').slice(0, 1_000) || (signal ?? `exit code ${code}`);
     this.#context
       .loggerOf('move')
-      .error({ code, stderr: stderr.slice(-2_000) }, `the daemon of ${this.site} has ended`);
-    return this.#waits.nextMs();
+      .error(
+        { code, signal, stderr: stderr.slice(-2_000) },
+        `the daemon of ${this.site} has ended`,
+      );
+    return isWanted ? undefined : this.#waits.nextMs();
   }
 }

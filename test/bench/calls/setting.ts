@@ -69,7 +69,12 @@ export async function startSetting(
       settings,
     });
     // A gateway outlives a daemon that is killed.
-    if (context.nodeFlags.length === 0) stack.defer(() => killTree(site.daemon.pid));
+    if (context.nodeFlags.length === 0) {
+      stack.defer(() => {
+        site.daemon.expectSignal('SIGKILL');
+        killTree(site.daemon.pid);
+      });
+    }
     return site;
   };
   const rule = { match: { service: serviceName }, action: 'include' };

@@ -21,6 +21,12 @@ const filters = {
 };
 type Processes = keyof typeof filters;
 
+/** Returns the variables that `faketime` would set. As the daemon's parent, it would hide the signal that ends it. */
+function fakedTime(offset: string): readonly string[] {
+  const library = execFileSync('faketime', ['-m', '-f', offset, 'printenv', 'LD_PRELOAD']);
+  return [`LD_PRELOAD=${String(library).trim()}`, `FAKETIME=${offset}`];
+}
+
 export class RealMachine {
   readonly name: string;
   readonly syncer: Console;
@@ -34,7 +40,7 @@ export class RealMachine {
   /** For the next start, as faketime takes it. */
   clockOffset: string | undefined;
   /** Called if the daemon does not start, or ends although nobody has asked for that. */
-  onCrash: (reason: string) => void = () => undefined;
+  onCrash: (reason: string, hadStarted: boolean) => void = () => undefined;
   readonly #disk: string;
   readonly #recorder: Recorder;
   readonly #logs: (readonly LogLine[])[] = [];
@@ -68,7 +74,7 @@ export class RealMachine {
   async start(): Promise<void> {
     if (this.isStarted) return;
     const { name, program, clockOffset, syncer } = this;
-    const faked = clockOffset === undefined ? [] : ['faketime', '-m', '-f', clockOffset];
+    const faked = clockOffset === undefined ? [] : ['env', ...fakedTime(clockOffset)];
     const shown = [...Object.entries(this.env).map((entry) => entry.join('=')), ...faked, 'syncer'];
     const version = program === syncerProgram ? '' : '  # the last release';
     this.#say(`${shown.join(' ')} daemon --config syncer.yaml --data-dir data &${version}`);
@@ -84,16 +90,17 @@ export class RealMachine {
         dataDir: syncer.dataDir,
         env: { XDG_STATE_HOME: this.#disk, FAKETIME_DONT_FAKE_MONOTONIC: '1', ...this.env },
         wrap: () => this.host.wrap(command),
+        onCrash: (detail) => this.#recorder.fail({ kind: 'crash:signal', sites: [], detail }),
       });
       this.#daemon = daemon;
       this.#logs.push(daemon.log);
       void daemon.exited.then((code) => {
         this.#daemon = undefined;
         if (!this.#mayEnd)
-          this.onCrash(`it ended with ${code}: ${JSON.stringify(daemon.log.at(-1))}`);
+          this.onCrash(`it ended with ${code}: ${JSON.stringify(daemon.log.at(-1))}`, true);
       });
     } catch (error) {
-      this.onCrash(String(error));
+      this.onCrash(String(error), false);
     }
   }
 
@@ -116,6 +123,7 @@ export class RealMachine {
 
   async kill(which?: Processes): Promise<void> {
     await this.endBy(() => {
+      this.#daemon?.expectSignal('SIGKILL');
       this.signal('KILL', which);
       return true;
     });

@@ -89,13 +89,13 @@ export class Pool {
     );
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
     if (site.isReleased) machine.program = releasedProgram(second);
-    machine.onCrash = (reason) => {
+    machine.onCrash = (reason, hadStarted) => {
       const modelled = site.machines.find((one) => one.name === name);
       if (modelled !== undefined) modelled.state = 'stopped';
       site.recent.outage = true;
       this.recorder.say(`${name}: the daemon has ended`);
       // A daemon may refuse to start on a full disk.
-      if (modelled?.faults.includes('full-disk') === true) return;
+      if (!hadStarted && modelled?.faults.includes('full-disk') === true) return;
       this.recorder.fail({ kind: 'crash:daemon', sites: [site.id], detail: `${name}: ${reason}` });
     };
     this.machines.set(name, machine);
