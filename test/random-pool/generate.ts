@@ -168,7 +168,7 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
     };
   });
   const hasCalls = isClosed && chance(0.5);
-  const mayCall = ({ isReleased, isUninvited }: SiteLayout): boolean =>
-    hasCalls && isReleased !== true && isUninvited !== true && chance(0.9);
+  const mayCall = ({ isUninvited }: SiteLayout): boolean =>
+    hasCalls && isUninvited !== true && chance(0.9);
   return { isClosed, sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)) };
 }

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { internetUnavailable } from '../support/internet.ts';
 import { missingCommand } from '../support/missing.ts';
-import { releasedProgram, second } from '../support/released-program.ts';
+import { releasedProgram, third } from '../support/released-program.ts';
 import { squidUnavailable } from '../support/squid.ts';
 import type { History, Result } from './history.ts';
 
@@ -36,7 +36,7 @@ export async function runHistory(
   awaitedKind = '',
 ): Promise<Result> {
   // Building it may need the network.
-  if (history.sites.some(({ isReleased }) => isReleased)) releasedProgram(second);
+  if (history.sites.some(({ isReleased }) => isReleased)) releasedProgram(third);
   const folder = path.join(outputFolder, name);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });

@@ -13,6 +13,8 @@ const first = '141988c268c3880b9c4649588fad444e0b5e2d28';
 export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
 /** Version 0.2.0. */
 export const second = 'bf47725027a835835675a31a7346593eaa8569cd';
+/** Version 0.3.0. */
+export const third = '5397331963bd21e84ca46bc8b304ec7fe4a2ba09';
 
 /** Packages of the releases that this checkout lacks, or has in another major version. */
 const ownPackages = ['better-sqlite3', 'prom-client'];

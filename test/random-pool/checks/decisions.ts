@@ -22,7 +22,7 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
   // A replica learns from the others, and commands only go to the first daemon of a move.
   const isInformed = hasReplicas(site) ? isHealthy(site) && isMember(site) : registry === site.name;
   if (view.state === undefined || !isInformed) return [];
-  if (site.hasReleasedMove === true && registry !== site.id) return [];
+
   const [state, rules, tokens] = await Promise.all([
     syncer.read('getState', { strict: true }),
     syncer.read('getRules', {}),
@@ -65,12 +65,11 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
     const isExpelled = isMember(site) && other.expulsion?.knownAt.includes(site.id) === true;
     if (isExpelled && state.pool?.expelled.includes(name) !== true) undone('expulsion');
     const isWitness = (one: Site): boolean =>
-      !one.isReleased &&
       hasHeardAbsence(model, one, other) &&
       state.peers?.peers.some(
         ({ cluster, link }) => cluster === one.name && link === 'connected',
       ) === true;
-    const canBeTold = (peer?.copies ?? 0) > 0 && !site.isReleased && site.recent.clockJump !== true;
+    const canBeTold = (peer?.copies ?? 0) > 0 && site.recent.clockJump !== true;
     const knowsAbsence =
       hasHeardAbsence(model, site, other) || (canBeTold && model.sites.some(isWitness));
     if (knowsAbsence && peer?.awayUntilMs === undefined) undone('absence');

@@ -133,7 +133,6 @@ async function againstMove(
   pool: Pool,
   { site, registry, found }: View,
 ): Promise<readonly Contradiction[]> {
-  // Version 0.2.0 does not compare the copies of third sites.
   if (site.movingTo === undefined || registry !== site.name) return [];
   const atNew = await pool.registry(site.movingTo).find();
   const left = pool.model.instances.find(({ endpoint, state, status, registry: home }) => {
@@ -143,7 +142,7 @@ async function againstMove(
     return (
       state === 'running' &&
       status === 'UP' &&
-      (home === registry || (!site.isReleased && isAtOld === true && isAtNew === false))
+      (home === registry || (isAtOld === true && isAtNew === false))
     );
   });
   if (left === undefined) return [];

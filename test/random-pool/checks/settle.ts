@@ -44,10 +44,7 @@ export class Settler {
   }
 
   async checkReplicas(): Promise<void> {
-    // In the last release, a follower answers from what it knows itself.
-    const sites = this.#pool.model.sites.filter(
-      (site) => hasReplicas(site) && isMember(site) && !site.isReleased,
-    );
+    const sites = this.#pool.model.sites.filter((site) => hasReplicas(site) && isMember(site));
     await this.#until(sitePatienceMs, (views) =>
       each(sites, (site) => disagreements(views.filter((view) => view.site === site))),
     );
@@ -161,14 +158,6 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     const isAboutOutsider = other
       ? other.membership !== 'member'
       : code === 'pool-key-mismatch' && !sites.every(isMember);
-    // The last release has no other way to show a pause of both directions.
-    const isAboutPause =
-      site.isReleased &&
-      text.includes('has paused the export') &&
-      other?.decisions.some(({ pausedBoth = [] }) => pausedBoth.length > 0) === true;
-    // The last release takes the check for an RPC port, which follows a failed join, for a wrong key.
-    const isAboutProbe =
-      site.isReleased && code === 'pool-key-mismatch' && text.includes('is not encrypted');
     const isAboutCalls =
       code.startsWith('calls-') &&
       other !== undefined &&
@@ -176,7 +165,7 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     // It repeats a condition of the second daemon, which is judged there.
     const isRepeated =
       code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
-    if (!isAboutOutsider && !isAboutPause && !isAboutProbe && !isAboutCalls && !isRepeated)
+    if (!isAboutOutsider && !isAboutCalls && !isRepeated)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;

@@ -69,20 +69,18 @@ export function barriersBetween(
   registry: string,
 ): Readonly<Record<Barrier, Answer>> {
   const { service, registry: home } = instance;
-  /** What is decided against a site holds for its successor, unless the last release is involved. */
-  const against = (listed: readonly string[], name: string, named: Site, by: Site): Answer => {
-    const answer = names(listed, name, named);
-    return answer === 'maybe' && !by.isReleased && named.hasReleasedMove !== true ? 'yes' : answer;
-  };
-  const decided = (by: Site, at: string, answerOf: (decisions: Decisions) => Answer): Answer =>
-    by.hasReleasedMove === true && at !== by.id ? 'maybe' : agreed(by.decisions.map(answerOf));
+  /** What is decided against a site holds for its successor. */
+  const against = (listed: readonly string[], name: string, named: Site): Answer =>
+    names(listed, name, named) === 'no' ? 'no' : 'yes';
+  const decided = (by: Site, answerOf: (decisions: Decisions) => Answer): Answer =>
+    agreed(by.decisions.map(answerOf));
   const withholds = ({ exports }: Decisions): Answer => {
     const rule = exports.find(({ match }) => match.service === service);
     if (rule === undefined) return 'no';
     if (origin === site) return 'maybe';
     if (rule.action === 'exclude') return 'yes';
     if (rule.to !== undefined) return opposite[names(rule.to, registry, site)];
-    return against(rule.except ?? [], registry, site, origin);
+    return against(rule.except ?? [], registry, site);
   };
   const refuses = ({ imports }: Decisions): Answer => {
     const rules = imports.filter(({ match }) => match.service === service);
@@ -90,23 +88,17 @@ export function barriersBetween(
       rules.map(({ match }) => match.cluster!),
       home,
       origin,
-      site,
     );
   };
   const pauses = ({ paused }: Decisions): Answer => {
-    if (!paused.includes(allSites)) return against(paused, home, origin, site);
+    if (!paused.includes(allSites)) return against(paused, home, origin);
     return origin === site ? 'maybe' : 'yes';
   };
   const sendsNothing = ({ pausedBoth = [] }: Decisions): Answer => {
-    const answer = pausedBoth.includes(allSites)
-      ? 'yes'
-      : against(pausedBoth, registry, site, origin);
+    const answer = pausedBoth.includes(allSites) ? 'yes' : against(pausedBoth, registry, site);
     // What the other site had received before, it may write at any time.
     const isCertain =
-      instance.unsentTo?.includes(site.id) === true &&
-      !origin.isReleased &&
-      !origin.wasRestored &&
-      origin !== site;
+      instance.unsentTo?.includes(site.id) === true && !origin.wasRestored && origin !== site;
     return answer === 'yes' && !isCertain ? 'maybe' : answer;
   };
   const withdraws = ({ isWithdrawn }: Decisions): Answer => {
@@ -114,11 +106,11 @@ export function barriersBetween(
     return registry === site.name ? 'yes' : 'maybe';
   };
   return {
-    'export-rule': decided(origin, home, withholds),
-    'import-rule': decided(site, registry, refuses),
-    pause: decided(site, registry, pauses),
-    'export-pause': decided(origin, home, sendsNothing),
-    withdrawal: agreed(site.decisions.map(withdraws)),
+    'export-rule': decided(origin, withholds),
+    'import-rule': decided(site, refuses),
+    pause: decided(site, pauses),
+    'export-pause': decided(origin, sendsNothing),
+    withdrawal: decided(site, withdraws),
     membership: any([locksOut(origin, site), locksOut(site, origin)]),
   };
 }

@@ -70,8 +70,6 @@ export interface Site {
   /** The name of a machine, as last seen. */
   leader: string;
   isReleased: boolean;
-  /** The last release has started a move, whose two daemons have rules and pauses of their own. */
-  hasReleasedMove?: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
   membership: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
@@ -166,8 +164,7 @@ export function addInstance({ instances, sites }: Model, site: Site, service: st
   });
 }
 
-export const isExportPaused = ({ decisions, isReleased }: Site, { name }: Site): boolean =>
-  !isReleased &&
+export const isExportPaused = ({ decisions }: Site, { name }: Site): boolean =>
   decisions.every(
     ({ pausedBoth = [] }) => pausedBoth.includes(allSites) || pausedBoth.includes(name),
   );
@@ -217,10 +214,6 @@ export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean
 
 export const isHealthy = (site: Site): boolean =>
   !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
-
-/** In the last release, an edge cannot follow a hub that changes, and a hub does not know an edge after its move. */
-export const canFollowChanges = ({ sites }: Model): boolean =>
-  !sites.some(isEdge) || !sites.some(({ isReleased }) => isReleased);
 
 /** Oldest first. */
 export const runningAt = ({ instances }: Model, { id }: Site): readonly Instance[] =>

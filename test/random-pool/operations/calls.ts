@@ -26,9 +26,7 @@ import { changeRules } from './rules.ts';
 
 type List = 'requested' | 'allowed';
 
-/** The last release cannot read these settings, and the two daemons of a move that it has started share none. */
-const knowsCalls = ({ model, site }: Place): boolean =>
-  model.isClosed && isMember(site) && !site.isReleased && site.hasReleasedMove !== true;
+const knowsCalls = ({ model, site }: Place): boolean => model.isClosed && isMember(site);
 
 const sitesIn = ({ decisions }: Site, list: List): readonly string[] => [
   ...new Set(decisions.flatMap((one) => one[list]).map(({ site }) => site)),

@@ -55,7 +55,7 @@ export const decisions: Operations = {
       decide(target.site, isCertain, adding('paused', pausedBy(target))),
   },
   'pause-both': {
-    choices: (place) => when(!place.site.isReleased, pausable(place)),
+    choices: pausable,
     run: (target) =>
       outcomeOf(target.syncer.run(naming('pause --direction both', pausedBy(target)))),
     apply(target, isCertain) {
@@ -100,11 +100,7 @@ export const decisions: Operations = {
   // Nothing changes in the model: no copy may be removed, and all have their status again once the site is back.
   quarantine: {
     requests: ['quarantine'],
-    choices: (place) =>
-      when(
-        !place.site.isReleased,
-        others(place, ({ machines }) => !machines.some(isRunning)),
-      ),
+    choices: (place) => others(place, ({ machines }) => !machines.some(isRunning)),
     run: ({ syncer, other }) => outcomeOf(syncer.run(`quarantine ${other.name}`)),
   },
   // These three change nothing in the model: only the removals of instances that have ended may ever wait.

@@ -1,7 +1,6 @@
 // What goes wrong with machines, networks and registries. A fault lasts until `repair`, or until the pool recovers.
 
 import {
-  canFollowChanges,
   decide,
   endFaults,
   hasFault,
@@ -92,8 +91,7 @@ export const faults: Operations = {
   },
   'new-address': {
     // The members of etcd need fixed addresses.
-    choices: ({ model, site }) =>
-      when(isEdge(site) || (!hasReplicas(site) && canFollowChanges(model))),
+    choices: ({ site }) => when(isEdge(site) || !hasReplicas(site)),
     async run({ pool, site, real }) {
       const { router } = pool.routers.get(site.id) ?? {};
       if (router !== undefined) {
@@ -150,13 +148,8 @@ export const faults: Operations = {
       const { model, site } = place;
       // Somebody has to admit it again. The data directory is also all that there is of the new site of a move.
       const hasInviter = model.sites.some((other) => other !== site && isMember(other));
-      const canReturn = isEdge(site) || hasReplicas(site) || canFollowChanges(model);
       return when(
-        canLoseData(place) &&
-          isMember(site) &&
-          hasInviter &&
-          canReturn &&
-          site.movingTo === undefined,
+        canLoseData(place) && isMember(site) && hasInviter && site.movingTo === undefined,
       );
     },
     async run({ real }) {

@@ -1,7 +1,7 @@
 // An operator stops, restarts, upgrades and backs up a syncer.
 
 import { syncerProgram } from '../../support/syncer-program.ts';
-import { hasReplicas, isEdge, isHealthy, isRunning } from '../model/model.ts';
+import { hasReplicas, isHealthy, isRunning } from '../model/model.ts';
 import {
   outage,
   when,
@@ -34,10 +34,8 @@ export const maintenance: Operations = {
   'leave-for': {
     run: (target) => leave(target, 'leave --for 2h'),
     apply(target, isCertain) {
-      const { model, site, machine } = target;
+      const { site, machine } = target;
       site.recent.absence = true;
-      // Version 0.2.0 closes its links before its goodbye has gone through them.
-      if (site.isReleased && model.sites.some(isEdge)) outage(target);
       // A replica does not speak for its site, and one that is cut off tells nobody.
       if (!isCertain || hasReplicas(site) || !isHealthy(site)) stopped(target);
       else machine.state = 'away';

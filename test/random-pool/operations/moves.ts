@@ -2,7 +2,6 @@
 
 import {
   addInstance,
-  canFollowChanges,
   changeIdentity,
   commonService,
   decide,
@@ -64,7 +63,6 @@ export const moves: Operations = {
     },
     apply({ site }, hasBegun) {
       if (hasBegun) site.movingTo = nextName(site);
-      if (site.isReleased) site.hasReleasedMove = true;
       site.names.push(nextName(site));
       changeIdentity(site);
     },
@@ -91,8 +89,7 @@ export const moves: Operations = {
   'finish-move': {
     requests: ['finishMove'],
     weight: 12,
-    choices: ({ model, site }) =>
-      when(isAllAt(site, site.movingTo) && isExporting(site) && canFollowChanges(model)),
+    choices: ({ site }) => when(isAllAt(site, site.movingTo) && isExporting(site)),
     run: (target) => end(target, 'finish'),
     apply({ site }) {
       Object.assign(site, { name: site.movingTo, movingTo: undefined });

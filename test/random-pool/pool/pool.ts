@@ -3,7 +3,7 @@
 
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import { createInternet, type Router } from '../../support/internet.ts';
-import { releasedProgram, second } from '../../support/released-program.ts';
+import { releasedProgram, third } from '../../support/released-program.ts';
 import { startSquid } from '../../support/squid.ts';
 import { endFaults, isEdge, isRunning, providers, type Model, type Site } from '../model/model.ts';
 import { KnownPorts } from './callers.ts';
@@ -88,7 +88,7 @@ export class Pool {
       `iptables -t nat -A OUTPUT -d ${providers.host} -j DNAT --to ${this.internet.ownAddress}`,
     );
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
-    if (site.isReleased) machine.program = releasedProgram(second);
+    if (site.isReleased) machine.program = releasedProgram(third);
     machine.onCrash = (reason, hadStarted) => {
       const modelled = site.machines.find((one) => one.name === name);
       if (modelled !== undefined) modelled.state = 'stopped';
