@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
+import type { OpenLink } from '../../mesh/directory/types.ts';
 import type { InstanceRow, SyncStatus } from '../../sync/types.ts';
 import { assessImpact, type ImpactSources } from './impact.ts';
 import { instanceRow, peerStatus, syncStatus } from './samples.fixture.ts';
@@ -45,6 +46,14 @@ describe('if shanghai fails', () => {
     expect(services).toMatchObject([
       { name: 'camera', outcome: 'uncertain', remainingAt: ['edge'] },
     ]);
+  });
+
+  it('an edge lists what is behind it, also of a site that has been away since its start', async () => {
+    const uplink = { site: 'shanghai', direction: 'out' } as OpenLink;
+    const links = { dialsOut: true, links: [uplink], sites: new Map(), failures: [] };
+    const { directory } = directoryWith({ admitted: ['shanghai', 'silent'], links });
+    const { services } = await ask({ ...sourcesOf(['camera silent kept']), sites: directory });
+    expect(services).toMatchObject([{ name: 'camera', outcome: 'uncertain' }]);
   });
 
   it.each([

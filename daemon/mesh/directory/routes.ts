@@ -18,6 +18,7 @@ export function routesFrom(own: string, links: RoutingStatus | undefined) {
       dialsOut: links && (linked?.dialsOut ?? all(({ info }) => info.dialsOut === true)),
       isLinked: linked !== undefined,
       relays: relay === undefined ? [] : onLinks[0] === relay ? onLinks : [relay],
+      ...(via === undefined && { isUnknown: true }),
       isDirect: via === 'pull' && relay === undefined && !isTunnelled,
       isOlder: all(({ info }) => info.hasLinks !== true),
       refusesRelay:
@@ -40,10 +41,17 @@ export function refusingRelays({ sites }: Routes): readonly string[] {
 
 /** Returns the sites whose export comes through `relay`, and those of them for which no other relay is known. */
 export function reachedThrough(
-  { sites }: Routes,
+  { sites, dialsOut, uplink }: Routes,
   relay: string,
 ): Record<'through' | 'only', readonly string[]> {
-  const through = [...sites].flatMap(([name, { relays }]) => (relays.includes(relay) ? name : []));
+  // An edge reaches all sites through its hub, also those that have been away since its start.
+  const mayBeHub =
+    uplink === undefined ? sites.get(relay)?.dialsOut === false : uplink.site === relay;
+  const isBehind = ({ relays, isUnknown }: SiteRoute): boolean =>
+    relays.includes(relay) || (isUnknown === true && dialsOut === true && mayBeHub);
+  const through = [...sites].flatMap(([name, route]) =>
+    name !== relay && isBehind(route) ? name : [],
+  );
   // A site that we only reach through that relay may be out of our reach without it.
   const hasSpare = [...sites].some(
     ([name, route]) =>

@@ -49,6 +49,8 @@ export interface SiteRoute {
   readonly isLinked: boolean;
   /** The relays through which its export last came, the nearest first. */
   readonly relays: readonly string[];
+  /** Whether its export has not come since the start, so that `relays` says nothing. */
+  readonly isUnknown?: boolean;
   /** Whether its export comes over a connection to its own address. */
   readonly isDirect: boolean;
   /** In a closed pool: whether its version has no links, and can only be reached at its address. */
