@@ -308,6 +308,7 @@ export const errorTable = {
   'move.no-target': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'move.no-site': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'move.name-taken': { grpc: 'ALREADY_EXISTS', exit: 'failure' },
+  'move.needs-one-syncer': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.replicas': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.no-pool': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.no-registry': { grpc: 'UNAVAILABLE', exit: 'unavailable' },

@@ -101,11 +101,13 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     }),
     getReplicaSetup: serve.unary(() => backend.guide.setup()),
     inviteReplicas: serve.unary(async (request, _signal, by) => {
+      requireNoSecondDaemon(backend);
       const invitations = await backend.guide.invite(request);
       audit(backend, by, 'invited', because('invited-replicas'));
       return invitations;
     }),
     switchToCluster: serve.unary(async (_request, _signal, by) => {
+      requireNoSecondDaemon(backend);
       const reason = await storage.flush();
       if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
       await backend.guide.switchMode();
@@ -118,6 +120,12 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       return outcome;
     }),
   } satisfies Partial<ControlServiceServer>;
+}
+
+/** Only a single syncer can run the second daemon of a move, and share its decisions with it. */
+function requireNoSecondDaemon({ moves }: ControlBackend): void {
+  const second = moves.secondDaemon();
+  if (second !== undefined) throw new SyncerError('move.needs-one-syncer', { to: second.site });
 }
 
 function absenceOf(forMs: number | undefined): number | undefined {
