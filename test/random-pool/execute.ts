@@ -20,10 +20,12 @@ import { operations, recovery, targetOf } from './operations/index.ts';
 import type { Operation, Target } from './operations/operation.ts';
 import type { Pool } from './pool/pool.ts';
 import { Inconclusive, setUp } from './pool/set-up.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 interface Running {
   readonly operation: Operation;
   readonly target: Target;
+  readonly mustBeRefused: boolean;
 }
 
 const watchEveryMs = 500;
@@ -37,6 +39,7 @@ const noticeMs = 6_000;
 export class Execution {
   /** How many steps have begun. */
   steps = 0;
+  readonly stopwatch = new Stopwatch();
   readonly pairs: (readonly string[])[] = [];
   readonly #pool: Pool;
   readonly #writes: WriteChecker;
@@ -53,7 +56,7 @@ export class Execution {
   }
 
   /** Goes on after a failed check, unless the pool does not recover. */
-  async run(steps: readonly Step[]): Promise<void> {
+  async run(steps: readonly Step[], forMs = Infinity): Promise<void> {
     const pool = this.#pool;
     // Joining restarts the daemons.
     for (const site of pool.model.sites) site.recent.outage = true;
@@ -62,7 +65,9 @@ export class Execution {
     if (!(await this.#settler.recover())) return;
     this.#recovered();
     for (const machine of pool.machines.values()) machine.backUp();
+    this.stopwatch.begin('steps');
     for (const step of steps) {
+      if (performance.now() > forMs) break;
       if (step.do !== recovery) await this.#begin(step);
       else if (!(await this.#recover())) return;
       this.steps += 1;
@@ -81,24 +86,33 @@ export class Execution {
           ({ id }) => id === step.at || id === step.other,
         ),
     );
-    await wait(step.afterMs ?? 0);
+    await this.#pool.clock.pass(step.afterMs ?? 0);
     await this.#findLeader(siteOf(model, step.at));
     const target = targetOf(model, step);
     if (target === undefined) return;
     this.pairs.push(pairsOf(step.do, situationsAt(target)));
-    const running = { operation, target };
-    this.#running.set(running, this.#perform(running));
+    const running = {
+      operation,
+      target,
+      mustBeRefused: operation.mustBeRefused?.(target) === true,
+    };
+    this.#running.set(running, this.#perform(step.do, running));
   }
 
-  async #perform(running: Running): Promise<void> {
+  async #perform(name: string, running: Running): Promise<void> {
     const pool = this.#pool;
     const { operation, target } = running;
     const real = pool.machine(target.machine);
     const outcome = await operation.run?.({ ...target, pool, real, syncer: real.syncer });
+    if (running.mustBeRefused && outcome === 'done') {
+      const detail = `${real.name} has not refused ${name} ${target.value}`;
+      pool.recorder.fail({ kind: `accepted:${name}`, sites: [target.site.id], detail });
+    }
     if (outcome === 'done' && pool.daemons([target.site]).length > 1) await wait(followMs);
     this.#watch();
     this.#running.delete(running);
-    if (outcome !== 'refused') operation.apply?.(target, outcome !== 'unknown');
+    if (outcome !== 'refused' && !running.mustBeRefused)
+      operation.apply?.(target, outcome !== 'unknown');
     this.#watch();
     void callKnownPorts(pool, target.site, real);
     await pool.deploy();
@@ -125,18 +139,21 @@ export class Execution {
     const { sites } = pool.model;
     await this.#waitFor(() => true);
     if (sites.some(hasFault)) {
+      this.stopwatch.begin('checks during faults');
       await this.#replaceInstances();
-      await wait(noticeMs);
+      await pool.clock.pass(noticeMs);
       await settler.checkAnswers();
       await settler.checkDecisions();
-      await Promise.all(sites.map((site) => pool.repair(site)));
     }
+    this.stopwatch.begin('recoveries');
+    await Promise.all(sites.map((site) => pool.repair(site)));
     await this.#replaceInstances();
     const isRecovered = await settler.recover();
     if (isRecovered) this.#recovered();
     await settler.checkDecisions();
     if (isRecovered) await settler.checkReplicas();
     this.#checkWrites();
+    this.stopwatch.begin('steps');
     return isRecovered;
   }
 
@@ -168,9 +185,9 @@ export class Execution {
     }
     this.#watchedMs = performance.now();
     this.#writes.allow();
-    for (const { operation, target } of this.#running.keys()) {
+    for (const { operation, target, mustBeRefused } of this.#running.keys()) {
       // Applications only act once the model has changed.
-      if (operation.run === undefined) continue;
+      if (operation.run === undefined || mustBeRefused) continue;
       const future = structuredClone(target);
       operation.apply?.(future, true);
       this.#writes.allow(future.model);

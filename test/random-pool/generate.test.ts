@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { generate } from './generate.ts';
+import { generate, possiblePairs } from './generate.ts';
 import { operations, recovery } from './operations/index.ts';
 import { savedHistories } from './saved.ts';
 import { possibleSteps } from './shrink.ts';
@@ -18,6 +18,13 @@ it('uses every operation and every size of pool, and only steps that are possibl
   expect(new Set(used)).toEqual(new Set([recovery, ...Object.keys(operations)]));
   expect(new Set(histories.map(({ sites }) => sites.length))).toEqual(new Set([2, 3, 4, 5, 6]));
   expect(histories.map(possibleSteps)).toEqual(histories);
+});
+
+it('offers every operation during a move', () => {
+  const possible = possiblePairs(true);
+  expect(Object.keys(operations).filter((name) => !possible.has(`${name} during a move`))).toEqual(
+    [],
+  );
 });
 
 it('prefers the pairs that are wanted', () => {

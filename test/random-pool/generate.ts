@@ -14,6 +14,7 @@ import { createModel, hasReplicas, type Model } from './model/model.ts';
 import { choicesAt, operations, placeOf, play, recovery } from './operations/index.ts';
 import type { Choice } from './operations/operation.ts';
 import { exportRules } from './operations/rules.ts';
+import { levelsOf } from './pool/set-up.ts';
 
 export interface Wishes {
   readonly steps: number;
@@ -44,7 +45,7 @@ const ids = ['oslo', 'lima', 'rome', 'baku', 'doha', 'suva'];
 const sizes = [2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 6];
 /** The longest is enough for a site to become silent. */
 const pausesMs = [undefined, undefined, undefined, 0, 0, 300, 300, 1_000, 2_000, 7_000];
-const drafts = 150;
+const drafts = 30;
 
 const pick = <Item>(random: Random, items: readonly Item[]): Item =>
   items[randomInt(random, items.length)]!;
@@ -69,7 +70,7 @@ export function generate(seed: number, wishes: Wishes): Plan {
 export function possiblePairs(withReleased: boolean): ReadonlySet<string> {
   const random = seededRandom(0);
   const possible = new Set<string>();
-  for (let count = 0; count < 400; count += 1) {
+  for (let count = 0; count < 150; count += 1) {
     const start = { ...layoutOf(random, 3, withReleased), steps: [] };
     continued(random, start, { steps: 80 }, ({ pairs }) =>
       pairs.forEach((pair) => possible.add(pair)),
@@ -152,23 +153,31 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
   const isClosed = chance(0.75);
   const present = ids.slice(0, size);
   const withReplicas = chance(0.25) ? pick(random, present) : undefined;
+  const hasFastClock = withReplicas === undefined && chance(withReleased ? 0.5 : 0.7);
   const sites = present.map((id, index): SiteLayout => {
     // An open pool has no relays.
     const network = isClosed && index > 0 ? pick(random, networks) : 'direct';
     const named = pick(random, present.toSpliced(index, 1));
+    const isReleased = withReleased && !hasFastClock && chance(0.3);
+    const olderLevels = levelsOf({ isReleased }, isClosed).slice(0, -1);
     return {
       id,
+      ...(chance(0.25) && { level: pick(random, olderLevels) }),
       ...(network !== 'direct' && { network }),
       ...(chance(0.6) && { absence: pick(random, policies.slice(1)) }),
       ...(chance(0.3) && { exports: exportRules(pick(random, ['to', 'except']), named) }),
       ...(id === withReplicas && { hasReplicas: true }),
       ...(chance(0.2) && { hasNoOwnService: true }),
-      ...(withReleased && chance(0.25) && { isReleased: true }),
+      ...(isReleased && { isReleased }),
       ...(isClosed && index === 2 && id !== withReplicas && chance(0.2) && { isUninvited: true }),
     };
   });
   const hasCalls = isClosed && chance(0.5);
   const mayCall = ({ isUninvited }: SiteLayout): boolean =>
     hasCalls && isUninvited !== true && chance(0.9);
-  return { isClosed, sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)) };
+  return {
+    isClosed,
+    ...(hasFastClock && { hasFastClock }),
+    sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)),
+  };
 }

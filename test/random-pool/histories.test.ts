@@ -30,7 +30,7 @@ describe.skipIf(reason !== undefined).concurrent(`a pool${skipNote(reason)}`, ()
   for (const { name, expected, ...history } of saved) {
     it(`${name} ${expected ? 'fails as expected' : 'passes'}`, async (context) => {
       const [kind] = expected?.failures ?? [];
-      const result = await runHistory(history, name, kind);
+      const result = await runHistory(history, name, { awaitedKind: kind });
       expectNothingNew(context, result);
       const kinds = result.failures.map((failure) => failure.kind);
       if (expected === undefined) context.expect(kinds).toEqual([]);

@@ -17,6 +17,8 @@ export interface SiteLayout {
   readonly id: string;
   readonly network?: (typeof networks)[number];
   readonly absence?: (typeof policies)[number];
+  /** The compatibility level. By default, the newest that its version has. */
+  readonly level?: string;
   readonly exports?: readonly Rule[];
   readonly hasReplicas?: boolean;
   /** The sites with this key call each other through the pool from the start, and relay calls. */
@@ -31,6 +33,8 @@ export interface SiteLayout {
 
 export interface Layout {
   readonly isClosed: boolean;
+  /** Waits are shortened. Neither etcd nor the last release can follow such a clock. */
+  readonly hasFastClock?: boolean;
   /** The first one can be dialled, invites the others, and is never expelled. */
   readonly sites: readonly SiteLayout[];
 }
@@ -52,6 +56,13 @@ export interface History extends Layout {
   readonly steps: readonly Step[];
 }
 
+export interface Limits {
+  /** The run ends at the first failure of this kind. */
+  readonly awaitedKind?: string | undefined;
+  /** After this time, it leaves out the remaining steps, and ends with a recovery. */
+  readonly stepsForMs?: number;
+}
+
 export interface Finding {
   /** The check, and after a colon what it was about, such as `false-green:diff`. */
   readonly kind: string;
@@ -67,6 +78,10 @@ export interface Failure extends Finding {
   readonly pairCount: number;
 }
 
+export type Phase = 'set-up' | 'steps' | 'checks during faults' | 'recoveries';
+/** The processor time is that of all processes of a history. */
+export type Times = Partial<Record<Phase, Readonly<Record<'realMs' | 'processorMs', number>>>>;
+
 export interface Result {
   /** The first of each kind. */
   readonly failures: readonly Failure[];
@@ -75,6 +90,7 @@ export interface Result {
   /** What was done, as commands. */
   readonly transcript: readonly string[];
   readonly durationMs: number;
+  readonly times: Times;
   /** Why the run ended without a verdict. */
   readonly inconclusive?: string;
 }

@@ -1,6 +1,6 @@
 // Sums up the results of random histories.
 
-import type { Failure, Result } from './history.ts';
+import type { Failure, Result, Times } from './history.ts';
 import { explanationOf, type Saved } from './saved.ts';
 
 export interface Report {
@@ -8,6 +8,7 @@ export interface Report {
   readonly operations: number;
   /** The sum over all histories, of which several run at once. */
   readonly minutes: number;
+  readonly times: Times;
   readonly possiblePairs: number;
   readonly uncovered: readonly string[];
   /** For each expected failure, the runs that have shown it. */
@@ -35,6 +36,7 @@ export function reportOf(
     histories: runs.length,
     operations: steps.length,
     minutes: Math.round(runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000),
+    times: sumOf(runs.map(({ times }) => times)),
     possiblePairs: possible.size,
     uncovered: [...possible].filter((pair) => !covered.has(pair)).sort(),
     known: Object.fromEntries(
@@ -51,6 +53,18 @@ export function reportOf(
     ),
   };
 }
+
+function sumOf(all: readonly Times[]): Times {
+  const sums: Record<string, { realMs: number; processorMs: number }> = {};
+  for (const [phase, { realMs, processorMs }] of all.flatMap((times) => Object.entries(times))) {
+    const sum = (sums[phase] ??= { realMs: 0, processorMs: 0 });
+    sum.realMs += realMs;
+    sum.processorMs += processorMs;
+  }
+  return sums;
+}
+
+const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
 
 export function reportText(report: Report): string {
   const {
@@ -71,6 +85,13 @@ export function reportText(report: Report): string {
       'Not covered',
       [...byOperation].map(
         ([name, pairs]) => `${name}:${pairs.map((pair) => pair.slice(name.length)).join()}`,
+      ),
+    ),
+    ...section(
+      'Time',
+      Object.entries(report.times).map(
+        ([phase, { realMs, processorMs }]) =>
+          `${phase}: ${seconds(realMs)}, and ${seconds(processorMs)} of processor time`,
       ),
     ),
     ...section(
@@ -98,5 +119,5 @@ export function outcomeText({ pairs, durationMs, failures, inconclusive }: Resul
     ...failures.map(({ kind }) => kind),
     ...(inconclusive === undefined ? [] : ['no verdict']),
   ];
-  return `${pairs.length} operations in ${Math.round(durationMs / 1000)} s: ${outcomes.join(', ') || 'passed'}`;
+  return `${pairs.length} operations in ${seconds(durationMs)}: ${outcomes.join(', ') || 'passed'}`;
 }

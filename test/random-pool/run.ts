@@ -1,5 +1,6 @@
 // `npm run test:pool`: runs random histories or replays given ones, then shrinks and saves what fails unexpectedly.
 
+import { randomInt } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
@@ -7,7 +8,7 @@ import { InvalidArgumentError, program } from 'commander';
 import { errorMessage } from '../../proto/error-message.ts';
 import { setup as buildProgram } from '../support/build-program.ts';
 import { generate, possiblePairs, type Plan } from './generate.ts';
-import type { History, Result } from './history.ts';
+import type { History, Limits, Result } from './history.ts';
 import { outcomeText, reportOf, reportText, type Report } from './report.ts';
 import { outputFolder, runHistory, sandboxUnavailable } from './sandbox.ts';
 import { readSaved, save, savedHistories } from './saved.ts';
@@ -26,9 +27,14 @@ const options = program
     'Runs random histories against real daemons. Ends with 1 after an unexpected failure, and with 75 if a history has no verdict.',
   )
   .argument('[files...]', 'replay these histories instead, and print their commands')
-  .option('--minutes <number>', 'start new histories for this long', between(0), 10)
-  .option('--seed <number>', 'of the first history', between(0), Date.now() % 1_000_000_000)
-  .option('--steps <number>', 'of each history', between(1), 24)
+  .option('--minutes <number>', 'run steps for this long', between(0), 10)
+  .option(
+    '--seed <number>',
+    'of the first history; by default a new one',
+    between(0),
+    randomInt(1e9),
+  )
+  .option('--steps <number>', 'of each history', between(1), 80)
   .option('--sites <number>', 'of each pool; by default the seed chooses', between(2, 6))
   .option('--jobs <number>', 'histories at once', between(1), 2 * availableParallelism())
   .option(
@@ -54,8 +60,8 @@ async function inParallel(work: () => Promise<void>): Promise<void> {
   await Promise.all(Array.from({ length: options.jobs }, work));
 }
 
-async function run(history: History, name: string): Promise<Result> {
-  const result = await runHistory(history, name);
+async function run(history: History, name: string, limits?: Limits): Promise<Result> {
+  const result = await runHistory(history, name, limits);
   results.set(name, result);
   progress(`${name}: ${history.sites.length} sites, ${outcomeText(result)}`);
   return result;
@@ -87,13 +93,14 @@ async function explore(): Promise<Report> {
   await inParallel(async () => {
     while (performance.now() < endMs) {
       const seed = nextSeed++;
+      if (results.has(`seed-${seed}`)) continue;
       const { uncovered } = reportOf(results, possible, []);
       const wanted = new Set(
         uncovered.filter((pair) => ![...running].some(({ pairs }) => pairs.has(pair))),
       );
       const plan = generate(seed, { steps, sites, withReleased, wanted, avoided });
       running.add(plan);
-      await run(plan.history, `seed-${seed}`);
+      await run(plan.history, `seed-${seed}`, { stepsForMs: endMs - performance.now() });
       running.delete(plan);
     }
   });
@@ -106,7 +113,7 @@ async function shrinkAndSave(failure: Report['unexpected'][number]): Promise<voi
   const attempts = new Map<string, Result>();
   let count = 0;
   const stillFails = async (candidate: History): Promise<boolean> => {
-    const result = await runHistory(candidate, `shrink-${name}-${++count}`, kind);
+    const result = await runHistory(candidate, `shrink-${name}-${++count}`, { awaitedKind: kind });
     progress(`shrinking ${name}: ${candidate.sites.length} sites, ${outcomeText(result)}`);
     attempts.set(JSON.stringify(candidate), result);
     return result.failures.some((one) => one.kind === kind);

@@ -10,7 +10,7 @@ import { internetUnavailable } from '../support/internet.ts';
 import { missingCommand } from '../support/missing.ts';
 import { releasedProgram, third } from '../support/released-program.ts';
 import { squidUnavailable } from '../support/squid.ts';
-import type { History, Result } from './history.ts';
+import type { History, Limits, Result } from './history.ts';
 
 const root = path.join(import.meta.dirname, '..', '..');
 /** Has a folder for each run, with its history, transcript and logs. */
@@ -29,11 +29,10 @@ export function sandboxUnavailable(): string | undefined {
   );
 }
 
-/** With `awaitedKind`, the run ends at the first failure of that kind. */
 export async function runHistory(
   history: History,
   name: string,
-  awaitedKind = '',
+  limits: Limits = {},
 ): Promise<Result> {
   // Building it may need the network.
   if (history.sites.some(({ isReleased }) => isReleased)) releasedProgram(third);
@@ -46,7 +45,7 @@ export async function runHistory(
     process.execPath,
     path.join(import.meta.dirname, 'worker.ts'),
     folder,
-    awaitedKind,
+    JSON.stringify(limits),
   ];
   const inherited = Object.entries(process.env).filter(([key]) => !/_proxy$/i.test(key));
   const child = spawn('unshare', [...namespaces, 'sh', '-ec', init, 'sh', ...worker], {

@@ -4,6 +4,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Document, isMap, parse, visit } from 'yaml';
 import * as z from 'zod';
+import { levels } from '../../proto/compatibility.ts';
 import { networks, policies, type Failure, type History, type Result } from './history.ts';
 import { operations, recovery } from './operations/index.ts';
 
@@ -29,11 +30,13 @@ const schema = z.strictObject({
   about: z.string().optional(),
   expected: z.strictObject({ failures: words.min(1), after: words, isRace: flag }).optional(),
   isClosed: z.boolean(),
+  hasFastClock: flag,
   sites: z.array(
     z.strictObject({
       id: z.string(),
       network: z.enum(networks).optional(),
       absence: z.enum(policies).optional(),
+      level: z.enum(levels).optional(),
       exports: z.array(z.looseObject({})).optional(),
       hasReplicas: flag,
       hasCalls: flag,
@@ -58,6 +61,8 @@ const schema = z.strictObject({
 export function readSaved(file: string): Saved {
   const { data, error } = schema.safeParse(parse(readFileSync(file, 'utf8')));
   if (error !== undefined) throw new Error(`${file} is no history:\n${z.prettifyError(error)}`);
+  if (data.hasFastClock === true && data.sites.some((one) => one.hasReplicas ?? one.isReleased))
+    throw new Error(`${file}: replicas and the last release need real time. Remove hasFastClock.`);
   const ids = data.sites.map(({ id }) => id);
   const unknown = data.steps
     .flatMap(({ at, other = at }) => [at, other])
@@ -74,8 +79,12 @@ export function savedHistories(): readonly Saved[] {
 }
 
 /** Saves a regression test, and returns its file. */
-export function save(name: string, about: string, { isClosed, sites, steps }: History): string {
-  const document = new Document({ about, isClosed, sites, steps });
+export function save(
+  name: string,
+  about: string,
+  { isClosed, hasFastClock, sites, steps }: History,
+): string {
+  const document = new Document({ about, isClosed, hasFastClock, sites, steps });
   // One line for each site and step.
   visit(document, (key, node) => {
     if (typeof key === 'number' && isMap(node)) node.flow = true;

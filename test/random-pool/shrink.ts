@@ -75,7 +75,7 @@ function without(history: History, parts: readonly Part[]): History {
     ),
   });
   return possibleSteps({
-    isClosed: history.isClosed,
+    ...history,
     sites: history.sites.filter(({ id }) => !parts.includes(id)).map(simplified),
     steps: history.steps.filter(
       (step) => ![step, step.at, step.other ?? step.at].some((part) => parts.includes(part)),

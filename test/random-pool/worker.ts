@@ -1,10 +1,11 @@
 // The process that `sandbox.ts` starts for one history. It reads `history.json` in the given folder, and writes the
-// result and the logs there. A second argument names a kind of failure at which it ends early.
+// result and the logs there. A second argument has the `Limits` as JSON.
 
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { realTime, startSharedClock } from '../support/clock/shared-clock.ts';
 import { Execution } from './execute.ts';
-import type { Failure, History, Result } from './history.ts';
+import type { Failure, History, Limits, Result } from './history.ts';
 import { createModel } from './model/model.ts';
 import type { Recorder } from './pool/console.ts';
 import { Pool } from './pool/pool.ts';
@@ -13,7 +14,8 @@ import { Inconclusive } from './pool/set-up.ts';
 /** Longer than any command or check may take. */
 const hangMs = 300_000;
 
-const [folder = '', awaitedKind] = process.argv.slice(2);
+const [folder = '', limits = '{}'] = process.argv.slice(2);
+const { awaitedKind, stepsForMs } = JSON.parse(limits) as Limits;
 const history = JSON.parse(readFileSync(path.join(folder, 'history.json'), 'utf8')) as History;
 const transcript: string[] = [];
 const failures: Failure[] = [];
@@ -37,7 +39,8 @@ const recorder: Recorder = {
     if (finding.kind === awaitedKind) end();
   },
 };
-const pool = new Pool(createModel(history), recorder);
+const clock = history.hasFastClock === true ? await startSharedClock() : realTime;
+const pool = new Pool(createModel(history), recorder, clock);
 const execution = new Execution(pool);
 
 function end(rest: Pick<Result, 'inconclusive'> = {}): never {
@@ -55,6 +58,7 @@ function end(rest: Pick<Result, 'inconclusive'> = {}): never {
     pairs: execution.pairs,
     transcript,
     durationMs: performance.now(),
+    times: execution.stopwatch.read(),
     ...rest,
   };
   write('result.json', [JSON.stringify(result)]);
@@ -68,5 +72,5 @@ process.on('uncaughtException', (error) =>
 // The process that started this one has ended.
 process.stdin.on('end', () => process.exit(1)).resume();
 
-await execution.run(history.steps);
+await execution.run(history.steps, stepsForMs);
 end();

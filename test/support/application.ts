@@ -62,8 +62,8 @@ export interface Applications {
   ids(): readonly string[];
   /** Returns the differences between the registry and what they registered. */
   differences(content: RegistryContent): readonly string[];
-  /** Registers again what the registry has lost, as SDKs do after a refused renewal. */
-  reviveLost(): Promise<void>;
+  /** Registers again what the registry has lost, as SDKs do after a refused renewal. By default, all instances. */
+  reviveLost(instanceIds?: readonly string[]): Promise<void>;
   stop(): void;
 }
 
@@ -164,10 +164,11 @@ export function startApplications(
       }
       return [...differences, ...[...found.keys()].map((id) => `no application registered ${id}`)];
     },
-    async reviveLost() {
+    async reviveLost(instanceIds) {
       const ids = new Map<string, string>();
       for (const [serviceId, wish] of wishes) ids.set(serviceId, await registerService(wish));
       for (const [id, entry] of [...ledger]) {
+        if (instanceIds?.includes(entry.instanceId) === false) continue;
         const serviceId = ids.get(entry.serviceId) ?? entry.serviceId;
         await post({ ...entry, serviceId });
         if (serviceId === entry.serviceId) continue;

@@ -47,7 +47,11 @@ const movedHub = (given: Case): Console | undefined =>
 const table: readonly Advice[] = [
   { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
   { remedy: /“syncer (stop-waiting|config apply)”/ },
-  { remedy: /“syncer (dismiss [\w/-]+)”/ },
+  {
+    remedy: /“syncer (dismiss [\w/-]+)”/,
+    applies: ({ found, condition }) =>
+      !found.some(({ service, status }) => service.endsWith(condition.subject) && status === 'UP'),
+  },
   {
     remedy: /“syncer (accept)”/,
     applies: ({ state }) => state?.identity?.node.includes('-duplicate') === true,

@@ -32,7 +32,10 @@ export async function callKnownPorts(
 ): Promise<ReadonlyMap<number, string>> {
   const answers = await callPorts(
     machine,
-    knownPorts.at(site).map(({ port }) => port),
+    knownPorts
+      .at(site)
+      .filter(({ endpoint }) => instanceAt(model, endpoint).isExtra !== true)
+      .map(({ port }) => port),
   );
   const known = knownPorts.at(site);
   for (const { registry, port, endpoint } of known) {
@@ -85,6 +88,7 @@ function unanswered(
   return found.flatMap(({ endpoint, address, status }) => {
     if (address === endpoint || status !== 'UP') return [];
     const instance = instanceAt(pool.model, endpoint);
+    if (instance.isExtra === true) return [];
     const { hostname } = new URL(address);
     // Without a fault, every replica answers at the same port.
     const mustAnswer = hostname === machine.host.address || (isHealthy(site) && isMember(site));

@@ -10,6 +10,7 @@ import {
   isHealthy,
   isMember,
   relaysBetween,
+  tokenSuffix,
   type Decisions,
   type Model,
   type Site,
@@ -19,8 +20,9 @@ import { findingAt, type View } from './view.ts';
 
 export async function lostDecisions(model: Model, view: View): Promise<readonly Finding[]> {
   const { site, registry, syncer } = view;
-  // A replica learns from the others, and commands only go to the first daemon of a move.
-  const isInformed = hasReplicas(site) ? isHealthy(site) && isMember(site) : registry === site.name;
+  const isSecond = registry !== site.name;
+  // A replica learns from the others, and the second daemon of a move from the first.
+  const isInformed = !(hasReplicas(site) || isSecond) || (isHealthy(site) && isMember(site));
   if (view.state === undefined || !isInformed) return [];
 
   const [state, rules, tokens] = await Promise.all([
@@ -47,9 +49,15 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
     const detail = `rules: ${JSON.stringify(lists)}, not as in ${JSON.stringify(site.decisions)}`;
     findings.push(findingAt(view, 'undone:rules', detail));
   }
-  expect('tokens', tokens.tokens.map(({ name }) => name).sort(), (one) => one.tokens.toSorted());
-  expect('withdrawal', state.figures?.withdrawn, ({ isWithdrawn }) => isWithdrawn);
+
   expect('pause', state.figures?.pausedAll, ({ paused }) => paused.includes(allSites));
+  // The two daemons share only rules and pauses.
+  if (isSecond) return findings;
+  const suffix = tokenSuffix(model, site, view.machine);
+  expect('tokens', tokens.tokens.map(({ name }) => name).sort(), (one) =>
+    one.tokens.filter((name) => name.endsWith(suffix)).sort(),
+  );
+  expect('withdrawal', state.figures?.withdrawn, ({ isWithdrawn }) => isWithdrawn);
 
   for (const other of model.sites) {
     const { name } = other;

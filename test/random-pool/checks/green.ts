@@ -8,7 +8,6 @@ import {
   isMember,
   registriesOf,
   relaysBetween,
-  removesSoon,
   servicesOf,
   siteOf,
   type Model,
@@ -99,27 +98,23 @@ function againstWhy({ sites }: Model, { found }: View): readonly Contradiction[]
     .map((name) => ({ command: `why ${name}`, detail: 'consumers find no instance that is up' }));
 }
 
-function againstImpact(model: Model, { site, found, conditions }: View): readonly Contradiction[] {
+function againstImpact(model: Model, { site, found }: View): readonly Contradiction[] {
   const up = model.instances.filter((instance) =>
     found.some(({ endpoint, status }) => endpoint === instance.endpoint && status === 'UP'),
   );
-  // An announced absence keeps the copies of a site, with or without the hub.
-  const isAway = (registry: string): boolean =>
-    conditions.some(({ code, subject }) => code === 'peer-away' && subject === registry);
+  // After a restart, the last release forgets the route to a site that it has not heard again.
+  const isForgotten = (origin: Site): boolean =>
+    site.isReleased && (site.recent.outage ?? site.recent.absence) === true && !isHealthy(origin);
   const hubs = model.sites.filter((one) => isMember(one) && !isEdge(one));
   return model.sites.flatMap((other) => {
-    if (other === site || other.movingTo !== undefined) return [];
-    // Version 0.2.0 does not count what is reached only through a site.
-    const losesAll =
-      !site.isReleased &&
-      removesSoon(site) &&
-      isMember(site) &&
-      hubs.length === 1 &&
-      hubs[0] === other;
+    if (other === site) return [];
+    // The second daemon of a move is a hub, too.
+    const isOnlyHub =
+      isMember(site) && hubs.length === 1 && hubs[0] === other && other.movingTo === undefined;
+    const isBehind = (origin: Site): boolean =>
+      isOnlyHub && origin !== site && isMember(origin) && !isForgotten(origin);
     const left = up.filter(
-      (one) =>
-        one.registry !== other.name &&
-        (!losesAll || siteOf(model, one.site) === site || isAway(one.registry)),
+      (one) => one.registry !== other.name && !isBehind(siteOf(model, one.site)),
     );
     const lost = up.find(({ service }) => !left.some((one) => one.service === service));
     if (lost === undefined) return [];

@@ -2,12 +2,13 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Finding } from '../history.ts';
-import { hasReplicas, isMember, type Model } from '../model/model.ts';
+import { hasReplicas, isMember, siteOf, type Model } from '../model/model.ts';
 import type { Pool } from '../pool/pool.ts';
 import { adviceFor } from './advice.ts';
 import { mayLackCalls, wrongCalls } from './calls.ts';
 import { lostDecisions } from './decisions.ts';
 import { falseGreens } from './green.ts';
+import { noticeLimitMs } from './notice.ts';
 import { disagreements } from './replicas.ts';
 import { findingAt, viewOf, type View } from './view.ts';
 
@@ -18,6 +19,10 @@ const sitePatienceMs = 15_000;
 /** An operator does not act on a condition at first sight. */
 const adviceAfterMs = 5_000;
 const attemptsPerAdvice = 2;
+/** By then, a fast clock has passed the timeouts of the daemons. */
+const fastForMs = 10_000;
+
+const keyOf = ({ kind, sites }: Finding): string => [kind, ...sites].join();
 
 export class Settler {
   readonly #pool: Pool;
@@ -30,7 +35,12 @@ export class Settler {
 
   /** Checks what the daemons say while faults last. */
   async checkAnswers(): Promise<void> {
-    await this.#until(networkPatienceMs, (views) =>
+    const { model } = this.#pool;
+    const patienceOf = ({ kind, sites: [site, origin] }: Finding): number =>
+      kind.startsWith('false-green')
+        ? noticeLimitMs(model, siteOf(model, site!), siteOf(model, origin!))
+        : networkPatienceMs;
+    await this.#until(patienceOf, (views) =>
       each(views, async (view) => [
         ...(await wrongCalls(this.#pool, view)),
         ...(await falseGreens(this.#pool, view)),
@@ -93,7 +103,7 @@ export class Settler {
 
   /** Looks until nothing is found. Otherwise reports the last findings, and returns false. Patience restarts if `act` acts. */
   async #until(
-    patienceMs: number,
+    patience: number | ((finding: Finding) => number),
     look: (views: readonly View[]) => Finding[] | Promise<Finding[]>,
     act?: (views: readonly View[]) => Promise<boolean>,
   ): Promise<boolean> {
@@ -109,19 +119,24 @@ export class Settler {
         waitedMs = 0;
         firstSeenMs.clear();
       }
-      firstSeenMs = new Map(findings.map(({ kind }) => [kind, firstSeenMs.get(kind) ?? waitedMs]));
-      // What has only just appeared may pass by itself, but a pool that never comes to rest has failed, too.
-      const lasting = findings.filter(
-        ({ kind }) =>
-          waitedMs - firstSeenMs.get(kind)! >= patienceMs / 3 || waitedMs >= 2 * patienceMs,
+      firstSeenMs = new Map(
+        findings.map(keyOf).map((key) => [key, firstSeenMs.get(key) ?? waitedMs]),
       );
-      if (waitedMs >= patienceMs && lasting.length > 0) {
+      // What has only just appeared may pass by itself, but a pool that never comes to rest has failed, too.
+      const lasting = findings.filter((finding) => {
+        const patienceMs = typeof patience === 'number' ? patience : patience(finding);
+        const isOld = waitedMs - firstSeenMs.get(keyOf(finding))! >= patienceMs / 3;
+        return (waitedMs >= patienceMs && isOld) || waitedMs >= 2 * networkPatienceMs;
+      });
+      if (lasting.length > 0) {
         this.#report(lasting, views);
         return false;
       }
       // Asking costs more than the daemons' own work, so it becomes rarer.
       const pauseMs = Math.min(1_000 + waitedMs / 4, 5_000);
-      await wait(pauseMs);
+      // Sockets and the gateway keep real time, so only that counts as patience.
+      const isFast = waitedMs > 0 && waitedMs < fastForMs;
+      await pool.clock.fastForward(wait(pauseMs), isFast ? Infinity : 0);
       waitedMs += pauseMs;
     }
   }

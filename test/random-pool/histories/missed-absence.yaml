@@ -1,7 +1,7 @@
-about: An edge that was stopped learns for how long another one has left meanwhile.
+about: An edge that was stopped learns for how long another one has left meanwhile, and that it is behind the hub.
 isClosed: true
 sites:
-  - { id: oslo }
+  - { id: oslo, hasNoOwnService: true }
   - { id: lima, network: nat }
   - { id: rome, network: nat, absence: drop }
 steps:

@@ -4,6 +4,7 @@ import type { Layout, Rule, SiteLayout } from '../history.ts';
 
 export interface Model {
   isClosed: boolean;
+  readonly hasFastClock: boolean;
   readonly sites: Site[];
   readonly instances: Instance[];
 }
@@ -18,6 +19,8 @@ export interface Instance {
   status: 'UP' | 'DOWN';
   /** The sites to which the export has been paused ever since it registered. */
   unsentTo?: readonly string[];
+  /** One of a burst. To save time, nobody calls it, and a move does not replace it. */
+  readonly isExtra?: boolean;
 }
 
 export type Answer = 'yes' | 'no' | 'maybe';
@@ -48,7 +51,7 @@ export interface Machine {
   readonly name: string;
   /** `away` is an announced absence. */
   state: 'running' | 'stopped' | 'away' | 'frozen';
-  faults: ('cut' | 'full-disk' | 'wrong-clock')[];
+  faults: ('cut' | 'full-disk' | 'wrong-clock' | 'wrong-name')[];
   backup: readonly Decisions[] | undefined;
   /** It has lost the key with which a closed pool admitted it. */
   hasLostKey: boolean;
@@ -57,7 +60,9 @@ export interface Machine {
 export interface Site {
   readonly id: string;
   readonly network: NonNullable<SiteLayout['network']>;
-  readonly absence: NonNullable<SiteLayout['absence']>;
+  /** Of the policies that may be in force, the one that removes soonest. */
+  absence: NonNullable<SiteLayout['absence']>;
+  readonly firstLevel: string | undefined;
   /** A registry is called like the site that serves it. */
   name: string;
   /** The name of the new site during a move. */
@@ -90,6 +95,10 @@ export interface Site {
     /** Its syncer may no longer know which ports of copies it has freed. */
     forgottenPorts?: boolean;
     clockJump?: boolean;
+    /** Instances have ended without a deregistration. */
+    crash?: boolean;
+    /** The last release has started before all applications had registered again. */
+    releasedReboot?: boolean;
     newAddress?: boolean;
     retired?: string[];
   };
@@ -99,9 +108,10 @@ export const allSites = '*';
 export const commonService = 'pay';
 export const providers = { host: '203.0.113.1', serve: '203.0.113.1:8000-8999' };
 
-export function createModel({ isClosed, sites }: Layout): Model {
+export function createModel({ isClosed, hasFastClock = false, sites }: Layout): Model {
   const model: Model = {
     isClosed,
+    hasFastClock,
     sites: sites.map((site) => createSite(site, sites)),
     instances: [],
   };
@@ -125,6 +135,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     id,
     network,
     absence,
+    firstLevel: layout.level,
     name: id,
     movingTo: undefined,
     names: [id],
@@ -149,8 +160,14 @@ export function createMachine(name: string): Machine {
   return { name, state: 'running', faults: [], backup: undefined, hasLostKey: false };
 }
 
-export function addInstance({ instances, sites }: Model, site: Site, service: string): void {
+export function addInstance(
+  { instances, sites }: Model,
+  site: Site,
+  service: string,
+  isExtra = false,
+): void {
   instances.push({
+    ...(isExtra && { isExtra }),
     endpoint: `rest://${providers.host}:${8000 + instances.length}`,
     service,
     site: site.id,
@@ -214,6 +231,13 @@ export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean
 
 export const isHealthy = (site: Site): boolean =>
   !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
+
+/** In an open pool, each replica has its own tokens. Their names end with this. */
+export const tokenSuffix = (
+  { isClosed }: Model,
+  site: Site,
+  { name }: Pick<Machine, 'name'>,
+): string => (hasReplicas(site) && !isClosed ? `-at-${name}` : '');
 
 /** Oldest first. */
 export const runningAt = ({ instances }: Model, { id }: Site): readonly Instance[] =>

@@ -14,9 +14,13 @@ function onInstance(change: (instance: Instance) => Partial<Instance>): Operatio
     apply({ model, site, value }) {
       const instance = runningAt(model, site).find(({ service }) => service === value)!;
       Object.assign(instance, change(instance));
+      if (instance.state === 'crashed') site.recent.crash = true;
     },
   };
 }
+
+/** Enough for the other sites to treat it as an import. */
+const burstSize = 300;
 
 export const applications: Operations = {
   register: {
@@ -24,6 +28,16 @@ export const applications: Operations = {
     needsNoDaemon: true,
     choices: ({ site }) => when(!site.isRegistryDown, values(servicesOf(site))),
     apply: ({ model, site, value }) => addInstance(model, site, value),
+  },
+  burst: {
+    weight: 0.3,
+    needsNoDaemon: true,
+    choices: ({ model, site }) =>
+      when(!site.isRegistryDown && model.instances.length < burstSize, values(servicesOf(site))),
+
+    apply({ model, site, value }) {
+      for (let count = 0; count < burstSize; count += 1) addInstance(model, site, value, true);
+    },
   },
   deregister: onInstance(() => ({ state: 'deregistered' })),
   crash: onInstance(() => ({ state: 'crashed' })),

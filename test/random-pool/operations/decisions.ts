@@ -3,8 +3,8 @@
 import {
   allSites,
   decide,
-  hasReplicas,
   isRunning,
+  tokenSuffix,
   type Decisions,
   type Site,
 } from '../model/model.ts';
@@ -36,15 +36,27 @@ const pausedBy = ({ site, other }: Target): string => (other === site ? allSites
 const naming = (verb: string, name: string): string =>
   name === allSites ? verb : `${verb} ${name}`;
 
-/** The manual does not say how a pause of all sites combines with that of one. */
-function pausable(place: Place): readonly Choice[] {
-  const paused = possibly(place.site, 'paused');
-  return [...when(paused.length === 0), ...when(!paused.includes(allSites), others(place))];
-}
-const resuming = (name: string) => (before: Decisions) => ({
-  ...removing('paused', name)(before),
-  ...(before.pausedBoth && { pausedBoth: before.pausedBoth.filter((one) => one !== name) }),
-});
+const pausable = (place: Place): readonly Choice[] => [{}, ...others(place)];
+
+/** Without a name, `resume` ends all pauses. */
+const resuming =
+  (name: string) =>
+  ({ paused, pausedBoth }: Decisions) => {
+    const stays = (one: string): boolean => name !== allSites && one !== name;
+    return {
+      paused: paused.filter(stays),
+      ...(pausedBoth && { pausedBoth: pausedBoth.filter(stays) }),
+    };
+  };
+
+const tokenOf = ({ model, site, machine }: Place, name: string): string =>
+  name + tokenSuffix(model, site, machine);
+const tokenNames = (place: Place, exists: boolean): readonly Choice[] =>
+  values(
+    ['ci', 'grafana'].filter(
+      (name) => possibly(place.site, 'tokens').includes(tokenOf(place, name)) === exists,
+    ),
+  );
 
 export const decisions: Operations = {
   pause: {
@@ -110,18 +122,20 @@ export const decisions: Operations = {
   dismiss: { requests: ['dismissServices'], weight: 0.5, run: command('dismiss --all') },
   'create-token': {
     requests: ['createToken'],
-    // In an open pool, each replica has its own tokens, which the model does not describe.
-    choices: ({ model, site }) =>
-      hasReplicas(site) && !model.isClosed
-        ? []
-        : values(['ci', 'grafana'].filter((name) => !possibly(site, 'tokens').includes(name))),
-    run: ({ syncer, value }) => outcomeOf(syncer.run(`token create --role viewer --name ${value}`)),
-    apply: ({ site, value }, isCertain) => decide(site, isCertain, adding('tokens', value)),
+    choices: (place) => tokenNames(place, false),
+    run: (target) =>
+      outcomeOf(
+        target.syncer.run(`token create --role viewer --name ${tokenOf(target, target.value)}`),
+      ),
+    apply: (target, isCertain) =>
+      decide(target.site, isCertain, adding('tokens', tokenOf(target, target.value))),
   },
   'withdraw-token': {
     requests: ['withdrawToken'],
-    choices: ({ site }) => values(possibly(site, 'tokens')),
-    run: ({ syncer, value }) => outcomeOf(syncer.run(`token withdraw ${value}`)),
-    apply: ({ site, value }, isCertain) => decide(site, isCertain, removing('tokens', value)),
+    choices: (place) => tokenNames(place, true),
+    run: (target) =>
+      outcomeOf(target.syncer.run(`token withdraw ${tokenOf(target, target.value)}`)),
+    apply: (target, isCertain) =>
+      decide(target.site, isCertain, removing('tokens', tokenOf(target, target.value))),
   },
 };

@@ -1,5 +1,6 @@
 // What goes wrong with machines, networks and registries. A fault lasts until `repair`, or until the pool recovers.
 
+import { setTimeout as wait } from 'node:timers/promises';
 import {
   decide,
   endFaults,
@@ -8,12 +9,16 @@ import {
   isEdge,
   isHealthy,
   isMember,
+  isRunning,
   runningAt,
+  tokenSuffix,
+  type Decisions,
   type Machine,
   type Site,
 } from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import { stopped } from './maintenance.ts';
+import { abandonMove } from './moves.ts';
 import {
   others,
   outage,
@@ -58,6 +63,24 @@ function forget(place: Place): void {
     if (other.expulsion.knownAt.length === 0) other.membership = 'unknown';
   }
 }
+
+/** Returns the decisions of a site after one of its replicas has gone back to one of `former`. */
+function withOwnTokens(
+  { model, site, machine }: Place,
+  former: readonly Pick<Decisions, 'tokens'>[],
+): readonly Decisions[] {
+  if (model.isClosed) return site.decisions;
+  const isOwn = (name: string): boolean => name.endsWith(tokenSuffix(model, site, machine));
+  return site.decisions.flatMap((now) =>
+    former.map(({ tokens }) => ({
+      ...now,
+      tokens: [...now.tokens.filter((name) => !isOwn(name)), ...tokens.filter(isOwn)],
+    })),
+  );
+}
+
+/** Longer than a removal takes, and well within a lease. */
+const slowReturnMs = 4_000;
 
 export const faults: Operations = {
   kill: { run: ({ real }) => real.kill(), apply: stopped },
@@ -136,7 +159,7 @@ export const faults: Operations = {
     },
     apply(target) {
       const { site, machine } = target;
-      if (!hasReplicas(site)) site.decisions = machine.backup!;
+      site.decisions = hasReplicas(site) ? withOwnTokens(target, machine.backup!) : machine.backup!;
       machine.hasLostKey = false;
       site.wasRestored = true;
       forget(target);
@@ -146,21 +169,28 @@ export const faults: Operations = {
     weight: 0.5,
     choices(place) {
       const { model, site } = place;
-      // Somebody has to admit it again. The data directory is also all that there is of the new site of a move.
+      // Somebody has to admit it again.
       const hasInviter = model.sites.some((other) => other !== site && isMember(other));
       return when(
-        canLoseData(place) && isMember(site) && hasInviter && site.movingTo === undefined,
+        canLoseData(place) &&
+          isMember(site) &&
+          hasInviter &&
+          (site.movingTo === undefined || !site.isRegistryDown),
       );
     },
-    async run({ real }) {
+    async run({ site, real, syncer }) {
       await real.kill();
       real.shell('rm -rf data');
       await real.start();
+      // The data directory was all that there was of the new site, but the settings still name the move.
+      if (site.movingTo !== undefined) await syncer.run('move cancel --yes');
     },
     apply(target) {
       const { model, site, machine } = target;
-      if (!hasReplicas(site))
-        decide(site, true, () => ({ paused: [], isWithdrawn: false, tokens: [] }));
+      if (site.movingTo !== undefined) abandonMove(target);
+      if (hasReplicas(site)) site.decisions = withOwnTokens(target, [{ tokens: [] }]);
+      else
+        decide(site, true, () => ({ paused: [], pausedBoth: [], isWithdrawn: false, tokens: [] }));
       machine.hasLostKey = model.isClosed;
       forget(target);
     },
@@ -184,7 +214,33 @@ export const faults: Operations = {
     apply({ model, site, value }) {
       for (const instance of value === '' ? [] : runningAt(model, site)) {
         if (instance.registry === site.name) instance.state = 'crashed';
+        site.recent.crash = true;
       }
+    },
+  },
+  // Registry and syncers restart together. The registry loses its data, and one application is slow to register again.
+  reboot: {
+    isExclusive: true,
+    // On a full disk, a syncer cannot remember what it has exported.
+    choices: ({ site }) =>
+      when(
+        !site.isRegistryDown &&
+          site.machines.every((one) => isRunning(one) && !one.faults.includes('full-disk')),
+      ),
+    async run({ model, pool, site }) {
+      const registry = pool.registry(site.name);
+      const machines = site.machines.map((one) => pool.machine(one));
+      const instances = runningAt(model, site).filter((one) => one.registry === site.name);
+      await Promise.all(machines.map((machine) => machine.kill()));
+      await registry.wipe();
+      await registry.registerAgain(instances.slice(1));
+      await Promise.all(machines.map((machine) => machine.start()));
+      await wait(slowReturnMs);
+      await registry.registerAgain(instances.slice(0, 1));
+    },
+    apply(target) {
+      outage(target);
+      if (target.site.isReleased) target.site.recent.releasedReboot = true;
     },
   },
   repair: {

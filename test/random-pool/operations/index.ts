@@ -13,11 +13,13 @@ import { moves } from './moves.ts';
 import type { Choice, Operation, Operations, Place, Target } from './operation.ts';
 import { replicas } from './replicas.ts';
 import { rules } from './rules.ts';
+import { settings } from './settings.ts';
 
 export const groups = [
   applications,
   decisions,
   rules,
+  settings,
   calls,
   membership,
   maintenance,
@@ -61,6 +63,7 @@ export function play(model: Model, step: Step, isCertain = true): readonly strin
   const target = targetOf(model, step);
   if (target === undefined) return undefined;
   const pairs = pairsOf(step.do, situationsAt(target));
-  operations[step.do]!.apply?.(target, isCertain);
+  const operation = operations[step.do]!;
+  if (operation.mustBeRefused?.(target) !== true) operation.apply?.(target, isCertain);
   return pairs;
 }

@@ -7,6 +7,7 @@ import {
   isHealthy,
   isMember,
   isRunning,
+  registriesOf,
   type Site,
 } from '../model/model.ts';
 import { within } from '../pool/console.ts';
@@ -25,7 +26,12 @@ export const membership: Operations = {
         others(place, (other) => isOutside(other) && isHealthy(other) && !hasReplicas(other)),
       ),
     async run({ pool, syncer, other }) {
-      return (await admit(syncer, pool.machine(other.machines[0]!).syncer)) ? 'done' : 'refused';
+      const guest = pool.machine(other.machines[0]!);
+      if (!(await admit(syncer, guest.syncer))) return 'refused';
+      if (other.movingTo === undefined) return 'done';
+      await guest.second.untilRunning();
+      if (await admit(syncer, guest.second)) return 'done';
+      throw new Inconclusive(`${guest.second.name} could not join`);
     },
     apply({ model, other }) {
       // A site that has missed the expulsion may still remove the copies when it learns of it.
@@ -41,16 +47,19 @@ export const membership: Operations = {
     weight: 0.5,
     choices(place) {
       const { model, site, machine } = place;
-      // A site that is moving has two names, and the manual does not say what expelling one of them means.
-      const fits = (other: Site): boolean =>
-        isMember(other) && other !== model.sites[0] && other.movingTo === undefined;
+      const fits = (other: Site): boolean => isMember(other) && other !== model.sites[0];
       const choices = others(place, fits, [{}, ...values(['--remove-copies'])]);
       // In a pool of one, there would be nothing left to check.
       const leavesTwo = model.sites.filter(isMember).length > 2;
       return when(model.isClosed && isMember(site) && !machine.hasLostKey && leavesTwo, choices);
     },
-    run: ({ syncer, other, value }) =>
-      outcomeOf(syncer.run(`expel ${other.name} --yes ${value}`.trim())),
+    async run({ syncer, other, value }) {
+      // A site that is moving has two names, each with its own key.
+      const replies = [];
+      for (const name of registriesOf(other).toReversed())
+        replies.push(await syncer.run(`expel ${name} --yes ${value}`.trim()));
+      return replies.every(({ isOk }) => isOk) ? 'done' : 'unknown';
+    },
     apply({ site, other, value }, isCertain) {
       other.membership = isCertain ? 'expelled' : 'unknown';
       // The other daemons of the site learn of it like any member.

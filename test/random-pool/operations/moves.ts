@@ -6,6 +6,7 @@ import {
   commonService,
   decide,
   hasReplicas,
+  isExportPaused,
   isMember,
   runningAt,
   servicesOf,
@@ -13,7 +14,14 @@ import {
 } from '../model/model.ts';
 import { within } from '../pool/console.ts';
 import { Inconclusive } from '../pool/set-up.ts';
-import { values, when, type Operations, type Outcome, type RealTarget } from './operation.ts';
+import {
+  values,
+  when,
+  type Operations,
+  type Outcome,
+  type Place,
+  type RealTarget,
+} from './operation.ts';
 
 const nextName = ({ id, names }: Site): string => `${id}-${names.length + 1}`;
 
@@ -23,40 +31,64 @@ const isAllAt = (site: Site, registry: string | undefined): boolean =>
   !site.isRegistryDown &&
   Object.values(site.homes).every((home) => home === registry);
 
+/** The end of a move removes copies, and a pause of both directions would keep their replacements from a third site. */
+const hasPausedExport = ({ model, site }: Place): boolean =>
+  isMember(site) &&
+  model.sites.some((other) => other !== site && isMember(other) && isExportPaused(site, other));
+
 /** Like an operator, it waits a while for a plan without an objection, and never forces. */
-async function end({ syncer }: RealTarget, verb: 'finish' | 'cancel'): Promise<Outcome> {
+async function end(target: RealTarget, verb: 'finish' | 'cancel'): Promise<Outcome> {
+  const { syncer, machine, real } = target;
   await within(20_000, async () => {
     const plan = await syncer.read(`${verb}Move`, { dryRun: true, force: false, except: [] });
-    return plan !== undefined && plan.refusal === undefined;
+    return plan !== undefined && [undefined, 'move.export-paused'].includes(plan.refusal?.code);
   });
   const { isOk, error } = await syncer.run(`move ${verb} --yes`);
   if (isOk) return 'done';
-  const { secondDaemon } = (await syncer.read('listMoves', {})) ?? {};
-  if (secondDaemon?.state === 'running') return 'refused';
+  if (machine.faults.includes('full-disk')) {
+    real.freeDisk();
+    machine.faults = machine.faults.filter((fault) => fault !== 'full-disk');
+    await within(20_000, async () => (await secondState(target)) === 'running');
+    return end(target, verb);
+  }
+  if ((await secondState(target)) === 'running') return 'refused';
   throw new Inconclusive(`move ${verb} stopped halfway: ${error}`);
 }
 
-/** The end of a move is refused during a pause of both directions. */
-const isExporting = ({ decisions }: Site): boolean =>
-  decisions.every(({ pausedBoth = [] }) => pausedBoth.length === 0);
+const secondState = async ({ syncer }: RealTarget): Promise<string | undefined> =>
+  (await syncer.read('listMoves', {}))?.secondDaemon?.state;
+
+function moveApplications({ model, site }: Place, home: string, services = servicesOf(site)): void {
+  for (const service of services) site.homes[service] = home;
+  for (const instance of runningAt(model, site)) {
+    if (instance.registry === site.homes[instance.service]) continue;
+    instance.state = 'deregistered';
+    if (instance.isExtra !== true) addInstance(model, site, instance.service);
+  }
+}
+
+/** The new site is gone, and all applications are at the old registry again. */
+export function abandonMove(place: Place): void {
+  const { site } = place;
+  moveApplications(place, site.name);
+  site.movingTo = undefined;
+  changeIdentity(site);
+}
 
 export const moves: Operations = {
   'start-move': {
     requests: ['startMove'],
-    weight: 2,
+
     isExclusive: true,
-    choices: ({ model, site }) =>
-      when(
-        isMember(site) &&
-          !hasReplicas(site) &&
-          model.sites.every(({ movingTo }) => movingTo === undefined),
-      ),
+    choices: ({ site }) => when(isMember(site)),
+    mustBeRefused: ({ site }) => hasReplicas(site) || site.movingTo !== undefined,
     async run({ pool, site, syncer }) {
       const name = nextName(site);
       const { lab } = pool.registries.get(name) ?? (await pool.addRegistry(name));
       const { isOk } = await syncer.run(
         `move start --to ${lab.url} --name ${name} registry.pollMinMs=400`,
       );
+      if (!isOk && site.movingTo !== undefined) return 'refused';
       // It also fails if the move has begun, but copies do not flow yet.
       const hasBegun = isOk || (await syncer.read('listMoves', {}))?.secondDaemon !== undefined;
       return hasBegun ? 'done' : 'unknown';
@@ -74,22 +106,17 @@ export const moves: Operations = {
       const ways = isAllAt(site, site.movingTo) ? ['back'] : ['all', commonService];
       return when(site.movingTo !== undefined && !site.isRegistryDown, values(ways));
     },
-    apply({ model, site, value }) {
+    apply(target) {
+      const { site, value } = target;
       const home = value === 'back' ? site.name : site.movingTo!;
-      for (const service of value === commonService ? [value] : servicesOf(site)) {
-        site.homes[service] = home;
-      }
-      for (const instance of runningAt(model, site)) {
-        if (instance.registry === site.homes[instance.service]) continue;
-        instance.state = 'deregistered';
-        addInstance(model, site, instance.service);
-      }
+      moveApplications(target, home, value === commonService ? [value] : undefined);
     },
   },
   'finish-move': {
     requests: ['finishMove'],
     weight: 12,
-    choices: ({ site }) => when(isAllAt(site, site.movingTo) && isExporting(site)),
+    choices: ({ site }) => when(isAllAt(site, site.movingTo)),
+    mustBeRefused: hasPausedExport,
     run: (target) => end(target, 'finish'),
     apply({ site }) {
       Object.assign(site, { name: site.movingTo, movingTo: undefined });
@@ -100,11 +127,9 @@ export const moves: Operations = {
   },
   'cancel-move': {
     requests: ['cancelMove'],
-    choices: ({ site }) => when(isAllAt(site, site.name) && isExporting(site)),
+    choices: ({ site }) => when(isAllAt(site, site.name)),
+    mustBeRefused: hasPausedExport,
     run: (target) => end(target, 'cancel'),
-    apply({ site }) {
-      site.movingTo = undefined;
-      changeIdentity(site);
-    },
+    apply: abandonMove,
   },
 };

@@ -42,6 +42,8 @@ export interface Operation {
   readonly isExclusive?: boolean;
   /** Returns the ways in which it is possible here. By default, there is one. */
   choices?(place: Place): readonly Choice[];
+  /** Whether the product has to refuse it here, so that nothing changes. */
+  mustBeRefused?(target: Target): boolean;
   /** Without an outcome, it is done. Applications need no `run`, because they follow the model. */
   // oxlint-disable-next-line typescript/no-invalid-void-type -- most faults have no result
   run?(target: RealTarget): Promise<Outcome | void> | void;

@@ -7,12 +7,29 @@ import {
   isHealthy,
   isMember,
   replicaNames,
+  type Site,
 } from '../model/model.ts';
 import { addReplicas } from '../pool/set-up.ts';
-import { command, outage, outcomeOf, when, type Operations, type Place } from './operation.ts';
+import {
+  command,
+  outage,
+  outcomeOf,
+  when,
+  type Operation,
+  type Operations,
+  type Place,
+} from './operation.ts';
 
 const canInvite = ({ model, site }: Place): boolean =>
   model.isClosed && isMember(site) && !hasReplicas(site);
+
+const isMoving = ({ site }: Place): boolean => site.movingTo !== undefined;
+
+/** A site that is moving has one syncer, although two daemons run. */
+const forReplicas = (fits: (site: Site) => boolean = () => true): Operation => ({
+  choices: (place) => when(isMoving(place) || (hasReplicas(place.site) && fits(place.site))),
+  mustBeRefused: isMoving,
+});
 
 export const replicas: Operations = {
   'add-replicas': {
@@ -21,10 +38,13 @@ export const replicas: Operations = {
     isExclusive: true,
     choices(place) {
       const { model, site } = place;
+      // The last release does not refuse it.
+      if (isMoving(place)) return when(canInvite(place) && !site.isReleased);
       // The new machines have to reach the pool.
-      const isReady = isHealthy(site) && isHealthy(model.sites[0]!) && site.movingTo === undefined;
+      const isReady = isHealthy(site) && isHealthy(model.sites[0]!) && !model.hasFastClock;
       return when(canInvite(place) && isReady && !model.sites.some(hasReplicas));
     },
+    mustBeRefused: isMoving,
     run: async ({ pool, site }) => ((await addReplicas(pool, site)) ? 'done' : 'refused'),
     apply({ site }) {
       site.machines.push(...replicaNames(site.id).map(createMachine));
@@ -42,20 +62,20 @@ export const replicas: Operations = {
   },
   'transfer-leader': {
     requests: ['transferLeader'],
-    choices: ({ site }) => when(hasReplicas(site)),
+    ...forReplicas(),
     run: command('cluster transfer-leader'),
     apply: outage,
   },
   'take-lead': {
     requests: ['transferLeader'],
     weight: 0.5,
-    choices: ({ site }) => when(hasReplicas(site)),
+    ...forReplicas(),
     run: ({ syncer }) => outcomeOf(syncer.run(`cluster transfer-leader ${syncer.name}`)),
     apply: outage,
   },
   'replace-etcd': {
     requests: ['removeReplica'],
-    choices: ({ site }) => when(hasReplicas(site) && isHealthy(site)),
+    ...forReplicas(isHealthy),
     async run({ syncer }) {
       const node = (await syncer.read('getState', {}))?.identity?.node;
       return node === undefined ? 'refused' : outcomeOf(syncer.run(`cluster replace ${node}`));

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Rule } from '../history.ts';
 import { commonService, decide, type Decisions } from '../model/model.ts';
+import { levelsOf } from '../pool/set-up.ts';
 import {
   others,
   outage,
@@ -94,7 +95,7 @@ export const rules: Operations = {
     },
   },
   compatibility: {
-    choices: ({ site }) => when(!site.isReleased, values(['0.2.0', '0.3.0'])),
+    choices: ({ model, site }) => values(levelsOf(site, model.isClosed)),
     run: ({ syncer, value }) => outcomeOf(syncer.run(`compatibility ${value} --yes`)),
     apply(target) {
       outage(target);

@@ -5,9 +5,10 @@ import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { stringify } from 'yaml';
+import { realTime, type TestClock } from '../../support/clock/shared-clock.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../../support/daemon.ts';
 import type { Host } from '../../support/netns.ts';
-import { syncerProgram } from '../../support/syncer-program.ts';
+import { syncerProgram, testProgram } from '../../support/syncer-program.ts';
 import { Console, type Recorder } from './console.ts';
 
 /** etcd reserves 128 MB. */
@@ -43,11 +44,13 @@ export class RealMachine {
   onCrash: (reason: string, hadStarted: boolean) => void = () => undefined;
   readonly #disk: string;
   readonly #recorder: Recorder;
+  readonly #clock: TestClock;
   readonly #logs: (readonly LogLine[])[] = [];
   #daemon: TestDaemon | undefined;
   #mayEnd = false;
 
-  constructor(name: string, host: Host, recorder: Recorder) {
+  constructor(name: string, host: Host, recorder: Recorder, clock: TestClock) {
+    this.#clock = clock;
     this.name = name;
     this.host = host;
     this.#recorder = recorder;
@@ -71,22 +74,26 @@ export class RealMachine {
     writeFileSync(path.join(this.#disk, 'syncer.yaml'), stringify(settings));
   }
 
-  async start(): Promise<void> {
+  async start(...flags: string[]): Promise<void> {
     if (this.isStarted) return;
     const { name, program, clockOffset, syncer } = this;
     const faked = clockOffset === undefined ? [] : ['env', ...fakedTime(clockOffset)];
     const shown = [...Object.entries(this.env).map((entry) => entry.join('=')), ...faked, 'syncer'];
     const version = program === syncerProgram ? '' : '  # the last release';
-    this.#say(`${shown.join(' ')} daemon --config syncer.yaml --data-dir data &${version}`);
+    this.#say(
+      `${shown.join(' ')} daemon --config syncer.yaml --data-dir data ${[...flags, '&'].join(' ')}${version}`,
+    );
+    const entry = this.#clock === realTime ? program : testProgram('clock/clocked-syncer.ts');
     const command = [
       ...['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...faked],
-      ...[process.execPath, program, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
-      ...['--data-dir', syncer.dataDir, '--log-format', 'json'],
+      ...[process.execPath, entry, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
+      ...['--data-dir', syncer.dataDir, '--log-format', 'json', ...flags],
     ];
     try {
       const daemon = await startDaemon({
         cluster: name,
         registries: [],
+        clock: this.#clock,
         dataDir: syncer.dataDir,
         env: { XDG_STATE_HOME: this.#disk, FAKETIME_DONT_FAKE_MONOTONIC: '1', ...this.env },
         wrap: () => this.host.wrap(command),
@@ -132,6 +139,8 @@ export class RealMachine {
   signal(name: 'KILL' | 'STOP' | 'CONT', which: Processes = 'processes'): void {
     this.#say(`kill -${name} ALL_ITS_${which.toUpperCase()}`);
     this.#run(this.#signalling(name, which));
+    const ids = String(execFileSync('ip', ['netns', 'pids', this.host.name])).match(/\d+/g) ?? [];
+    for (const id of ids) this.#clock.setFrozen(Number(id), name === 'STOP');
   }
 
   /** Takes a snapshot of the disk. As the manual says, it leaves out etcd. */

@@ -2,10 +2,19 @@
 // of it ends with the namespaces of the run.
 
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
+import type { TestClock } from '../../support/clock/shared-clock.ts';
 import { createInternet, type Router } from '../../support/internet.ts';
 import { releasedProgram, third } from '../../support/released-program.ts';
 import { startSquid } from '../../support/squid.ts';
-import { endFaults, isEdge, isRunning, providers, type Model, type Site } from '../model/model.ts';
+import {
+  endFaults,
+  isEdge,
+  isRunning,
+  providers,
+  type Instance,
+  type Model,
+  type Site,
+} from '../model/model.ts';
 import { KnownPorts } from './callers.ts';
 import type { Console, Recorder } from './console.ts';
 import { RealMachine } from './machine.ts';
@@ -24,6 +33,7 @@ const rpcPort = 30191;
 export class Pool {
   readonly model: Model;
   readonly recorder: Recorder;
+  readonly clock: TestClock;
   readonly internet = createInternet();
   readonly machines = new Map<string, RealMachine>();
   readonly registries = new Map<string, RealRegistry>();
@@ -32,7 +42,8 @@ export class Pool {
   readonly routers = new Map<string, { readonly router: Router; readonly proxy?: string }>();
   #deployment = Promise.resolve();
 
-  constructor(model: Model, recorder: Recorder) {
+  constructor(model: Model, recorder: Recorder, clock: TestClock) {
+    this.clock = clock;
     this.model = model;
     this.recorder = recorder;
   }
@@ -65,8 +76,8 @@ export class Pool {
 
   async addRegistry(name: string): Promise<RealRegistry> {
     const port = 30100 + this.registries.size;
-    const lab = await startLabRegistry({ host: this.internet.ownAddress, port });
-    this.registries.set(name, new RealRegistry(name, lab, this.recorder));
+    const lab = await startLabRegistry({ host: this.internet.ownAddress, port, clock: this.clock });
+    this.registries.set(name, new RealRegistry(name, lab, this.recorder, this.clock));
     return this.registry(name);
   }
 
@@ -81,7 +92,12 @@ export class Pool {
 
   addMachine(site: Site, name: string): RealMachine {
     const { router, proxy } = this.routers.get(site.id) ?? {};
-    const machine = new RealMachine(name, (router ?? this.internet).addHost(), this.recorder);
+    const machine = new RealMachine(
+      name,
+      (router ?? this.internet).addHost(),
+      this.recorder,
+      this.clock,
+    );
     this.recorder.say(`${name}: a machine at ${machine.host.address} (${site.network})`);
     // The providers run in this process.
     machine.shell(
@@ -106,7 +122,10 @@ export class Pool {
   deploy(): Promise<void> {
     const instances = structuredClone(this.model.instances).reverse();
     this.#deployment = this.#deployment.then(async () => {
-      for (const instance of instances) await this.registry(instance.registry).deploy(instance);
+      const deploy = (one: Instance): Promise<void> => this.registry(one.registry).deploy(one);
+      for (const instance of instances.filter(({ isExtra }) => isExtra !== true))
+        await deploy(instance);
+      await Promise.all(instances.filter(({ isExtra }) => isExtra).map(deploy));
     });
     return this.#deployment;
   }
@@ -122,7 +141,7 @@ export class Pool {
       if (faults.includes('cut') || splitFrom.length > 0) machine.shell('iptables -F');
       if (faults.includes('full-disk')) machine.freeDisk();
       if (state === 'frozen') machine.signal('CONT');
-      if (faults.includes('wrong-clock')) await machine.stop();
+      if (faults.includes('wrong-clock') || faults.includes('wrong-name')) await machine.stop();
       machine.clockOffset = undefined;
       await machine.start();
     });

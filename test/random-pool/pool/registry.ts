@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { LabRegistry } from '../../../daemon/lab/lab.ts';
 import { startApplications, type Applications } from '../../support/application.ts';
 import { readRegistry } from '../../support/checker/read-registry.ts';
+import type { TestClock } from '../../support/clock/shared-clock.ts';
 import type { Instance } from '../model/model.ts';
 import { registeredEndpoint, startProvider } from './callers.ts';
 import type { Recorder } from './console.ts';
@@ -22,6 +23,8 @@ export interface Found {
 const healthCheck = { mode: 'push', interval: 4, times: 3 };
 const renewMs = 2_000;
 
+const idOf = ({ endpoint }: Instance): string => `i${new URL(endpoint).port}`;
+
 export class RealRegistry {
   readonly name: string;
   readonly lab: LabRegistry;
@@ -31,26 +34,26 @@ export class RealRegistry {
   readonly #deployed = new Map<string, Instance>();
   #read: { readonly seq: number; readonly found: readonly Found[] } = { seq: 0, found: [] };
 
-  constructor(name: string, lab: LabRegistry, recorder: Recorder) {
+  constructor(name: string, lab: LabRegistry, recorder: Recorder, clock: TestClock) {
     this.name = name;
     this.lab = lab;
-    this.#applications = startApplications(lab.url, renewMs);
+    this.#applications = startApplications(lab.url, renewMs, clock);
     this.#recorder = recorder;
     recorder.say(`registry ${name}$ syncer lab --services 0 --listen ${new URL(lab.url).host} &`);
   }
 
   /** Lets an application do what the model says that it has done. */
   async deploy(instance: Instance): Promise<void> {
-    const { endpoint, service, state, status } = instance;
+    const { endpoint, service, state, status, isExtra = false } = instance;
     const before = this.#deployed.get(endpoint);
     if (before?.state === state && before.status === status) return;
     this.#deployed.set(endpoint, { ...instance });
     const applications = this.#applications;
-    const instanceId = `i${new URL(endpoint).port}`;
+    const instanceId = idOf(instance);
     const verb = before === undefined ? 'registered' : state === 'running' ? status : state;
     this.#say(`${service} at ${endpoint}: ${verb}`);
     if (before === undefined) {
-      await startProvider(new URL(this.lab.url).hostname, instance);
+      if (!isExtra) await startProvider(new URL(this.lab.url).hostname, instance);
       const properties = { registeredAt: endpoint };
       const wish = { instanceId, endpoints: [endpoint], properties, healthCheck };
       await applications.instance(await applications.service({ serviceName: service }), wish);
@@ -94,10 +97,10 @@ export class RealRegistry {
   }
 
   /** As SDKs do when their next renewal is refused. */
-  async registerAgain(): Promise<void> {
+  async registerAgain(instances?: readonly Instance[]): Promise<void> {
     await wait(renewMs);
-    this.#say('the applications register again');
-    await this.#applications.reviveLost();
+    this.#say(`${instances?.length ?? 'all'} instances register again`);
+    await this.#applications.reviveLost(instances?.map(idOf));
   }
 
   #say(event: string): void {

@@ -1,5 +1,6 @@
 // Sets a pool up as the manual says.
 
+import { levels, type Level } from '../../../proto/compatibility.ts';
 import {
   hasReplicas,
   isEdge,
@@ -15,6 +16,14 @@ import type { Pool } from './pool.ts';
 export class Inconclusive extends Error {}
 
 export const gossipKey = (filling: number): string => Buffer.alloc(32, filling).toString('base64');
+
+/** Returns the levels that a site can use, the oldest first. A closed pool needs relays, which 0.1.0 turns off. */
+export function levelsOf(
+  { isReleased }: Pick<Site, 'isReleased'>,
+  isClosed: boolean,
+): readonly Level[] {
+  return levels.slice(isClosed ? 1 : 0, isReleased ? levels.indexOf('0.3.0') + 1 : undefined);
+}
 
 export async function setUp(pool: Pool): Promise<void> {
   const { sites, isClosed } = pool.model;
@@ -47,6 +56,7 @@ function settingsOf(pool: Pool, site: Site): object {
   const join = pool.joinAddresses(site);
   return {
     clusterName: site.name,
+    compatibility: site.firstLevel ?? levelsOf(site, isClosed).at(-1),
     // Fewer polls leave the processor to more pools.
     registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
     rules: { absence: site.absence, ...rulesOf(site) },

@@ -3,6 +3,8 @@
 import { processIo } from '../../../daemon/cli/io.ts';
 import { runCli } from '../../../daemon/cli/run-cli.ts';
 import { loadClock } from '../../../daemon/support/clock.ts';
+import { followParent, followParentVariable } from '../../../proto/system/follow-parent.ts';
 
+if (process.env[followParentVariable] !== undefined) await followParent();
 const clock = await loadClock(process.env.TEST_CLOCK);
 process.exitCode = await runCli(process.argv.slice(2), Object.assign(processIo(), { clock }));

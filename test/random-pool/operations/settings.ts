@@ -1,0 +1,123 @@
+// An operator changes settings other than rules, also wrongly. None of that may change what is synchronised.
+
+import { tmpdir } from 'node:os';
+import { testAuthority } from '../../support/certificates.ts';
+import { policies } from '../history.ts';
+import { isMember } from '../model/model.ts';
+import {
+  others,
+  outage,
+  outcomeOf,
+  values,
+  when,
+  type Operations,
+  type Outcome,
+  type Place,
+  type RealTarget,
+} from './operation.ts';
+
+const harmless = [
+  'guard.count=0',
+  'guard.share=1',
+  'guard.count=',
+  'log.file=true',
+  'notify.strict=true',
+  'registry.pollMinMs=600',
+  'pool.closed=false',
+  'gossip.rejoinAfterLeave=true',
+  'metrics.bind=127.0.0.1:9464',
+];
+const invalid = [
+  'guard.count=-1',
+  'guard.cuont=1',
+  'rules.absence=soon',
+  'rules.export=[{"action":"hide"}]',
+  'compatibility=9.9.9',
+  'registry.addresses=[]',
+  'rpc.bind=0.0.0.0:70000',
+  'tls.cert=missing.pem',
+];
+
+/** In the last release, settings can take a site out of its pool, or rename it. */
+const keepsIdentity = ({ model, site, machine }: Place): boolean =>
+  model.isClosed && isMember(site) && !machine.hasLostKey && !site.isReleased;
+
+const set = ({ syncer }: RealTarget, assignments: string): Promise<Outcome> =>
+  outcomeOf(syncer.run(`config set --yes ${assignments}`));
+
+async function setAndRestart(target: RealTarget, assignments: string): Promise<void> {
+  await set(target, assignments);
+  await target.syncer.restart();
+}
+
+function changed(place: Place): void {
+  outage(place);
+  place.site.undo = undefined;
+}
+
+export const settings: Operations = {
+  'change-setting': {
+    choices: () => values(harmless),
+    run: (target) => setAndRestart(target, target.value),
+    apply: changed,
+  },
+  // Only to one that removes sooner, so that the model need not know which of the two a backup has.
+  'absence-policy': {
+    weight: 0.3,
+    choices: ({ site }) => values(policies.slice(policies.indexOf(site.absence) + 1)),
+    // A space would end the word.
+    run: (target) => set(target, `rules.absence="${target.value.replace(' ', '\\u0020')}"`),
+    apply: ({ site, value }) => void Object.assign(site, { absence: value, undo: undefined }),
+  },
+  'set-certificate': {
+    weight: 0.5,
+    choices: (place) => when(keepsIdentity(place), values(['tls', 'ui.tls'])),
+    run(target) {
+      const { value: group, real } = target;
+      const { certFile, keyFile } = testAuthority(tmpdir()).issue(
+        `${real.name}-${group}`,
+        ['IP:127.0.0.1'],
+        90,
+      );
+      return setAndRestart(
+        target,
+        `ui.bind=127.0.0.1:30180 ${group}.cert=${certFile} ${group}.key=${keyFile}`,
+      );
+    },
+    apply: changed,
+  },
+  'wrong-setting': {
+    choices: () => values(invalid),
+    mustBeRefused: () => true,
+    run: (target) => set(target, target.value),
+  },
+  'set-name': {
+    weight: 0.3,
+    choices: (place) => when(keepsIdentity(place)),
+    mustBeRefused: () => true,
+    run: (target) => set(target, 'clusterName=misnamed'),
+  },
+  'damage-settings': {
+    weight: 0.5,
+    choices: ({ machine }) => when(!machine.faults.includes('full-disk')),
+    mustBeRefused: () => true,
+    async run({ real, syncer }) {
+      real.shell('cp syncer.yaml sound.yaml && echo "rules: [" >>syncer.yaml');
+      const outcome = await outcomeOf(syncer.run('config apply'));
+      real.shell('cat sound.yaml >syncer.yaml');
+      return outcome;
+    },
+  },
+  'start-misnamed': {
+    weight: 0.5,
+    choices: (place) => when(keepsIdentity(place), [{}, ...others(place)]),
+    async run({ site, other, real }) {
+      await real.stop();
+      await real.start('--cluster-name', other === site ? 'misnamed' : other.name);
+    },
+    apply(target) {
+      target.machine.faults.push('wrong-name');
+      outage(target);
+    },
+  },
+};
