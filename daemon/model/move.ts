@@ -77,7 +77,7 @@ export interface CopiedService {
   readonly copies: number;
 }
 
-/** Export rules that offer services to the predecessor of a site by name, and do not mention the site itself. */
+/** Rules that name the predecessor of a site, and do not mention the site itself. */
 export interface AwaitedGrant {
   readonly site: string;
   readonly predecessor: string;

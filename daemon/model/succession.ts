@@ -36,6 +36,8 @@ export interface FormerNames {
 export interface MoveContext {
   /** Of the other sites. */
   readonly successions: Successions;
+  /** The successors that inherit no import rules (sync/independent-successors.ts). */
+  readonly independent?: readonly string[];
   readonly formerNames?: FormerNames | undefined;
   /** Whether the rules were written for the old registry. */
   readonly isSuccessor?: boolean;

@@ -14,6 +14,8 @@ export const overrideKeys = {
   /** Followed by the site that the services move to. */
   formerNames: 'former-names/',
   hasMoved: 'has-moved',
+  /** Followed by a site: whether it inherits the import rules of its predecessors. */
+  successor: 'successor/',
   /** Followed by a service. Sorts last, so that new replicas get the pauses first (ha/single-syncer-overrides.ts). */
   outage: 'without-instances/',
 } as const;
@@ -26,8 +28,8 @@ export function isOverride(key: string): boolean {
 
 /** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
 export function needsBackup(key: string): boolean {
-  const { outage, quarantined } = overrideKeys;
-  return isOverride(key) && !key.startsWith(outage) && !key.startsWith(quarantined);
+  const { outage, quarantined, successor } = overrideKeys;
+  return isOverride(key) && ![outage, quarantined, successor].some((one) => key.startsWith(one));
 }
 
 /** `value` is `undefined` if the override has ended. */

@@ -8,6 +8,7 @@ import { overrideKeys, type OverrideStore } from '../store/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { OfferingLog } from './export/offers.ts';
+import { IndependentSuccessors } from './independent-successors.ts';
 import type { LocalService } from './local/local-view.ts';
 import type { PeerService } from './peers/peer-records.ts';
 import type { PeerState } from './peers/peer-state.ts';
@@ -35,6 +36,7 @@ export class MoveMemory {
   /** By the key of the override. */
   readonly #registries = new Map<string, OldRegistry>();
   readonly #unsaved = new Set<string>();
+  readonly #independent: IndependentSuccessors;
   #hasMoved: Readonly<Record<string, boolean>> = {};
   #successions: Successions = new Map();
   #context: MoveContext = { successions: new Map() };
@@ -42,16 +44,19 @@ export class MoveMemory {
 
   constructor(deps: MoveMemoryDependencies) {
     this.#deps = deps;
+    this.#independent = new IndependentSuccessors(deps.state, deps.overrides);
   }
 
   load(state: ReadonlyMap<string, string>): void {
     for (const [key, value] of state) this.#take(key, value);
+    this.#independent.note(this.#ofOtherSites, 'stored');
     this.#isLoaded = true;
     this.#apply();
   }
 
   setSuccessions(successions: Successions): void {
     this.#successions = successions;
+    if (this.#isLoaded) this.#independent.note(this.#ofOtherSites, 'heard');
     this.refresh();
   }
 
@@ -103,6 +108,7 @@ export class MoveMemory {
   }
 
   save(): void {
+    this.#independent.save();
     if (this.#unsaved.size === 0) return;
     for (const key of this.#unsaved) {
       const value = key === overrideKeys.hasMoved ? this.#hasMoved : this.#registries.get(key);
@@ -122,6 +128,13 @@ export class MoveMemory {
     const { cluster, moves } = this.#deps.state;
     const { to = '', retired } = moves.own ?? {};
     return retired === undefined && this.#succeeds(to, cluster) ? to : undefined;
+  }
+
+  get #ofOtherSites(): Successions {
+    const { cluster } = this.#deps.state;
+    const isOther = (site: string): boolean =>
+      site !== cluster && !this.#succeeds(site, cluster) && !this.#succeeds(cluster, site);
+    return new Map([...this.#successions].filter(([site]) => isOther(site)));
   }
 
   #succeeds(site: string, other: string): boolean {
@@ -159,6 +172,7 @@ export class MoveMemory {
 
   /** Returns whether the override is one of ours. These never end, so a missing one was lost, and is written again. */
   #take(key: string, value: string | undefined): boolean {
+    if (this.#independent.take(key, value)) return true;
     if (key !== overrideKeys.hasMoved && !key.startsWith(overrideKeys.formerNames)) return false;
     if (value === undefined) this.#unsaved.add(key);
     else if (key === overrideKeys.hasMoved)
@@ -184,10 +198,10 @@ export class MoveMemory {
     const registryOf = (site: string) => this.#registries.get(overrideKeys.formerNames + site);
     const servicesOf = (site: string) => Object.values(registryOf(site)?.services ?? {});
     const old = registryOf(cluster);
-    const isOther = (site: string): boolean =>
-      site !== cluster && !this.#succeeds(site, cluster) && !this.#succeeds(cluster, site);
+    const independent = this.#independent.sites;
     return {
-      successions: new Map([...this.#successions].filter(([site]) => isOther(site))),
+      successions: this.#ofOtherSites,
+      ...(independent.length > 0 && { independent }),
       ...(old && {
         formerNames: {
           services: servicesOf(cluster),

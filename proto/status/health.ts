@@ -129,6 +129,7 @@ export const healthTable = {
   'notify-failing': 'warning',
   'second-daemon-down': 'error',
   'successor-not-granted': 'warning',
+  'successor-without-rules': 'warning',
   'second-daemon-trouble': 'warning',
   'config-mistake': 'warning',
   'config-waits': 'warning',

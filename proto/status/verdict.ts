@@ -113,6 +113,7 @@ export function chooseAction({ code, subject, severity, text }: Condition): Acti
     case 'services-merged':
       return { do: 'add-rule', site: '', query: { offer: subject } };
     case 'successor-not-granted':
+    case 'successor-without-rules':
       return { do: 'rules', site: '' };
     case 'second-daemon-down':
     case 'second-daemon-trouble':

@@ -149,8 +149,10 @@ export async function shareWithFirst(
 }
 
 function isShared(key: string): boolean {
-  const { paused, pausedAll, quarantined, formerNames } = overrideKeys;
-  return [paused, pausedAll, quarantined, formerNames].some((prefix) => key.startsWith(prefix));
+  const { paused, pausedAll, quarantined, formerNames, successor } = overrideKeys;
+  return [paused, pausedAll, quarantined, formerNames, successor].some((prefix) =>
+    key.startsWith(prefix),
+  );
 }
 
 async function sharedIn(store: Coordinator['store']): Promise<Readonly<Record<string, string>>> {

@@ -87,7 +87,8 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),
-    ...grantConditions(input.sync.awaitedGrants),
+    ...grantConditions('successor-not-granted', input.sync.awaitedGrants),
+    ...grantConditions('successor-without-rules', input.sync.uninheritedRules),
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ]

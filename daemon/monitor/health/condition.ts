@@ -146,6 +146,7 @@ const clauseCodes = [
   'second-daemon-down',
   'second-daemon-trouble',
   'successor-not-granted',
+  'successor-without-rules',
   'certificate-ending',
   'certificate-ended',
   'certificate-early',

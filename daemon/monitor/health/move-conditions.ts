@@ -26,8 +26,11 @@ export function secondDaemonConditions(health: SecondDaemonHealth | undefined): 
   return [condition('second-daemon-trouble', { subject, sinceMs: worstCondition.sinceMs, values })];
 }
 
-export function grantConditions(grants: readonly AwaitedGrant[] = []): Condition[] {
+export function grantConditions(
+  code: 'successor-not-granted' | 'successor-without-rules',
+  grants: readonly AwaitedGrant[] = [],
+): Condition[] {
   return grants.map(({ site: subject, predecessor, rules: count }) =>
-    condition('successor-not-granted', { subject, values: { predecessor, count } }),
+    condition(code, { subject, values: { predecessor, count } }),
   );
 }

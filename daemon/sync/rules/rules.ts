@@ -10,7 +10,7 @@ import {
 } from '../../model/name-template.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
-import type { Successions } from '../../model/succession.ts';
+import type { MoveContext } from '../../model/succession.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, callersOf, offeredToOf, withoutSuccessors } from './audience.ts';
@@ -173,7 +173,7 @@ function compileRule(
 ): CompiledRule {
   const level = rules.compatibility;
   const successions = rules.moves?.successions;
-  const inherited = side === 'import' ? inheritedNames(rule, successions) : undefined;
+  const inherited = side === 'import' ? inheritedNames(rule, rules.moves) : undefined;
   const bySite = <Given, Result>(judge: (service: Given, site: string) => Result) =>
     inherited === undefined
       ? judge
@@ -209,13 +209,16 @@ function compileRule(
 /** Returns the name by which an import rule knows each successor: the oldest that it matches, so that `{cluster}` stays. */
 function inheritedNames(
   { match, action }: Rule,
-  successions: Successions | undefined,
+  moves: MoveContext | undefined,
 ): ReadonlyMap<string, string> | undefined {
-  if (successions === undefined || successions.size === 0) return undefined;
+  if (moves === undefined || moves.successions.size === 0) return undefined;
+  const { successions, independent = [] } = moves;
   const fits = compilePattern(match.cluster ?? '*');
   const names = new Map<string, string>();
   for (const [site, { predecessors, isProven }] of successions) {
-    const name = predecessors.findLast((predecessor) => fits(predecessor) !== undefined);
+    const end = [site, ...predecessors].findIndex((one) => independent.includes(one));
+    const heeded = end === -1 ? predecessors : predecessors.slice(0, end);
+    const name = heeded.findLast((predecessor) => fits(predecessor) !== undefined);
     if (name !== undefined && (isProven || action === 'exclude')) names.set(site, name);
   }
   return names;

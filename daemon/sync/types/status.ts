@@ -174,6 +174,8 @@ export interface SyncStatus {
   readonly peers: readonly PeerStatus[];
   readonly conflicts: number;
   readonly awaitedGrants?: readonly AwaitedGrant[];
+  /** The same for import rules that a successor has not inherited. */
+  readonly uninheritedRules?: readonly AwaitedGrant[];
   /** The move in the settings of this site, even if it is over. */
   readonly move?: Move | undefined;
   /** The moves that are under way, as recorded here or at other sites. */

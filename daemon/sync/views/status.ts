@@ -23,7 +23,7 @@ import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { absencePhase } from '../rules/absence.ts';
-import { awaitsGrant } from '../rules/audience.ts';
+import { admits, awaitsGrant } from '../rules/audience.ts';
 import type { PeerStatus, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
 
@@ -105,6 +105,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     merges: sources.merges.list(),
     invisible: sources.visibility.list(),
     awaitedGrants: awaitedGrants(state),
+    uninheritedRules: uninheritedRules(state),
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
@@ -120,6 +121,21 @@ function awaitedGrants({ rules: { source }, peers }: SyncState): readonly Awaite
       (rule) => awaitsGrant(rule, site, succession.predecessors) ?? [],
     );
     return named[0] === undefined ? [] : { site, predecessor: named[0], rules: named.length };
+  });
+}
+
+function uninheritedRules({ rules: { source }, peers }: SyncState): readonly AwaitedGrant[] {
+  const countFor = (one: string, butNot: string): number =>
+    source.import.filter(
+      ({ match: { cluster = '*' } }) => admits([cluster], one) && !admits([cluster], butNot),
+    ).length;
+  return (source.moves?.independent ?? []).flatMap((site) => {
+    if (peers.all.get(site)?.streamState !== 'connected') return [];
+    const { predecessors = [] } = source.moves?.successions.get(site) ?? {};
+    const predecessor = predecessors.find((name) => countFor(name, site) > 0);
+    // A rule for the successor itself is the operator's decision.
+    if (predecessor === undefined || countFor(site, predecessor) > 0) return [];
+    return { site, predecessor, rules: countFor(predecessor, site) };
   });
 }
 
