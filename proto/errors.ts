@@ -71,6 +71,7 @@ export const errorTable = {
   'config.file-syntax': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.too-many-aliases': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.too-many-merges': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.too-complex': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.yaml-slip': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.colon': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.unquoted-star': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

@@ -20,8 +20,13 @@ export function checkValue(
 ): readonly ConfigProblem[] {
   const result = schema.safeParse(raw.value);
   if (result.success) return [];
+  // The errors of its entries would push the limit of a list out of those that are shown.
+  const tooLong = result.error.issues.filter(
+    (one) => one.code === 'too_big' && one.origin === 'array',
+  );
+  const issues = tooLong.length > 0 ? tooLong : result.error.issues;
   // One more than is shown, so that `capped` can tell.
-  return result.error.issues.slice(0, maxProblems + 1).flatMap((issue) => {
+  return issues.slice(0, maxProblems + 1).flatMap((issue) => {
     const key = path + innerPath(issue.path);
     const source = raw.sourceOf(issue.path);
     if (issue.code === 'unrecognized_keys') {

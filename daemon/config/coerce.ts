@@ -36,7 +36,9 @@ export function asMeant(schema: z.ZodType, typed: unknown, reader: Reader, name 
   if (bare instanceof z.ZodArray) {
     const element = bare.element as z.ZodType;
     const list = typeof typed === 'string' ? listOf(typed, element, reader) : typed;
-    return Array.isArray(list) ? list.map((item) => asMeant(element, item, reader)) : list;
+    if (!Array.isArray(list)) return list;
+    // One entry too many is enough for the schema to refuse it.
+    return list.slice(0, maxEntriesOf(bare) + 1).map((item) => asMeant(element, item, reader));
   }
   if (bare instanceof z.ZodObject) {
     if (typeof typed !== 'object' || typed === null || Array.isArray(typed)) return typed;
@@ -54,6 +56,11 @@ export function asMeant(schema: z.ZodType, typed: unknown, reader: Reader, name 
   if (bare instanceof z.ZodEnum) return wordOf(typed, bare.options.map(String));
   if (bare instanceof z.ZodRecord || bare instanceof z.ZodUnknown) return typed;
   return textOf(typed, textForms.get(bare) ?? { kind: 'name' }, reader);
+}
+
+function maxEntriesOf(list: z.ZodArray): number {
+  const limit = list.def.checks?.find((check) => check instanceof z.core.$ZodCheckMaxLength);
+  return limit?._zod.def.maximum ?? Infinity;
 }
 
 /** Lists may be written with commas, even in YAML. */

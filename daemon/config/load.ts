@@ -21,7 +21,7 @@ import { readEnvironment, readFlags, readYaml } from './layers.ts';
 import type { Layer, RawValue } from './layers.ts';
 import type { NodeRecord } from './node-name.ts';
 import { programOf } from './other-programs.ts';
-import { capped, sourceName } from './problems.ts';
+import { capped, cappedNotices, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import { pathMeant } from '../../proto/text/typed-text.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
@@ -84,7 +84,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   const combined = isReplacing ? combine([...below, asGoSyncerReads(flags)]) : ours;
   const { values, wrong, layers } = combined;
   const { dataDir, record: nodeRecord } = combined.node;
-  const notices = [...goSyncer.notices, ...combined.notices];
+  const notices = [...cappedNotices([...goSyncer.notices, ...combined.notices])];
   const problems = [...flags.problems, ...environment.problems, ...yaml.problems];
   problems.push(...combined.problems);
   problems.push(...replaceGoSyncer(goSyncer.finding, values, { ...input, layers, notices }));
@@ -125,13 +125,20 @@ function checkLayers(layers: readonly Layer[], input: ConfigInput) {
     for (const key of configKeys) {
       const given = layer.values.get(key.path);
       if (given === undefined) continue;
+      const corrections: Message[] = [];
       const raw = {
         ...given,
-        value: correctValue(key, given, { variables, notices, sealing: input.sealing }),
+        value: correctValue(key, given, {
+          variables,
+          notices: corrections,
+          sealing: input.sealing,
+        }),
       };
       const isClosed = holdsSecrets(key) && isSealed(raw.value);
       const found = isClosed ? [] : checkValue(key.path, key.schema, raw, key.secret);
       problems.push(...found);
+      const isTooLong = found.some(({ expects }) => expects?.key === 'config.expects.not-longer');
+      if (!isTooLong) for (const correction of corrections) notices.push(correction);
       if (found.length > 0) wrong.add(key.path);
       values.set(key.path, raw);
     }

@@ -103,6 +103,14 @@ export function capped(problems: readonly ConfigProblem[]): readonly ConfigProbl
   return [...problems.slice(0, maxProblems), more];
 }
 
+/** Limits notices like errors. */
+export function cappedNotices(notices: readonly Message[]): readonly Message[] {
+  if (notices.length <= maxProblems) return notices;
+  const shown = notices.slice(0, maxProblems - 1);
+  const parameters = { count: notices.length - shown.length };
+  return [...shown, { key: 'notices.config.more', parameters }];
+}
+
 /** Formats any value as one line of at most 200 characters. Hides what looks like a secret. */
 export function showValue(value: unknown): string {
   if (typeof value === 'string') return cut(value === '' ? '""' : withoutSecrets(value));

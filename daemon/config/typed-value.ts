@@ -100,7 +100,7 @@ function withSchemes(
     if (address.includes('://')) return address;
     const used = withPlainScheme(`http://${address}`);
     if (!URL.canParse(used) || used.includes('@')) return address;
-    const parameters = { key: path, value: address, source, used };
+    const parameters = { key: path, value: showValue(address), source, used: showValue(used) };
     notices.push({ key: 'notices.config.scheme-added', parameters });
     return used;
   });
@@ -150,7 +150,12 @@ export function noticePorts(values: ReadonlyMap<string, RawValue>, notices: Mess
     for (const address of raw.value.map(String)) {
       const fallback = withDefaultPort(address, port);
       if (fallback === address) continue;
-      const parameters = { key, value: address, source: sourceName(raw.source), usual: fallback };
+      const parameters = {
+        key,
+        value: showValue(address),
+        source: sourceName(raw.source),
+        usual: showValue(fallback),
+      };
       notices.push({ key: 'notices.config.no-port', parameters });
     }
   };

@@ -1,14 +1,25 @@
 // Reads YAML that people wrote, and reports every error with its line and its cause. Numbers and words such as `yes`
 // stay as typed, because the schema decides what they are.
 
-import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import {
+  isAlias,
+  isCollection,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+} from 'yaml';
 import type { Alias, Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
 import { SyncerError } from '../../proto/errors.ts';
 import { isSecretName } from '../../proto/text/redact.ts';
 import { aliasLimit, maxAliasUses } from '../../proto/text/typed-yaml.ts';
+import { maxDepth, type Excess } from '../../proto/text/yaml-limits.ts';
 import { yamlCause } from '../support/yaml-cause.ts';
+import { excessProblem, fileLimitProblem } from './input-limits.ts';
 import { findKey } from './keys.ts';
-import { longListProblem } from './long-lists.ts';
 import {
   capped,
   maxProblems,
@@ -37,8 +48,8 @@ export type YamlReading =
 export function readYamlText(text: string, file: string): YamlReading {
   const lines = new LineCounter();
   const plain = withoutExcessKeys(withPlainBlanks(text));
-  const tooLong = longListProblem(plain, file);
-  if (tooLong !== undefined) return { ok: false, problems: [tooLong] };
+  const excess = fileLimitProblem(plain, file);
+  if (excess !== undefined) return { ok: false, problems: [excess] };
   let document: Document;
   try {
     document = parseDocument(plain, {
@@ -47,7 +58,7 @@ export function readYamlText(text: string, file: string): YamlReading {
       uniqueKeys: false,
     });
   } catch (thrown) {
-    // Nested too deeply for the parser's stack.
+    // Wrong syntax can nest in ways that the limits do not see, until the parser's stack overflows.
     return { ok: false, problems: [syntaxProblem(thrown, file)] };
   }
   const colon = document.errors.length > 0 ? colonProblem(plain, file) : undefined;
@@ -61,6 +72,7 @@ export function readYamlText(text: string, file: string): YamlReading {
       : [colon];
   if (problems.length > 0) return { ok: false, problems: capped(problems) };
   try {
+    checkAliases(document, lines, file);
     mergeKeys(document, lines, file);
   } catch (thrown) {
     return { ok: false, problems: [syntaxProblem(thrown, file)] };
@@ -310,6 +322,37 @@ function holdsSecret(ancestors: readonly unknown[]): boolean {
   return names.some(isSecretName) || names.some(isSecretKey);
 }
 
+/** The library searches all aliases for each one. Merges have their own limit. */
+const maxAliases = 5_000;
+
+/** Throws `config.too-complex` if aliases are too many, or nest a value too deeply or within itself. */
+export function checkAliases(document: Document, lines: LineCounter, file: string): void {
+  const heights = new Map<string, number>();
+  let aliases = 0;
+  const refuse = (alias: Alias, kind: Excess['kind'], limit: number): never => {
+    const source = `${file}:${lines.linePos(alias.range?.[0] ?? 0).line}`;
+    const { code, parameters } = excessProblem({ kind, limit, path: [] }, source);
+    throw new SyncerError(code, parameters);
+  };
+  const heightOf = (node: unknown, depth: number, isMerged = false): number => {
+    if (isPair(node))
+      return Math.max(heightOf(node.key, depth), heightOf(node.value, depth, isMerge(node.key)));
+    if (isAlias(node)) {
+      if (!isMerged && ++aliases > maxAliases) refuse(node, 'aliases', maxAliases);
+      const height = heights.get(node.source) ?? 0;
+      return depth + height > maxDepth ? refuse(node, 'depth', maxDepth) : height;
+    }
+    const anchor = (node as YamlNode | null)?.anchor;
+    if (anchor !== undefined) heights.set(anchor, Infinity);
+    let height = 0;
+    for (const item of isCollection(node) ? node.items : [])
+      height = Math.max(height, 1 + heightOf(item, depth + 1, isMerged));
+    if (anchor !== undefined) heights.set(anchor, height);
+    return height;
+  };
+  heightOf(document.contents, 0);
+}
+
 /** Merges of merges can multiply a few lines without end. */
 const maxMergedKeys = 200_000;
 
@@ -332,7 +375,6 @@ function mergeKeys(document: Document, lines: LineCounter, file: string): void {
         const line = String(lines.linePos(node.range?.[0] ?? 0).line);
         throw new SyncerError('config.too-many-merges', { file, line, limit: maxMergedKeys });
       }
-      const isMerge = (key: unknown): boolean => isScalar(key) && key.value === '<<';
       const merged = node.items.filter(({ key }) => isMerge(key));
       if (merged.length === 0) return;
       node.items = node.items.filter(({ key }) => !isMerge(key));
@@ -349,6 +391,10 @@ function mergeKeys(document: Document, lines: LineCounter, file: string): void {
       }
     },
   });
+}
+
+function isMerge(key: unknown): boolean {
+  return isScalar(key) && key.value === '<<';
 }
 
 /** Keeps `2024`, `1.10` and `no` as typed, and empty values empty. */

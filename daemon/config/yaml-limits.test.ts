@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { readRules } from '../../proto/rules/rules-text.ts';
 import { readYaml } from './layers.ts';
-import { longListProblem } from './long-lists.ts';
+import { fileLimitProblem } from './input-limits.ts';
+import { editedText } from './live/edit.ts';
+import { loadConfig } from './load.ts';
 import { loadRules } from './rules-file.ts';
 
 const lines = (count: number, line: (index: number) => string): string =>
@@ -41,7 +43,7 @@ it.each([
     `x0: &a0 { k: 1 }\n${lines(40, (n) => `x${n + 1}: &a${n + 1} { l: { <<: *a${n} }, r: { <<: *a${n} } }`)}`,
     'config.too-many-merges',
   ],
-  ['contain themselves', 'x: &a { k: { <<: *a } }', 'config.file-syntax'],
+  ['contain themselves', 'x: &a { k: { <<: *a } }', 'config.too-complex'],
 ])('refuses merges that %s', (_what, text, code) => {
   expect(codesOf(text)).toEqual([code]);
 });
@@ -79,8 +81,55 @@ it.each([
     '10,000 rules in each direction',
     `export:\n${'- {}\n'.repeat(10_000)}import: [${'{},'.repeat(10_000)}]`,
   ],
-  ['a list without a limit', `x-old:\n  export: [${'a,'.repeat(10_001)}]`],
+  ['100 levels', `${'['.repeat(100)}${']'.repeat(100)}`],
+  ['brackets in texts and comments', `a: "${'['.repeat(200)}" # ${'{'.repeat(200)}`],
+  ['open brackets on many lines', 'a: [b\n'.repeat(200)],
+  [
+    'large rules under an anchor',
+    `x-all: &all\n${'- match: { app: a }\n  to:\n  - b\n'.repeat(10_000)}`,
+  ],
   ['a text that looks like a list', `export: |\n${'  - a\n'.repeat(10_001)}`],
 ])('leaves %s to the parser', (_what, text) => {
-  expect(longListProblem(text, 'f')).toBeUndefined();
+  expect(fileLimitProblem(text, 'f')).toBeUndefined();
+});
+
+it.each([
+  ['brackets', 'depth', 100, `rules: ${'[{a: '.repeat(50)}`],
+  ['dashes', 'depth', 100, '- '.repeat(101)],
+  ['explicit keys', 'depth', 100, '? '.repeat(101)],
+  ['indentation', 'depth', 100, lines(101, (n) => `${' '.repeat(n)}a:`)],
+  ['colons between brackets', 'depth', 100, `[${'a: '.repeat(200)}]`],
+  ['aliases of aliases', 'depth', 100, `- &a0 1\n${lines(101, (n) => `- &a${n + 1} [*a${n}]`)}`],
+  ['aliases', 'aliases', 5_000, lines(5_001, () => '- [&a 1, *a]')],
+  ['a map', 'entries', 10_000, `objectives:\n${lines(10_001, (n) => `  s${n}: 1`)}`],
+  ['a list', 'entries', 10_000, `x-old: [${'a,'.repeat(10_001)}]`],
+  ['stray brackets', 'entries', 10_000, `rules: ${']'.repeat(11_000)}`],
+  ['documents', 'entries', 10_000, '---\n'.repeat(10_001)],
+  ['settings', 'values', 30_000, `objectives:\n${`- [${'a,'.repeat(999)}]\n`.repeat(31)}`],
+  ['rules', 'values', 600_000, `export:\n${`- to: [${'a,'.repeat(999)}]\n`.repeat(601)}`],
+  ['empty lines', 'lines', 600_000, '\n'.repeat(600_001)],
+  ['a text', 'length', 300_000, `x-note: ${'a'.repeat(300_001)}`],
+])('refuses %s past the limit of %s, which is %d', (_what, kind, limit, text) => {
+  expect(readYaml(text, 'f').problems).toMatchObject([
+    { code: 'config.too-complex', parameters: { kind, limit } },
+  ]);
+});
+
+it('does not edit a text past a limit', () => {
+  const text = `rules: ${'['.repeat(200)}${']'.repeat(200)}`;
+  expect(editedText(text, [{ key: 'node', value: 'a' }])).toBe(text);
+});
+
+it.each([
+  [64, 30, []],
+  [50_000, 0, [{ expects: { parameters: { maximum: 64 } } }]],
+])('has for %d hosts without a scheme %d notices', (length, notices, problems) => {
+  const loaded = loadConfig({
+    flags: {},
+    environment: { SYNCER_SC_ADDR: Array.from({ length }, (_, n) => `h${n}:80`).join() },
+    readFile: () => '',
+    machine: { hostname: 'a', stateRoot: 'state' },
+  });
+  expect(loaded.problems).toMatchObject(problems);
+  expect(loaded.notices).toHaveLength(notices);
 });

@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'yaml';
+import { parseLimitedValue } from '../../proto/text/yaml-limits.ts';
 import * as z from 'zod';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { decodeText } from '../../proto/text/decode-text.ts';
@@ -102,7 +102,7 @@ function readEntries(file: string): Record<string, unknown> {
     if (errorCode(error) === 'ENOENT') return {};
     throw error;
   }
-  const content: unknown = parse(decodeText(bytes, file), { logLevel: 'error' }) ?? {};
+  const content: unknown = parseLimitedValue(decodeText(bytes, file), { logLevel: 'error' }) ?? {};
   const entries = z.record(z.string(), z.unknown()).safeParse(content);
   if (!entries.success) throw new Error('expected lines of the form "key: value"');
   return entries.data;

@@ -5,7 +5,8 @@ import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { decodeText } from '../../proto/text/decode-text.ts';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { Document, isMap, parseDocument, visit } from 'yaml';
+import { Document, isMap, visit } from 'yaml';
+import { parseLimited } from '../../proto/text/yaml-limits.ts';
 import { errorCode } from '../../proto/error-message.ts';
 import { settingsSchema, settingsVersion, type Settings } from '../../proto/ipc/settings.ts';
 import { replaceFile } from '../../proto/system/replace-file.ts';
@@ -53,7 +54,7 @@ export interface ParsedSettings {
 /** Reads a text. One wrong value costs that value, not the others. */
 export function parseSettings(text: string): ParsedSettings {
   // Prints no warnings, because nobody sees the console. `problems` reports the errors.
-  const document = parseDocument(text, { logLevel: 'error' });
+  const document = parseLimited(text, { logLevel: 'error' });
   if (document.errors.length > 0) return { ...fresh(), problems: [''] };
   // A file of comments alone.
   if (document.contents === null) document.set('version', settingsVersion);

@@ -20,6 +20,8 @@ export function parseRequest<Request>(
   schema: z.ZodType<Request>,
   payload: unknown,
 ): Request {
+  if (hasTooManyValues(payload))
+    throw wrongArgument(name, typeof payload, `≤ ${maxValues} JSON values`);
   const parsed = schema.safeParse(payload);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
@@ -28,4 +30,16 @@ export function parseRequest<Request>(
     typeof payload,
     issue?.message ?? 'another shape',
   );
+}
+
+/** More than any request may have. A schema checks every entry of a list before its length, which takes seconds. */
+const maxValues = 200_000;
+
+function hasTooManyValues(payload: unknown): boolean {
+  const found = [payload];
+  for (const value of found) {
+    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue;
+    for (const inner of Object.values(value)) if (found.push(inner) > maxValues) return true;
+  }
+  return false;
 }

@@ -6,17 +6,17 @@ import {
   isNode,
   isScalar,
   isSeq,
-  parseDocument,
   visit,
   YAMLSeq,
   type Document,
   type Node,
 } from 'yaml';
 import { aliasLimit, withTypedDigits } from '../text/typed-yaml.ts';
+import { parseLimited } from '../text/yaml-limits.ts';
 import { fingerprint, isRecord, pairItems } from './pairing.ts';
 
 export function parseYaml(text: string): Document {
-  return withTypedDigits(parseDocument(text, { merge: true }));
+  return withTypedDigits(parseLimited(text, { merge: true }));
 }
 
 /** Writes `{ app: bank }` and `[shanghai]`, as the manual does. */

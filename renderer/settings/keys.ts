@@ -1,6 +1,7 @@
 // Converts between the values of the configuration and the texts of their fields.
 
-import { parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
+import { parseLimited } from '../../proto/text/yaml-limits.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { withPlainSigns } from '../../proto/text/typed-text.ts';
@@ -82,7 +83,7 @@ function rounded(value: number): number {
 
 /** Parses YAML, with or without the names of the groups around the key. */
 function fromYaml(text: string, key: string): Meaning {
-  const document = parseDocument(text);
+  const document = parseLimited(text);
   if (document.errors.length > 0) return { unreadable: true };
   let value: unknown;
   try {

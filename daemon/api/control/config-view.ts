@@ -14,6 +14,9 @@ import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.
 import { textArguments } from '../../../proto/status/health.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { locales, type MessageParameters } from '../../../proto/text/translate.ts';
+import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
+import { configErrorOf } from '../../config/live/errors.ts';
+import type { ConfigProblem as FoundProblem } from '../../config/problems.ts';
 import { formerOptions } from '../../config/compatibility.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';
@@ -103,6 +106,11 @@ export function errorOf({ code, parameters, expects }: ConfigError): SyncerError
   return new SyncerError(code, { ...parameters, ...message });
 }
 
+/** Throws the problem, if there is one. */
+export function refuse(problem: FoundProblem | undefined): void {
+  if (problem !== undefined) throw errorOf(configErrorOf(problem));
+}
+
 function argumentsOf(parameters: MessageParameters): Argument[] {
   const values = Object.entries(parameters).map(
     ([name, value]) => [name, typeof value === 'boolean' ? String(value) : value] as const,
@@ -110,9 +118,11 @@ function argumentsOf(parameters: MessageParameters): Argument[] {
   return textArguments(Object.fromEntries(values));
 }
 
-/** Returns the edits that a client sent. Throws `request.wrong-argument` if a value is not JSON. */
+/** Returns the edits that a client sent. Throws `request.wrong-argument` if a value is not JSON, or an exceeded limit. */
 export function editsOf(changes: readonly ConfigChange[]): readonly ConfigEdit[] {
+  refuse(editCountProblem(changes.length, 'changes'));
   return changes.map(({ key, valueJson }) => {
+    refuse(jsonLimitProblem(valueJson ?? 'null', 'valueJson', key));
     if (valueJson === undefined) return { key, value: undefined };
     try {
       return { key, value: JSON.parse(valueJson) as unknown };

@@ -9,7 +9,8 @@ import type {
   ApplyConfigResponse,
   ConfigEntry,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { editsOf } from '../../api/control/config-view.ts';
+import { editsOf, refuse } from '../../api/control/config-view.ts';
+import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import type {
   ConfigAccess,
@@ -65,6 +66,7 @@ export const setCommand: CommandSpec = {
       throw new SyncerError('request.missing-argument', parameters);
     }
     const edits = [...args.map(editOf), ...editsIn(given)];
+    refuse(editCountProblem(edits.length, 'config set'));
     for (const { key, value } of edits) {
       if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
     }
@@ -303,7 +305,9 @@ function editOf(assignment: string): ConfigEdit {
   if (at < 1) throw wrongArgument('assignments', assignment, 'key=value');
   const key = assignment.slice(0, at);
   const text = assignment.slice(at + 1);
-  return { key, value: text === '' ? undefined : valueOf(text) };
+  const value = text === '' ? undefined : valueOf(text);
+  refuse(jsonLimitProblem(typeof value === 'object' ? text : 'null', 'config set', key));
+  return { key, value };
 }
 
 function valueOf(text: string): unknown {
@@ -320,10 +324,13 @@ function valueOf(text: string): unknown {
 function editsIn(options: OptionValues): readonly ConfigEdit[] {
   const file = textOption(options, 'changes');
   if (file === undefined) return [];
-  const changes = valueOf(readGiven(file));
+  const text = readGiven(file);
+  refuse(jsonLimitProblem(text, file));
+  const changes = valueOf(text);
   if (typeof changes !== 'object' || changes === null || Array.isArray(changes)) {
     throw wrongArgument('--changes', file, '{ "key": value }');
   }
+  for (const key of Object.keys(changes)) refuse(jsonLimitProblem('null', file, key));
   return Object.entries(changes).map(([key, value]: [string, unknown]) => ({
     key,
     value: value ?? undefined,

@@ -3,14 +3,15 @@
 
 import { LineCounter, parseAllDocuments } from 'yaml';
 import { SyncerError } from '../../../proto/errors.ts';
-import { asTyped, toPlainData, withPlainBlanks } from '../../config/yaml-document.ts';
+import { asTyped, checkAliases, toPlainData, withPlainBlanks } from '../../config/yaml-document.ts';
 import { yamlCause } from '../../support/yaml-cause.ts';
-import { checkValueCount } from './size-limit.ts';
+import { checkRoughSize, checkValueCount } from './size-limit.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns all documents of a text. Throws a `SyncerError`, which quotes no value of the text. */
 export function documentsIn(text: string, source: string): readonly unknown[] {
+  checkRoughSize(text, source);
   const plain = withPlainBlanks(text.replaceAll('\r\n', '\n'));
   const isJson = /^(?:\s*(?:\/\/|#).*\n)*\s*(?:\{|\/\*)/.test(plain);
   const yaml = isJson ? asYaml(plain) : plain;
@@ -24,6 +25,7 @@ export function documentsIn(text: string, source: string): readonly unknown[] {
       const [error] = document.errors;
       line = lineCounter.linePos(error?.pos[0] ?? document.range[0]).line;
       if (error !== undefined) throw error;
+      checkAliases(document, lineCounter, source);
       asTyped(document);
       return toPlainData(document.contents, document, lineCounter, source);
     });

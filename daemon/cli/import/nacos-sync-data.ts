@@ -3,8 +3,9 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import { fieldsOf, textOf, type Fields } from './documents.ts';
 import { differs, type Note } from './setup.ts';
+import { tooComplex } from './size-limit.ts';
 import { tablesIn, type DumpedTable } from './sql-dump.ts';
-import { DamagedDump } from './sql-statements.ts';
+import { DamagedDump, ExcessiveDump } from './sql-statements.ts';
 import { tracked } from './unread.ts';
 
 /** The fields in the API. A column has the same name with underscores. */
@@ -108,6 +109,8 @@ export function dataOfDump(dump: string, source: string, database?: string): Nac
     ];
     return { ...data, notes };
   } catch (thrown) {
+    if (thrown instanceof ExcessiveDump)
+      throw tooComplex({ ...thrown.excess, path: [], line: lineAt(thrown.offset) }, source);
     if (!(thrown instanceof DamagedDump)) throw thrown;
     throw new SyncerError('import.dump-damaged', { source, line: lineAt(thrown.offset) });
   }

@@ -16,7 +16,7 @@ import { dataOfDump, dataOfModels } from './nacos-sync-data.ts';
 import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import { differs, type ImportOptions, type Setup } from './setup.ts';
-import { readLimited, checkLineCount, maxBytes, tooLarge } from './size-limit.ts';
+import { readLimited, maxBytes, maxTextLength, tooComplex, tooLarge } from './size-limit.ts';
 
 /**
  * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.
@@ -70,6 +70,8 @@ export function setupIn(content: Uint8Array, source: string, options: ImportOpti
   if (dump !== undefined) {
     return setupOfNacosSync(dataOfDump(dump, source, options.database), options);
   }
+  if (bytes.length > maxTextLength)
+    throw tooComplex({ kind: 'length', limit: maxTextLength, path: [], line: 1 }, source);
   const text = decodeText(bytes, source);
   const documents = documentsOf(text, source);
   const { releases, problem } = releasesIn(documents, source);
@@ -112,7 +114,6 @@ function documentsOf(text: string, source: string): readonly unknown[] {
   // Helm values may also be encoded in a Secret, or only be referred to.
   if (!hasKey && !/consul|Secret/.test(text)) return [];
   try {
-    if (!/^(?:USER-SUPPLIED|COMPUTED) VALUES:/m.test(text)) checkLineCount(text, source);
     const documents = documentsIn(withoutHelmHeadings(text), source);
     return documents.filter((document) => typeof document === 'object');
   } catch (thrown) {

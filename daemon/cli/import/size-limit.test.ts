@@ -31,3 +31,13 @@ it('refuses more values than fit into memory, and does not count the commas in a
   expect(() => checkValueCount(`[${list}]`, 'input', 30_000)).toThrow('lines or values');
   expect(() => checkValueCount(`["${list}"]`, 'input', 30_000)).not.toThrow();
 });
+
+it.each([
+  ['100 levels', `syncCatalog: ${'['.repeat(101)}`],
+  ['100 levels', `INSERT INTO task VALUES ${'('.repeat(101)}`],
+  ['500,000 lines', `USER-SUPPLIED VALUES:\nsyncCatalog: {}\n${'k: 1\n'.repeat(500_000)}`],
+  ['100,000 entries', `{"tasks":[${'1,'.repeat(100_001)}]}`],
+  ['500,000 keys and values', `INSERT INTO task VALUES (${'1,'.repeat(500_001)}1)`],
+])('refuses more than %s', (limit, text) => {
+  expect(() => imported(text)).toThrow(limit);
+});

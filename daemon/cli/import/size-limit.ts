@@ -1,12 +1,16 @@
 // The limits for the size of an input, whether it comes from a file, a pipe or a server.
 
 import { getHeapStatistics } from 'node:v8';
-import { CST, Lexer } from 'yaml';
 import { SyncerError } from '../../../proto/errors.ts';
+import { findExcess, hasMoreCommas, type Excess } from '../../../proto/text/yaml-limits.ts';
+import { excessProblem } from '../../config/input-limits.ts';
 
 /** Half of the longest string that Node can hold. */
 const maxMib = 256;
 export const maxBytes = maxMib * 1024 * 1024;
+
+/** For all formats but dumps, which also hold the tables of others. */
+export const maxTextLength = 64_000_000;
 
 export function tooLarge(source: string): SyncerError {
   return new SyncerError('import.too-large', { source, maxMib });
@@ -27,37 +31,38 @@ export async function readLimited(
   return Buffer.concat(chunks);
 }
 
-/**
- * More would take the parser many seconds. The limit must not refuse what 0.2.0 imported, which needed hours for so
- * many lines, except in the output of `helm get`. Long lines did not slow it down.
- */
+/** More would take the parser many seconds. Counting lines is much faster than counting values. */
 const maxLines = 500_000;
-
-/** Counts neither comments nor empty lines. Throws `import.too-many-values`. */
-export function checkLineCount(text: string, source: string): void {
-  const line = /^[ \t]*[^\s#/]/gm;
-  for (let count = 1; line.test(text); count += 1) {
-    if (count > maxLines) throw tooMany(source, maxLines);
-  }
-}
+const maxValues = 2 * maxLines;
+const maxEntries = 100_000;
 
 /** The parser needs at least this much memory for a key or a value. */
 const bytesPerValue = 300;
 
-/** Throws `import.too-many-values` if parsing is sure to run out of memory, which would crash the process. */
+/** A quick count of commas, and of the lines that begin a key or an item. Throws `import.too-many-values`. */
+export function checkRoughSize(text: string, source: string): void {
+  const line = /^[ \t]*(?:[-"{[]|[\w./-]+:)/gm;
+  for (let count = 1; line.test(text); count += 1) {
+    if (count > maxLines) throw tooMany(source, maxLines);
+  }
+  if (hasMoreCommas(text, maxValues)) throw tooMany(source, maxValues);
+}
+
+/** Throws `config.too-complex`, or `import.too-many-values`, also if parsing is sure to run out of memory. */
 export function checkValueCount(
   yaml: string,
   source: string,
   heapBytes = getHeapStatistics().heap_size_limit,
 ): void {
-  const limit = Math.floor(heapBytes / bytesPerValue);
-  // A value and its separator take two characters.
-  if (yaml.length < 2 * limit) return;
-  let count = 0;
-  for (const token of new Lexer().lex(yaml)) {
-    if (CST.tokenType(token)?.endsWith('scalar') === true) count += 1;
-    if (count > limit) throw tooMany(source, limit);
-  }
+  const values = Math.min(maxValues, Math.floor(heapBytes / bytesPerValue));
+  const excess = findExcess(yaml, { entries: maxEntries, values });
+  if (excess === undefined) return;
+  throw excess.kind === 'values' ? tooMany(source, values) : tooComplex(excess, source);
+}
+
+export function tooComplex(excess: Excess, source: string): SyncerError {
+  const { code, parameters } = excessProblem(excess, `${source}:${excess.line}`);
+  return new SyncerError(code, parameters);
 }
 
 function tooMany(source: string, limit: number): SyncerError {

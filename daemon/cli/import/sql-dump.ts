@@ -33,7 +33,7 @@ const constraints = /^(?:PRIMARY|UNIQUE|KEY|INDEX|CONSTRAINT|FOREIGN|FULLTEXT|SP
 export function tablesIn(dump: string, names: readonly string[]): readonly DumpedTable[] {
   const tables = new Map<string, Collected>();
   let current = '';
-  for (const { tokens, offset } of statementsIn(dump)) {
+  for (const { tokens, offset } of statementsIn(dump, names)) {
     const verb = tokens[0]?.value.toUpperCase() ?? '';
     if (verb === 'USE') current = tokens[1]?.value ?? '';
     if (!['CREATE', 'INSERT', 'REPLACE'].includes(verb)) continue;

@@ -1,5 +1,7 @@
 // Splits a dump of MySQL or MariaDB into statements, as their command-line client does. Pure.
 
+import { maxDepth, type Excess } from '../../../proto/text/yaml-limits.ts';
+
 export interface Token {
   /** `name` is in backticks. `quoted` is in double quotes: a name in ANSI mode, and otherwise a text. */
   readonly type: 'word' | 'name' | 'quoted' | 'text' | 'sign';
@@ -21,6 +23,20 @@ export class DamagedDump extends Error {
     this.offset = offset;
   }
 }
+
+export class ExcessiveDump extends DamagedDump {
+  readonly excess: Pick<Excess, 'kind' | 'limit'>;
+
+  constructor(offset: number, excess: ExcessiveDump['excess']) {
+    super(offset);
+    this.excess = excess;
+  }
+}
+
+/** Several times as many tasks as there may be rules. */
+const maxValues = 500_000;
+/** A statement names its table within so many tokens. */
+const headLength = 8;
 
 const blank = /\s+|(?:--(?=\s|$)|#).*/y;
 /** What `2>&1` and `docker exec -t` put between the statements. */
@@ -45,8 +61,11 @@ const escapes: Readonly<Record<string, string>> = {
   _: '\\_',
 };
 
-/** Yields the statements, except for triggers and routines: the dump does not run the `INSERT`s within them. */
-export function* statementsIn(dump: string): Generator<Statement> {
+/**
+ * Yields the statements, except for triggers and routines: the dump does not run the `INSERT`s within them. Only the
+ * values of `tables` are limited, because a dump may hold large tables of other applications.
+ */
+export function* statementsIn(dump: string, tables: readonly string[]): Generator<Statement> {
   let at = 0;
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
@@ -58,11 +77,20 @@ export function* statementsIn(dump: string): Generator<Statement> {
     if (take(end) === null) throw new DamagedDump(at);
   };
   let tokens: Token[] = [];
-  let offset = 0;
+  let [offset, depth, values, isCounted] = [0, 0, 0, false];
+  const add = (token: Token): void => {
+    const { type, value } = token;
+    if (tokens.push(token) <= headLength) isCounted ||= tables.includes(value.toLowerCase());
+    if (type !== 'sign') return;
+    depth += Number(value === '(') - Number(value === ')');
+    if (depth > maxDepth) throw new ExcessiveDump(offset, { kind: 'depth', limit: maxDepth });
+    if (isCounted && value === ',' && ++values > maxValues)
+      throw new ExcessiveDump(offset, { kind: 'values', limit: maxValues });
+  };
   while (at < dump.length) {
     if (take(blank) !== null) continue;
     if (tokens.length === 0) {
-      offset = at;
+      [offset, depth, isCounted] = [at, 0, false];
       if (take(message) !== null) continue;
       const other = take(delimiter)?.[1];
       if (other !== undefined && other !== ';') skipPast(/^DELIMITER[ \t]+;(?!;)/gim);
@@ -73,7 +101,7 @@ export function* statementsIn(dump: string): Generator<Statement> {
     if (dump.startsWith('/*', at)) skipPast(/\*\//g);
     else if (type !== undefined) {
       const end = endOfQuoted(dump, at);
-      tokens.push({ type, value: unquoted(dump.slice(at + 1, end - 1), sign) });
+      add({ type, value: unquoted(dump.slice(at + 1, end - 1), sign) });
       at = end;
     } else if (sign === ';') {
       at += 1;
@@ -81,7 +109,7 @@ export function* statementsIn(dump: string): Generator<Statement> {
       tokens = [];
     } else {
       const value = take(word)?.[0];
-      tokens.push(value === undefined ? { type: 'sign', value: sign } : { type: 'word', value });
+      add(value === undefined ? { type: 'sign', value: sign } : { type: 'word', value });
       if (value === undefined) at += 1;
     }
   }

@@ -2,7 +2,8 @@
 
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { isCollection, isMap, isNode, isScalar, parseDocument, type Document } from 'yaml';
+import { isCollection, isMap, isNode, isScalar, type Document } from 'yaml';
+import { parseLimited } from '../../../proto/text/yaml-limits.ts';
 import { findKey } from '../keys.ts';
 import { sealed, type Sealing } from '../sealing.ts';
 import { asTyped, withPlainBlanks } from '../yaml-document.ts';
@@ -48,7 +49,7 @@ export function editedText(text: string, edits: readonly ConfigEdit[]): string {
 
 /** Returns the text with the values of some keys sealed; the same text if none of them is plain. */
 export function sealedText(text: string, secrets: readonly string[], sealing: Sealing): string {
-  const document = withTypedDigits(parseDocument(withPlainBlanks(text)));
+  const document = withTypedDigits(parseLimited(withPlainBlanks(text)));
   if (document.errors.length > 0 || !isMap(document.contents)) return text;
   let changed = false;
   for (const key of secrets) {

@@ -2,7 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { LineCounter, parseDocument, visit, type Document } from 'yaml';
+import { LineCounter, visit, type Document } from 'yaml';
+import { parseLimited } from '../../../../proto/text/yaml-limits.ts';
 import * as z from 'zod';
 import { decodeText } from '../../../../proto/text/decode-text.ts';
 import { errorMessage } from '../../../../proto/error-message.ts';
@@ -111,7 +112,7 @@ export function valuesIn(source: string): unknown {
  */
 export function firstDocument(source: string): Document {
   const lines = new LineCounter();
-  const document = parseDocument(source, {
+  const document = parseLimited(source, {
     lineCounter: lines,
     prettyErrors: false,
     merge: true,

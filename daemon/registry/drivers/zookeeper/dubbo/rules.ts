@@ -1,7 +1,7 @@
 // Parses the rules with which operators change how Dubbo's consumers call providers: URLs in
 // `<interface>/configurators` and `<interface>/routers`, and since 2.7 YAML in `config/dubbo`.
 
-import { parse } from 'yaml';
+import { parseLimitedValue } from '../../../../../proto/text/yaml-limits.ts';
 import * as z from 'zod';
 import type { StringMap } from '../../../../model/service.ts';
 import { parseAnyUrl, parseUrlText, serviceKeyOf } from '../layouts/dubbo-url.ts';
@@ -205,7 +205,7 @@ function effectOfItem(config: z.output<typeof item>, rule: YamlRule): Effect {
 
 function parseYaml(data: string): unknown {
   try {
-    return parse(data, { version: '1.1', uniqueKeys: false, logLevel: 'error' });
+    return parseLimitedValue(data, { version: '1.1', uniqueKeys: false, logLevel: 'error' });
   } catch {
     // Dubbo ignores it, too.
     return undefined;
