@@ -205,7 +205,10 @@ class Draft {
         return holder === undefined || isPreset(holder) ? [] : [{ key }];
       }
       const valueJson = JSON.stringify(value);
-      return valueJson === entry?.valueJson ? [] : [{ key, valueJson }];
+      // A derived value, such as the proposed name, may change with the other answers.
+      return valueJson === entry?.valueJson && entry.source !== 'derived'
+        ? []
+        : [{ key, valueJson }];
     });
   }
 
