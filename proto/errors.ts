@@ -63,6 +63,7 @@ export const errorTable = {
   'config.wrong-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.registry-address': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.missing-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.member-name': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'config.incomplete': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.other-program': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.old-key': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

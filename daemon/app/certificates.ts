@@ -12,9 +12,11 @@ function certificateFiles({
   tls,
   registry,
   cluster,
+  ui,
 }: Config): readonly (readonly [string, string])[] {
   const files = {
     'tls.cert': tls.cert,
+    'ui.tls.cert': ui.tls.cert,
     'registry.tls.cert': registry.tls.cert,
     'cluster.etcdTls.cert': cluster.etcdTls.cert,
   };

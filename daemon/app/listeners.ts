@@ -18,7 +18,7 @@ export async function servePage(
   logger: Logger,
 ): Promise<WebServer | undefined> {
   if (ui.bind === undefined) return undefined;
-  const { cert, key } = tls;
+  const { cert, key } = ui.tls.cert === undefined ? tls : ui.tls;
   // Loaded only here: few sites use sign-in.
   const signIn =
     ui.signIn.issuer === undefined

@@ -25,6 +25,7 @@ import { withoutRetiredFlags } from './move/retired-flags.ts';
 import { certificateNotices } from './certificates.ts';
 import { registryAccess } from '../config/registry-access.ts';
 import { withEffectiveAddresses } from '../mesh/loopback-only.ts';
+import { withMembership } from './member-settings.ts';
 
 /** Loads a configuration, and checks the files that it names. Never throws. */
 export function loadChecked(given: ConfigInput): LoadedConfig {
@@ -57,7 +58,8 @@ function checked(input: ConfigInput, loaded: LoadedConfig): LoadedConfig {
     ...foreignAddressNotices(loaded.config),
     ...certificateNotices(loaded.config, Date.now()),
   ];
-  return { ...loaded, notices, entries: withEffectiveAddresses(loaded.config, loaded.entries) };
+  const entries = withEffectiveAddresses(loaded.config, loaded.entries);
+  return withMembership({ ...loaded, config: loaded.config, notices, entries });
 }
 
 /** Refuses a file that has lost content since the daemon of this data directory last read it. */
@@ -100,6 +102,7 @@ function materialProblems(
   const problems = [
     ...directoryProblems(dataDir),
     ...tlsProblems('tls', tls),
+    ...tlsProblems('ui.tls', ui.tls),
     ...tlsProblems('registry.tls', registry.tls),
     ...tlsProblems('cluster.etcdTls', cluster.etcdTls),
     ...tlsProblems('ui.signIn', { ...(ui.signIn.ca === undefined ? {} : { ca: ui.signIn.ca }) }),

@@ -23,6 +23,7 @@ import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
 import { MirroredExports } from '../sync/export/mirrored-exports.ts';
+import { configuredName } from './member-settings.ts';
 import type { StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
@@ -234,7 +235,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   // Sites outside the pool: we dial them, and push our export where they cannot dial us.
   for (const { cluster, address } of config.peers.static) {
     const addresses = [hostPort(address.host, address.port)];
-    replication.connect({ cluster, addresses, tls: config.tls.cert !== undefined });
+    replication.connect({ cluster, addresses, tls: site.security.tls !== undefined });
   }
 
   /** `syncer leave`. Returns how many leases of copies end before the announced return. */
@@ -268,6 +269,7 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
     isOpen ? engine.reopen(siteName, by) : engine.close(siteName, by);
   const poolAdmin = createPoolAdmin({
     config,
+    nameToJoinWith: () => configuredName(context.configAccess) ?? site.cluster,
     place: site.security,
     directory: site.directory,
     transport,

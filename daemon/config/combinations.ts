@@ -25,6 +25,8 @@ const needs: readonly (readonly [key: string, other: string])[] = [
   ['cluster.etcdCredentials.user', 'cluster.etcd'],
   ['move.from', 'move.to'],
   ['move.to', 'move.from'],
+  ['ui.tls.cert', 'ui.tls.key'],
+  ['ui.tls.key', 'ui.tls.cert'],
   ['ui.url', 'ui.bind'],
   ['ui.signIn.issuer', 'ui.bind'],
   ['ui.signIn.issuer', 'ui.signIn.clientId'],
@@ -56,9 +58,10 @@ export function combinationProblems(
     if (raw !== undefined && !values.has(other)) incomplete(key, raw, other);
   }
   const ui = values.get('ui.bind');
-  if (ui !== undefined && !isLocal(ui.value) && !values.has('tls.cert')) {
+  const hasCertificate = values.has('ui.tls.cert') || values.has('tls.cert');
+  if (ui !== undefined && !isLocal(ui.value) && !hasCertificate) {
     // A session's cookie must not cross a network in the clear.
-    incomplete('ui.bind', ui, 'tls.cert', 'page');
+    incomplete('ui.bind', ui, 'ui.tls.cert', 'page');
   }
   const issuer = values.get('ui.signIn.issuer');
   const isAnybodyLetIn = ['administrators', 'operators', 'viewers'].some((role) =>

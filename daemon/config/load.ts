@@ -42,7 +42,7 @@ export interface ConfigEntry {
   readonly key: string;
   /** As written, or `<redacted>` for a secret, or `undefined` without a value. */
   readonly value: unknown;
-  /** What a daemon uses instead of a default that does not apply yet (mesh/loopback-only.ts). */
+  /** What a daemon uses instead (mesh/loopback-only.ts, app/member-settings.ts). */
   readonly effective?: string;
   readonly source: ValueSource;
   /** The description of a driver's key. All others are described in the catalogue. */
@@ -57,6 +57,8 @@ export interface LoadedConfig {
   readonly problems: readonly ConfigProblem[];
   /** What the data directory should remember once the daemon has started. */
   readonly nodeRecord?: NodeRecord;
+  /** Whether a closed pool decides the name of the site. It verifies signatures, so it is only asked on demand. */
+  readonly isMember?: () => boolean;
 }
 
 /** Loads the configuration. Never throws; every error of every layer is in `problems`. */

@@ -256,6 +256,10 @@ export const configSchema = z.strictObject({
       argument: 'host:port',
     }),
     url: pageUrl.exactOptional().register(keyFacts, {}),
+    tls: z.strictObject({
+      cert: filePath.exactOptional().register(keyFacts, {}),
+      key: filePath.exactOptional().register(keyFacts, {}),
+    }),
     signIn: z.strictObject({
       issuer: issuerUrl.exactOptional().register(keyFacts, {}),
       clientId: text.exactOptional().register(keyFacts, {}),

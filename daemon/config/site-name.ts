@@ -71,11 +71,22 @@ function fitted(name: string): string {
   return name.slice(0, 128);
 }
 
-/** Reads what a data directory knows; `undefined` if it is new. */
+/** Reads what a data directory knows; `undefined` if it is new, or has lost its name. */
 export function knownName(dataDir: string): KnownName | undefined {
-  const name = readJson(dataDir, 'site.json')?.clusterName;
+  const name = memberName(dataDir) ?? readJson(dataDir, 'site.json')?.clusterName;
   if (name !== undefined) return { kind: 'named', name };
-  return hasDataFile(dataDir, 'state.db') ? { kind: 'unnamed' } : undefined;
+  const hasLostName = hasDataFile(dataDir, 'site.json') || hasDataFile(dataDir, 'node.json');
+  return hasDataFile(dataDir, 'state.db') && !hasLostName ? { kind: 'unnamed' } : undefined;
+}
+
+/** Returns the name by which a closed pool knows the site of a data directory. */
+export function memberName(dataDir: string): string | undefined {
+  try {
+    return readJson(dataDir, 'pool.json')?.site;
+  } catch {
+    // This user may not read it. If it is damaged, the daemon refuses to start.
+    return undefined;
+  }
 }
 
 /** Returns the addresses of the registry that a data directory was last used with, if it knows them. */

@@ -29,7 +29,7 @@ export function createOwnMember(config: Config, security: PoolSetup, options: Ow
   const { advertise } = config.rpc;
   const tags: SyncerTags = {
     ...options.tags,
-    tls: config.tls.cert !== undefined || security.pool?.roster.isClosed === true,
+    tls: security.tls !== undefined || security.pool?.roster.isClosed === true,
     api: replicationApi,
     runId: randomBytes(6).toString('hex'),
     hasLinks: security.pool !== undefined && usesLinks(config),

@@ -55,6 +55,8 @@ export interface PoolAdmin {
 
 export interface PoolAdminOptions {
   readonly config: Config;
+  /** The settings may have a name that the present membership overrides. */
+  readonly nameToJoinWith?: () => string;
   readonly place: PoolSetup;
   readonly directory: Directory;
   readonly transport: Transport;
@@ -183,7 +185,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     const { by, atMs } = pool.expulsion;
     throw new SyncerError('pool.expelled', { by, at: new Date(atMs).toISOString() });
   };
-  /** The other sites of our pool. None if this site was expelled or renamed, or an earlier join was interrupted. */
+  /** The other sites of our pool. None if this site was expelled, or an earlier join was interrupted. */
   const otherMembers = (): readonly string[] =>
     pool?.roster.siteOf(pool.root) === self.site
       ? pool.roster.siteNames.filter((name) => name !== self.site)
@@ -268,7 +270,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       const isReplica = config.mode === 'cluster' || asReplica !== undefined;
       const { site, sites } = await joinPool(
         code,
-        { ...self, ...asReplica, isReplica },
+        { ...self, site: parts.nameToJoinWith?.() ?? self.site, ...asReplica, isReplica },
         clock.nowMs(),
       );
       pool?.end();

@@ -1,9 +1,7 @@
-// Whether a syncer starts in a closed pool, in an open one, or alone. That follows from its configuration and its
-// data directory.
+// Whether a syncer starts in a closed pool, in an open one, or alone. A membership in its data directory decides
+// that. Only without one do the settings count.
 
-import { homedir } from 'node:os';
 import { hasChange } from '../../proto/compatibility.ts';
-import { stateRoot } from '../../proto/control/state-root.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
@@ -16,13 +14,14 @@ import { subscribeProtocol } from './replication/framed/subscribe.ts';
 import { Transport } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
+import { hasOwnCa, waitsForInvitation } from './stay-closed.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
-import { findMarkers, markClosed } from './trust/closed-marker.ts';
+import { markClosed, markerLocations } from './trust/closed-marker.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
-import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
+import { hasPool } from './trust/pool-file.ts';
 import { compareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { TlsFiles } from './transport/certificates.ts';
 import type { Clock } from '../support/clock.ts';
@@ -66,36 +65,22 @@ export async function choosePoolSetup(
   parts: SecurityModeOptions,
 ): Promise<PoolSetup> {
   const { dataDir, gossip, tls } = config;
-  const outside = {
-    dataDir,
-    configFile: configAccess.view().file,
-    stateRoot: stateRoot(process.platform, homedir(), process.env),
-  };
-  if (hasPool(dataDir) && tls.cert === undefined) {
-    if (!markClosed(outside) && !config.pool.closed) {
+  const { file, values } = configAccess.view();
+  const set = values.flatMap(({ key, source }) =>
+    ['default', 'derived'].includes(source) ? [] : key,
+  );
+  if (hasPool(dataDir)) {
+    if (!markClosed(markerLocations(dataDir, file)) && !config.pool.closed) {
       const text =
         'nothing outside the data directory is writable, so this site would open if it lost that directory';
       parts.logger.warn({}, `${text}: set pool.closed to true`);
     }
     return closedSetup(config, parts);
   }
-  const markers = [...findMarkers(outside), ...findOrphanedKey(dataDir)];
-  const hasOwnCertificates = tls.ca !== undefined || tls.cert !== undefined;
-  if ((markers.length > 0 || config.pool.closed) && !hasOwnCertificates) {
-    return waitingSetup(config, markers, parts);
-  }
-  const set = configAccess
-    .view()
-    .values.filter(({ source }) => source !== 'default' && source !== 'derived');
-  const isLocal = isLoopbackOnly(
-    config,
-    set.map(({ key }) => key),
-  );
-  const securityMode = isLocal
-    ? 'local'
-    : tls.ca === undefined || tls.verify !== 'both'
-      ? 'open'
-      : 'own';
+  const markers = waitsForInvitation(config, file, set);
+  if (markers !== undefined) return waitingSetup(config, markers, parts);
+  const isLocal = isLoopbackOnly(config, set);
+  const securityMode = isLocal ? 'local' : hasOwnCa(config) ? 'own' : 'open';
   if (securityMode === 'open') {
     const text = 'the pool is open: whoever reaches its ports can read and offer instances';
     parts.logger.warn({}, `${text}; “syncer secure” closes it`);
@@ -138,14 +123,6 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
       compareTokens(pool, tokens, { address, timeoutMs: catchUpTimeoutMs }, logger),
     ),
   ]);
-  if (pool.site !== config.clusterName) {
-    const about = { site: pool.site, clusterName: config.clusterName };
-    const text = `the pool knows this site as ${pool.site}, and refuses it as ${config.clusterName}`;
-    logger.error(
-      about,
-      `${text}: restore the old name, or expel it at another site and join again`,
-    );
-  }
   const ring = firstRing(pool, config.gossip.keys.length > 0);
   return {
     mode: 'closed',

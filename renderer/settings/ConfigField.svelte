@@ -115,7 +115,9 @@
     {#if unused !== undefined}
       <p class="quiet">{t('notices.config.unused-parameters', unused)}</p>
     {/if}
-    {#if entry.effective !== undefined}
+    {#if entry.effective !== undefined && entry.key === 'clusterName'}
+      <p class="quiet">{t('ui.settings.member-name', { site: entry.effective })}</p>
+    {:else if entry.effective !== undefined}
       <p class="quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
     {/if}
     {#if entry.source === 'site'}

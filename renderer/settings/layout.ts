@@ -52,7 +52,7 @@ const layout = {
     certificates: [...under('tls', 'ca', 'cert', 'key', 'verify'), 'gossip.keys'],
   },
   people: {
-    web: under('ui', 'bind', 'url'),
+    web: under('ui', 'bind', 'url', 'tls.cert', 'tls.key'),
     'sign-in': under('ui.signIn', 'issuer', 'clientId', 'secret', 'secretFile', 'ca', 'scopes'),
     accounts: under('ui.signIn', 'domains', 'trustEmail'),
     roles: under('ui.signIn', 'claim', 'administrators', 'operators', 'viewers'),

@@ -223,8 +223,8 @@ interface TlsMaterial {
 function tlsMaterial({ tls, bind }: WebServerSettings): TlsMaterial | undefined {
   if (tls !== undefined) {
     return {
-      cert: readConfigured('tls.cert', tls.certFile),
-      key: readConfigured('tls.key', tls.keyFile),
+      cert: readConfigured('ui.tls.cert', tls.certFile),
+      key: readConfigured('ui.tls.key', tls.keyFile),
     };
   }
   if (isLoopback(bind.host)) return undefined;
@@ -232,7 +232,7 @@ function tlsMaterial({ tls, bind }: WebServerSettings): TlsMaterial | undefined 
   throw new SyncerError('config.incomplete', {
     key: 'ui.bind',
     source,
-    needs: 'tls.cert',
+    needs: 'ui.tls.cert',
     why: 'page',
   });
 }
@@ -251,7 +251,11 @@ function httpsServer(tls: TlsMaterial): Server {
     return server;
   } catch (cause) {
     const reason = errorMessage(cause);
-    throw new SyncerError('tls.bad-material', { file: 'tls.cert', key: 'tls.key', reason }, cause);
+    throw new SyncerError(
+      'tls.bad-material',
+      { file: 'ui.tls.cert', key: 'ui.tls.key', reason },
+      cause,
+    );
   }
 }
 

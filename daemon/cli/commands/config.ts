@@ -130,7 +130,9 @@ const showCommand: CommandSpec = {
       };
       return { ...shown, effective: (ofDaemon ?? entry).effective };
     });
-    const notices = entries.some(({ effective }) => effective !== undefined)
+    const notices = entries.some(
+      ({ key, effective }) => effective !== undefined && key !== 'clusterName',
+    )
       ? [...loaded.notices, loopbackOnlyNotice]
       : loaded.notices;
     const notes = await fetchNotes(session, running);
@@ -160,8 +162,10 @@ const showCommand: CommandSpec = {
       },
       {
         title: t('cli.column.source'),
-        cell: ({ source, effective }) =>
-          effective === undefined ? sourceLabel(source, t) : t('config.source.loopback-only'),
+        cell: ({ key, source, effective }) =>
+          effective === undefined
+            ? sourceLabel(source, t)
+            : t(key === 'clusterName' ? 'config.source.membership' : 'config.source.loopback-only'),
       },
     ]);
     printNotices(session, notices);

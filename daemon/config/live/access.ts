@@ -38,7 +38,7 @@ import { readAuthors, writeAuthors } from './authors.ts';
 import { changedKeys, isLive, isLocked } from './diff.ts';
 import { ConfigFile } from './file.ts';
 import { stampOf, type FollowedFile } from './watcher.ts';
-import { lockedKeyError, configErrorOf, noFile } from './errors.ts';
+import { lockedKeyError, configErrorOf, memberNameErrors, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
 import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
@@ -134,6 +134,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     after: LoadedConfig,
     text: string | undefined,
     edits: readonly ConfigEdit[],
+    { changesMembership = false }: ApplyOptions = {},
   ): ConfigValidation => {
     const locked = after.entries.filter(
       ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
@@ -145,6 +146,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       Object.keys(change.values).some((key) => key === levelKey || key.startsWith('rules.'));
     return {
       problems: [
+        ...(changesMembership ? [] : memberNameErrors(after, edits)),
         ...locked.map(({ key, source }) => lockedKeyError(key, sourceName(source))),
         ...problems,
       ],
@@ -223,7 +225,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
     const candidate = text === undefined ? undefined : file.sealed(requested.candidateOf(text));
     const after = file.load(candidate);
-    const verdict = remoteValidation ?? verdictOf(after, candidate, edits);
+    const verdict = remoteValidation ?? verdictOf(after, candidate, edits, requested);
     if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
       return { ...verdict, version };
     }

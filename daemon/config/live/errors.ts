@@ -1,9 +1,11 @@
 // Errors of the configuration file as a whole, and all errors as the control API reports them.
 
 import { createTranslator } from '../../../proto/text/translate.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { findKey } from '../keys.ts';
+import type { LoadedConfig } from '../load.ts';
 import type { ConfigProblem } from '../problems.ts';
-import type { ConfigError } from './types.ts';
+import type { ConfigEdit, ConfigError } from './types.ts';
 
 const english = createTranslator('en');
 
@@ -11,6 +13,18 @@ const english = createTranslator('en');
 export function lockedKeyError(key: string, source: string): ConfigError {
   const parameters = { key, value: '', source, nearest: 'locked' };
   return { code: 'config.wrong-value', parameters, key };
+}
+
+/** The error of giving a member of a closed pool another name in its settings, if `edits` do that. */
+export function memberNameErrors(
+  { config, isMember }: LoadedConfig,
+  edits: readonly ConfigEdit[],
+): readonly ConfigError[] {
+  const key = 'clusterName';
+  const [site, value] = [config?.clusterName, edits.find((edit) => edit.key === key)?.value];
+  if (site === undefined || typeof value !== 'string' || value === site || isMember?.() !== true)
+    return [];
+  return [{ code: 'config.member-name', parameters: { key, site, value: shellWord(value) }, key }];
 }
 
 /** A daemon that was started without a file has nowhere to keep a change. */

@@ -151,6 +151,8 @@ export interface ApplyOptions {
   readonly isUnconfirmed?: boolean;
   /** The rules in the file replace those of the site. */
   readonly overwrites?: boolean;
+  /** The caller is about to replace the membership in the pool, so the name of the site may change. */
+  readonly changesMembership?: boolean;
 }
 
 /** The configuration as the control API reads and changes it. */

@@ -2,14 +2,12 @@
 // last state of the single syncer, and leaves again if the switch is cancelled.
 
 import { rmSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
-import { findMarkers } from '../../mesh/trust/closed-marker.ts';
+import { findMarkers, markerLocations } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
@@ -46,7 +44,9 @@ export async function joinSite(
     throw new SyncerError('replicas.not-new', { site, members });
   }
   const identity = identityEdits(site, configAccess.view().values);
-  const [problem] = configAccess.validate(identity).problems;
+  // The join replaces a pool that this machine has had alone.
+  const { problems } = configAccess.validate(identity);
+  const problem = problems.find(({ code }) => code !== 'config.member-name');
   // What the site's settings may still put right is judged with them.
   if (problem !== undefined && problem.code !== 'etcd.missing') {
     throw new SyncerError(problem.code, problem.parameters);
@@ -66,7 +66,7 @@ export async function joinSite(
         const edits = adoptSettings({ settings, inviterHost, dataDir }, values).filter(
           ({ key }) => config.mode === 'single' || !isOfRules(key),
         );
-        await applyEdits(configAccess, [...identity, ...edits]);
+        await applyEdits(configAccess, [...identity, ...edits], { changesMembership: true });
         if (config.clusterName !== site)
           parts.coordinator.store.putState(memberSinceKey, String(parts.clock.nowMs()));
         const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;
@@ -133,8 +133,7 @@ export function standbyService(parts: GuideParts): StandbyService {
       leavePool(config.dataDir);
       const { file } = configAccess.view();
       // The markers would say that the membership was lost. `pool.closed` keeps the machine closed without them.
-      const root = stateRoot(process.platform, homedir(), process.env);
-      const places = { dataDir: config.dataDir, configFile: file, stateRoot: root };
+      const places = markerLocations(config.dataDir, file);
       const markers = config.pool.closed ? findMarkers(places) : [];
       const inside = [
         dataPath(config.dataDir, siteFilesFolder),

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { SwitchFailure } from '../../../proto/gen/syncer/control/v1/replicas.ts';
-import type { ConfigAccess, ConfigEdit } from '../../config/live/types.ts';
+import type { ApplyOptions, ConfigAccess, ConfigEdit } from '../../config/live/types.ts';
 import { removeDataFile } from '../../store/data-dir/files.ts';
 import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -119,9 +119,10 @@ export class ModeSwitch {
 export async function applyEdits(
   access: Pick<ConfigAccess, 'view' | 'apply'>,
   edits: readonly ConfigEdit[],
+  how?: ApplyOptions,
 ): Promise<void> {
   // Without edits, `apply` would confirm rules that wait for a person.
   if (edits.length === 0) return;
-  const [problem] = (await access.apply(access.view().version, edits)).problems;
+  const [problem] = (await access.apply(access.view().version, edits, how)).problems;
   if (problem !== undefined) throw new SyncerError(problem.code, problem.parameters);
 }

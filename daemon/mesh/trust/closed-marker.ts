@@ -2,8 +2,10 @@
 // directory. An operator opens the site by deleting the markers.
 
 import { hash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { stateRoot } from '../../../proto/control/state-root.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
 
@@ -13,6 +15,10 @@ export interface MarkerLocations {
   readonly configFile: string;
   /** Where this user's daemons keep their state. */
   readonly stateRoot: string;
+}
+
+export function markerLocations(dataDir: string, configFile: string): MarkerLocations {
+  return { dataDir, configFile, stateRoot: stateRoot(process.platform, homedir(), process.env) };
 }
 
 /** Writes the markers. Returns whether any exists now. */
@@ -35,6 +41,35 @@ export function markClosed(places: MarkerLocations): boolean {
 export function findMarkers(places: MarkerLocations): readonly string[] {
   const { usual, fallback } = markerFiles(places);
   return [...usual, fallback].filter((file) => existsSync(file));
+}
+
+/** Returns the markers of those other data directories that `counts` selects, in the folders where ours would be. */
+export function findOtherMarkers(
+  places: MarkerLocations,
+  counts: (dataDir: string) => boolean,
+): readonly string[] {
+  const { usual, fallback } = markerFiles(places);
+  const folders = new Set([...usual, fallback].map((file) => dirname(file)));
+  return [...folders].flatMap(markersIn).filter((file) => {
+    const text = ifReadable(() => readFileSync(file, 'utf8')) ?? '';
+    const [, dataDir] = /data directory (.+) belongs to/.exec(text) ?? [];
+    return dataDir !== undefined && counts(dataDir);
+  });
+}
+
+function markersIn(folder: string): readonly string[] {
+  return (ifReadable(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+    .filter((entry) => entry.isFile() && entry.name.endsWith('.closed'))
+    .map(({ name }) => join(folder, name));
+}
+
+/** The folders may be missing, or hold the files of other users. */
+function ifReadable<Content>(read: () => Content): Content | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }
 
 function markerFiles(places: MarkerLocations): { usual: readonly string[]; fallback: string } {

@@ -45,11 +45,13 @@ export function readPool(dataDir: string): StoredPool {
       reason: 'it is missing',
     });
   };
-  return {
-    ...read('pool.json', parseContent),
-    key: read('pool.key', readSiteKey),
-    file: new StoredFile(dataDir, 'pool.json'),
-  };
+  const { content, roster } = read('pool.json', parseContent);
+  const key = read('pool.key', readSiteKey);
+  if ((roster.admissionOf(key.id)?.site ?? content.site) !== content.site) {
+    const reason = 'the key belongs to another site';
+    throw new SyncerError('pool.damaged', { file: dataPath(dataDir, 'pool.json'), reason });
+  }
+  return { content, roster, key, file: new StoredFile(dataDir, 'pool.json') };
 }
 
 function parseContent(text: string): Pick<StoredPool, 'content' | 'roster'> {

@@ -1,7 +1,5 @@
 // What the self-checks look at, taken from the configuration and from a running daemon.
 
-import { homedir } from 'node:os';
-import { stateRoot } from '../../../proto/control/state-root.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { findEtcd } from '../../ha/etcd-member/binary.ts';
 import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
@@ -11,7 +9,7 @@ import type { CheckContext, RegistryProbe } from './check.ts';
 import type { RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
-import { findMarkers } from '../../mesh/trust/closed-marker.ts';
+import { hasOwnCa, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import type { Clock } from '../../support/clock.ts';
 import { addressOrderAt } from '../../support/host-addresses.ts';
@@ -34,7 +32,10 @@ export function createCheckContext(
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
   const securityMode = running?.securityMode ?? (hasPool(config.dataDir) ? 'closed' : alone);
-  const closedMarkers = running === undefined ? markersOf(config, configFile) : undefined;
+  const closedMarkers =
+    running === undefined && securityMode !== 'closed'
+      ? waitsForInvitation(config, configFile, set)
+      : undefined;
   const isClosed =
     securityMode === 'closed' || securityMode === 'waiting' || closedMarkers !== undefined;
   const isLocal = securityMode === 'local' && !isClosed;
@@ -47,11 +48,7 @@ export function createCheckContext(
     rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,
     guarded: {
       gossip: isClosed || config.gossip.keys.length > 0,
-      rpc:
-        isClosed ||
-        (config.tls.cert !== undefined &&
-          config.tls.ca !== undefined &&
-          config.tls.verify === 'both'),
+      rpc: isClosed || hasOwnCa(config),
     },
     advertise: config.gossip.advertise,
     joinAddresses: config.gossip.join,
@@ -68,20 +65,6 @@ export function createCheckContext(
     closedMarkers,
     running,
   };
-}
-
-/** Returns `undefined` unless a daemon would start by waiting for an invitation (mesh/security-mode.ts). */
-function markersOf(
-  { dataDir, tls, pool }: Config,
-  configFile: string,
-): readonly string[] | undefined {
-  if (hasPool(dataDir) || tls.ca !== undefined || tls.cert !== undefined) return undefined;
-  const markers = findMarkers({
-    dataDir,
-    configFile,
-    stateRoot: stateRoot(process.platform, homedir(), process.env),
-  });
-  return markers.length > 0 || pool.closed ? markers : undefined;
 }
 
 function signInPart(config: Config, clock: Clock): Pick<CheckContext, 'signIn'> {

@@ -46,7 +46,7 @@ export function rememberedSites(config: Config, clock: Clock): OtherSites {
   let pool: ClosedPool | undefined;
   const credentials: Credentials = (host, tls, site) => {
     const { ca, cert, key } = config.tls;
-    if (tls && cert === undefined && hasPool(config.dataDir)) {
+    if (tls && hasPool(config.dataDir)) {
       return credentialsFor((pool ??= new ClosedPool(config.dataDir, clock)), site);
     }
     const files = {
