@@ -3,9 +3,10 @@
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { gatherConditions } from '../api/control/state-view.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { incidentOf } from '../monitor/health/incident-of.ts';
 import { startNotifier, type Notifier } from '../monitor/notify/notifier.ts';
-import { gossipReceipts } from '../monitor/notify/receipts.ts';
+import { replicaReceipts } from '../monitor/notify/receipts.ts';
 import { receiversOf } from '../monitor/notify/receivers.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
@@ -15,10 +16,11 @@ import { incidentText } from '../sync/history/incident-text.ts';
 export function startNotifications(
   { notify, dataDir }: Config,
   backend: ControlBackend,
+  queries: ReplicaQueries,
   parts: { readonly random: Random; readonly logger: Logger },
 ): Notifier | undefined {
   if (receiversOf(notify).length === 0) return undefined;
-  const { identity, engine, replicas, pool, clock } = backend;
+  const { identity, engine, replicas, clock } = backend;
   const { cluster, node, version } = identity;
   const others = (): readonly string[] =>
     (backend.poolView()?.replicas ?? [])
@@ -42,7 +44,6 @@ export function startNotifications(
       return incident === undefined ? [] : incidentText(incident);
     },
     speaks: () => engine.status().role === 'leader' || isFirstOfLeaderless(),
-    receipts:
-      replicas === undefined || pool === undefined ? undefined : gossipReceipts(pool, others),
+    receipts: replicas === undefined ? undefined : replicaReceipts(queries, others),
   });
 }

@@ -39,7 +39,10 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('web', () => started.web?.stop());
   const metrics = await servePrometheus(config, backend);
   onStop('metrics', () => metrics?.close());
-  started.notifier = startNotifications(config, backend, { random, logger: loggerOf('notify') });
+  started.notifier = startNotifications(config, backend, parts.replicaQueries, {
+    random,
+    logger: loggerOf('notify'),
+  });
   onStop('notifications', () => started.notifier?.stop());
   return { control, web: started.web, metrics };
 }

@@ -14,9 +14,11 @@ import { servePull } from '../mesh/go-syncer/rpc.ts';
 import { Links, type LinksOptions } from '../mesh/links/links.ts';
 import { createMemberCalls, type IncomingQuery } from '../mesh/member-calls.ts';
 import { Claim } from '../mesh/membership/claim.ts';
+import { KeyProofs } from '../mesh/membership/key-proofs.ts';
 import { createMembership } from '../mesh/membership/membership.ts';
 import { createOwnMember } from '../mesh/own-member.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
+import { createReplicaQueries } from '../mesh/replica-queries.ts';
 import { createReplication } from '../mesh/replication/replication.ts';
 import { createTransport, pinnedRelays, usesLinks } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
@@ -43,10 +45,19 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const { config, clock, random, loggerOf } = context;
   const { engine, site } = parts;
   const { cluster, node, registry, security, directory } = site;
+  const transport = createTransport(config, security, {
+    directory,
+    tokens: site.auth.tokens,
+    clock,
+    random,
+    logger: loggerOf('replication'),
+  });
+  const keyProofs = new KeyProofs({ directory, roster: security.pool?.roster, transport, clock });
   const claim = new Claim({
     own: { cluster, registry, clusterPort: parts.coordinator.tags.clusterPort },
     store: site.claimStore,
     registrySample: () => engine.registrySample,
+    hasKey: keyProofs.hasKey,
     verdictChanged: () => context.requestExit('restart'),
     clock,
     logger: loggerOf('membership'),
@@ -64,13 +75,6 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     otherContent: parts.sameRegistry.driver.builtIn?.otherContent,
     clock,
   });
-  const transport = createTransport(config, security, {
-    directory,
-    tokens: site.auth.tokens,
-    clock,
-    random,
-    logger: loggerOf('replication'),
-  });
   const streams = createReplication({
     mayExport: () => claim.mayExport(),
     leads: () => engine.leads,
@@ -84,7 +88,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     through: () => (site.isMirror ? [] : directory.resolve(config.peers.through)),
     successors: directory.successors,
     lookup: lookupSource(engine, cluster),
-    moveFacts: (request) => moveFacts(request, 'peer'),
+    moveFacts: (request, caller) => moveFacts(request, 'peer', caller),
     consumerNames: (request) => consumerNames(engine, cluster, request),
     gossipAddress: gossipAddress.promise,
     transport,
@@ -107,6 +111,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   return {
     ...parts,
     claim,
+    keyProofs,
     moveFacts,
     transport,
     replication,
@@ -137,8 +142,10 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     clock,
     logger: loggerOf('gossip'),
   });
+  const isPausedForAny = (): boolean =>
+    [...directory.sites().keys()].some((name) => engine.exportSource.isPausedFor?.(name) === true);
   const answer = (query: IncomingQuery): Uint8Array | undefined =>
-    claim.mayExport() ? answerLookup(engine, query) : undefined;
+    claim.mayExport() ? answerLookup(engine, query, isPausedForAny()) : undefined;
   // Before the start: an acknowledgement without an answer would mean that this site has nothing.
   gossip.answer(lookupQuery, answer);
   const gossipAddress = await gossip.start();
@@ -153,6 +160,12 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     links,
   });
   calls.answer(lookupQuery, answer);
+  const replicaQueries = createReplicaQueries({
+    gossip,
+    directory,
+    transport,
+    roster: security.pool?.roster,
+  });
   parts.gossipListens(ownGossipAddress(config.gossip, gossipAddress));
   const leavePool = (isAnnounced: boolean, awayForMs?: number): Promise<void> => {
     links?.stop(isAnnounced, awayForMs);
@@ -168,7 +181,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     loggerOf('membership').error({}, event.detail);
     context.requestExit('evicted');
   });
-  return { ...parts, tags, gossip, gossipAddress, links, calls, leavePool };
+  return { ...parts, tags, gossip, gossipAddress, links, calls, replicaQueries, leavePool };
 }
 
 /** In a closed pool, links reach the members that gossip cannot. */
@@ -205,6 +218,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     ping: parts.calls.ping,
     own: tags,
     claim: parts.claim,
+    keyProofs: parts.keyProofs,
     registrySample: () => engine.registrySample,
     joinAddresses: config.gossip.join,
     askGossipAddress: gossipAddressClient((host) => parts.transport.credentials(host, tags.tls)),
@@ -259,7 +273,16 @@ export function startCoordinator({ rules, onStop }: StartContext, parts: MeshPar
   const { site, coordinator, gossip: pool, membership, replication, transport, engine } = parts;
   const isIsolated = site.claimStore.isDuplicate || site.security.mode === 'waiting';
   onStop('cluster', () => coordinator.stop());
-  return coordinator.start({ pool, membership, replication, transport, engine, rules, isIsolated });
+  return coordinator.start({
+    pool,
+    queries: parts.replicaQueries,
+    membership,
+    replication,
+    transport,
+    engine,
+    rules,
+    isIsolated,
+  });
 }
 
 export function startPoolAdmin(context: StartContext, parts: MeshParts) {

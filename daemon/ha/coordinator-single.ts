@@ -25,11 +25,11 @@ export function createSingleCoordinator(store: Store): Coordinator {
     alwaysRejoins: false,
     flushOverrides: () => Promise.resolve(),
     fence: (driver) => driver,
-    start({ pool, membership }) {
+    start({ queries, membership }) {
       // Replicas that are about to replace this syncer take over its overrides.
       const isReplica = (node: string): boolean =>
         membership.view.replicas.some(({ name }) => name === node);
-      serveOverrides(pool, () => store.loadState(), isReplica);
+      serveOverrides(queries, () => store.loadState(), isReplica);
       return undefined;
     },
     stop: () => Promise.resolve(),

@@ -3,6 +3,7 @@
 
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { GossipPool } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import type { Membership } from '../mesh/membership/membership.ts';
 import type { SyncerTags } from '../mesh/directory/tags.ts';
 import type { Replication } from '../mesh/replication/replication.ts';
@@ -47,6 +48,7 @@ export interface Coordinator extends EngineCoordinator {
 /** The parts of the daemon that run before the coordinator starts. */
 export interface CoordinatorContext {
   readonly pool: GossipPool;
+  readonly queries: ReplicaQueries;
   readonly membership: Membership;
   readonly replication: Replication;
   readonly transport: Transport;

@@ -26,6 +26,8 @@ function replica(members: PoolMember[], goRevision?: number, others: readonly nu
           listener = given;
           return () => undefined;
         },
+      },
+      queries: {
         query: () => Promise.resolve({ acks: [], responses, asked: 1 }),
         answer: () => undefined,
       },

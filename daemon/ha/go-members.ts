@@ -3,6 +3,7 @@
 // that the others registered afterwards, so its successor would export them as native instances.
 
 import type { GossipPool } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { readTags } from '../mesh/directory/tags.ts';
 import type { Clock, Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -16,7 +17,8 @@ export interface GoMembersOptions {
   readonly cluster: string;
   /** Of the mapping that the Go syncer left on this machine. `undefined` if none was replaced here. */
   readonly goRevision?: number | undefined;
-  readonly pool: Pick<GossipPool, 'node' | 'members' | 'onEvent' | 'query' | 'answer'>;
+  readonly pool: Pick<GossipPool, 'node' | 'members' | 'onEvent'>;
+  readonly queries: ReplicaQueries;
   /** Whether a replica has led this site before, so that the copies have our stamp. */
   readonly hasBeenLed: () => boolean;
   /** Called when `running` or `mayLead` may have changed. */
@@ -35,8 +37,8 @@ export class GoMembers {
   /** Follows the pool until `signal` aborts. */
   constructor(options: GoMembersOptions, signal: AbortSignal) {
     this.#options = options;
-    const { pool, cluster, goRevision } = options;
-    if (goRevision !== undefined) pool.answer(query, () => Buffer.from(String(goRevision)));
+    const { pool, queries, cluster, goRevision } = options;
+    if (goRevision !== undefined) queries.answer(query, () => Buffer.from(String(goRevision)));
     const stopListening = pool.onEvent((event) => {
       if ('member' in event && readTags(event.member)?.cluster === cluster) this.#check();
     });
@@ -86,11 +88,12 @@ export class GoMembers {
   }
 
   async #awaitTurn(own: number): Promise<void> {
-    const { pool, clock, logger, changed } = this.#options;
+    const { pool, queries, clock, logger, changed } = this.#options;
     this.#turn = 'waiting';
     const others = this.#ofSite(false).filter((name) => name !== pool.node);
     const options = { timeoutMs: queryTimeoutMs, filterNodes: others };
-    const answers = others.length === 0 ? undefined : pool.query(query, new Uint8Array(), options);
+    const answers =
+      others.length === 0 ? undefined : queries.query(query, new Uint8Array(), options);
     const responses = (await answers?.catch(() => undefined))?.responses ?? [];
     const newer = responses.find(({ payload }) => Number(Buffer.from(payload).toString()) > own);
     if (newer !== undefined) {

@@ -1,13 +1,14 @@
 // The hand-over of the lead, asked for at any replica.
 
 import { SyncerError } from '../../proto/errors.ts';
-import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
+import type { PoolMember } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Leadership } from './election/leadership.ts';
 
 interface HandOverOptions {
   readonly node: string;
-  readonly pool: GossipPool;
+  readonly queries: ReplicaQueries;
   /** The running replicas, including this one. */
   readonly alive: () => readonly PoolMember[];
   readonly leadership: () => Pick<Leadership, 'leader' | 'handOver' | 'prefer'> | undefined;
@@ -21,11 +22,11 @@ const queryTimeoutMs = 2_000;
 const nextLeaderTimeoutMs = 15_000;
 
 /** Returns `ClusterOperations.transferLeader`. From now on this replica also answers the queries of the others. */
-export function createHandOver({ node, pool, alive, leadership, clock }: HandOverOptions) {
+export function createHandOver({ node, queries, alive, leadership, clock }: HandOverOptions) {
   const isAlive = (replica: string): boolean => alive().some(({ name }) => name === replica);
 
   const answer = (query: string, act: (payload: string) => void): void => {
-    pool.answer(query, ({ from, payload }) => {
+    queries.answer(query, ({ from, payload }) => {
       if (!isAlive(from)) return undefined;
       act(Buffer.from(payload).toString());
       return Buffer.from('understood');
@@ -38,7 +39,7 @@ export function createHandOver({ node, pool, alive, leadership, clock }: HandOve
   /** Returns whether the replica has answered. Gossip may lose a query. */
   const ask = async (replica: string, query: string, payload = ''): Promise<boolean> => {
     const options = { timeoutMs: queryTimeoutMs, filterNodes: [replica] };
-    return (await pool.query(query, Buffer.from(payload), options)).responses.length > 0;
+    return (await queries.query(query, Buffer.from(payload), options)).responses.length > 0;
   };
 
   const prefer = async (to: string, leader: string): Promise<void> => {

@@ -75,6 +75,7 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
   const operations = createOperations({
     node: 'one',
     pool,
+    queries: pool,
     replicas: () => replicas,
     leadership: () => leadership,
     etcd: () => etcd,

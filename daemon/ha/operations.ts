@@ -4,6 +4,7 @@
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { hostPort } from '../support/address.ts';
 import { readTags } from '../mesh/directory/tags.ts';
 import type { MappingState } from '../store/etcd/store.ts';
@@ -75,6 +76,7 @@ export interface ClusterOperations {
 export interface OperationsOptions {
   readonly node: string;
   readonly pool: GossipPool;
+  readonly queries: ReplicaQueries;
   /** All replicas that the pool knows, including dead ones. */
   readonly replicas: () => readonly PoolMember[];
   readonly leadership: () =>

@@ -17,7 +17,7 @@ import { watchSingleSyncer, type SingleSyncerWatch } from './single-syncer-watch
 
 interface ElectionDependencies extends Pick<
   CoordinatorContext,
-  'pool' | 'membership' | 'replication' | 'engine'
+  'queries' | 'membership' | 'replication' | 'engine'
 > {
   readonly node: string;
   readonly etcd: EtcdClient;
@@ -104,7 +104,7 @@ export function createElection(deps: ElectionDependencies, signal: AbortSignal):
   );
   const registryHealth = watchRegistryHealth(
     {
-      pool: deps.pool,
+      queries: deps.queries,
       clock,
       logger,
       reaches: () => isServed(engine.condition),

@@ -153,7 +153,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     for (const shared of [store, held, overrides, ...leaderValues]) shared.attach(etcd);
     readSingleOverrides = followSingleSyncerOverrides(
       {
-        pool: context.pool,
+        queries: context.queries,
         single,
         adopt: (key, value) => overrides.adopt(key, value),
         clock,
@@ -193,10 +193,16 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     election.start();
   };
 
-  const operations = ({ pool, membership, engine }: CoordinatorContext): ClusterOperations =>
+  const operations = ({
+    pool,
+    queries,
+    membership,
+    engine,
+  }: CoordinatorContext): ClusterOperations =>
     createOperations({
       node,
       pool,
+      queries,
       clock,
       logger,
       replicas: () => membership.view.replicas,
@@ -256,8 +262,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       }),
 
     start(context) {
-      const { pool, membership, transport, engine, rules } = context;
-      followRetireEvents(options, engine, pool);
+      const { pool, queries, membership, transport, engine, rules } = context;
+      // Anybody in the pool can send such an event, and every version with closed pools also writes to etcd.
+      if (options.closedPool === undefined) followRetireEvents(options, engine, pool);
       if (rules !== undefined) {
         shareRules({
           node,
@@ -282,9 +289,9 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
         if (leadership?.leads === true && goMembers?.mayLead() === false)
           void leadership.handOver();
       };
-      goMembers = new GoMembers({ ...options, pool, hasBeenLed, changed }, signal);
+      goMembers = new GoMembers({ ...options, pool, queries, hasBeenLed, changed }, signal);
       peers = new ReplicaPeers(options, context);
-      answerStartingSingle(pool, store, async (name) => {
+      answerStartingSingle(queries, store, async (name) => {
         if (peers?.singleSyncer !== name) return false;
         await election?.giveWay();
         return true;

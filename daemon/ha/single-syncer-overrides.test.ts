@@ -25,7 +25,7 @@ it('replicas know the pauses of the single syncer before it stops, and which hav
   let single: string | undefined = 'single';
   followSingleSyncerOverrides(
     {
-      pool: { query },
+      queries: { query },
       single: () => single,
       adopt: (key, value) =>
         value === undefined ? overrides.delete(key) : overrides.set(key, value),

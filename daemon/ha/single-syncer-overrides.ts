@@ -1,7 +1,7 @@
 // Replicas take over the pauses of the syncer in single mode that they will replace, and whether it has withdrawn all
-// copies. They ask it over gossip as long as it runs, because one of them leads as soon as it stops.
+// copies. They ask it as long as it runs, because one of them leads as soon as it stops.
 
-import type { GossipPool } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { isOverride, overrideKeys } from '../store/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -18,11 +18,11 @@ const maxResponseBytes = 900;
 
 /** Answers the replicas of our cluster; `state` returns what is stored. */
 export function serveOverrides(
-  pool: Pick<GossipPool, 'answer'>,
+  queries: Pick<ReplicaQueries, 'answer'>,
   state: () => Promise<Overrides>,
   isReplica: (node: string) => boolean,
 ): void {
-  pool.answer(query, async ({ from, payload }) => {
+  queries.answer(query, async ({ from, payload }) => {
     if (!isReplica(from)) return undefined;
     const known = Buffer.from(payload).toString();
     const next = [...(await state())].filter(([key]) => isAdopted(key) && key > known).sort();
@@ -37,7 +37,7 @@ export function serveOverrides(
  */
 export function followSingleSyncerOverrides(
   options: {
-    readonly pool: Pick<GossipPool, 'query'>;
+    readonly queries: Pick<ReplicaQueries, 'query'>;
     /** Its name, while there is one. */
     readonly single: () => string | undefined;
     readonly adopt: (key: string, value: string | undefined) => void;
@@ -46,7 +46,7 @@ export function followSingleSyncerOverrides(
   },
   signal: AbortSignal,
 ): () => Promise<boolean> {
-  const { pool, single, adopt, clock, logger } = options;
+  const { queries, single, adopt, clock, logger } = options;
   let known: Overrides = new Map();
 
   /** Returns `undefined` without an answer: it is frozen, or its version is older. */
@@ -54,7 +54,7 @@ export function followSingleSyncerOverrides(
     const found = new Map<string, string>();
     for (let last = ''; ;) {
       const options = { timeoutMs: queryTimeoutMs, filterNodes: [node] };
-      const { responses } = await pool.query(query, Buffer.from(last), options);
+      const { responses } = await queries.query(query, Buffer.from(last), options);
       const answer = responses.find(({ from }) => from === node);
       if (answer === undefined) return undefined;
       const next = JSON.parse(Buffer.from(answer.payload).toString()) as [string, string][];

@@ -40,7 +40,11 @@ function createSite() {
     void driver.removeInstance({} as never, 'far', signal);
     void driver.renew([], signal);
     const membership = { view, onChange: () => undefined };
-    single.start({ pool: { node: 'one', query }, membership } as unknown as CoordinatorContext);
+    single.start({
+      pool: { node: 'one' },
+      queries: { query },
+      membership,
+    } as unknown as CoordinatorContext);
     await clock.advanceAsync(1);
     return calls;
   }

@@ -2,7 +2,8 @@
 // nothing after its start, until they have confirmed that they no longer do. It renews leases meanwhile.
 
 import { once } from 'node:events';
-import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
+import type { PoolMember } from '../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import type { Store } from '../store/ports.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -19,13 +20,13 @@ const maxWaitMs = 5_000;
 
 /** Makes a replica answer a single syncer that starts. `giveWay` resolves with whether it has seen that syncer, and stopped writing. */
 export function answerStartingSingle(
-  pool: Pick<GossipPool, 'answer'>,
+  queries: Pick<ReplicaQueries, 'answer'>,
   store: Pick<Store, 'putState'>,
   giveWay: (single: string) => Promise<boolean>,
 ): void {
   // This replica may be the single syncer of its next start.
   store.putState(replicasKey, 'true');
-  pool.answer(query, async ({ from }) => ((await giveWay(from)) ? Uint8Array.of(1) : undefined));
+  queries.answer(query, async ({ from }) => ((await giveWay(from)) ? Uint8Array.of(1) : undefined));
 }
 
 /** Returns the coordinator of a single syncer, which first waits for the replicas that it knew when it last ran. */
@@ -49,14 +50,14 @@ export async function awaitingReplicas(
     ...single,
     fence: (driver) => (waits ? fenceDriver(driver, fenceUntil(waiting.signal)) : driver),
     start(context) {
-      const { pool, membership } = context;
+      const { pool, queries, membership } = context;
       const replicas = (): readonly PoolMember[] =>
         membership.view.replicas.filter(({ name }) => name !== pool.node);
       const update = (): void => {
         if (!stopping.signal.aborted) remember(replicas().some(({ status }) => status !== 'left'));
       };
       const wait = async (): Promise<void> => {
-        if (waits && !(await askReplicas(pool, replicas, clock, stopping.signal))) {
+        if (waits && !(await askReplicas(queries, replicas, clock, stopping.signal))) {
           logger.warn({}, 'not every replica of this site has confirmed that it writes nothing');
         }
         waiting.abort();
@@ -76,7 +77,7 @@ export async function awaitingReplicas(
 
 /** Returns whether all replicas that have not left have answered in time. At first, gossip knows none. */
 async function askReplicas(
-  pool: Pick<GossipPool, 'query'>,
+  queries: Pick<ReplicaQueries, 'query'>,
   replicas: () => readonly PoolMember[],
   clock: Clock,
   signal: AbortSignal,
@@ -89,7 +90,7 @@ async function askReplicas(
     const filterNodes = missing();
     if (filterNodes.length > 0) {
       const options = { timeoutMs: queryTimeoutMs, filterNodes };
-      const result = await pool.query(query, new Uint8Array(), options).catch(() => undefined);
+      const result = await queries.query(query, new Uint8Array(), options).catch(() => undefined);
       for (const { from } of result?.responses ?? []) answered.add(from);
     }
     if (replicas().length > 0 && missing().length === 0) return true;

@@ -55,6 +55,10 @@ export class Machine {
     return this.place.pool!;
   }
 
+  get transport(): Transport {
+    return this.#run!.transport;
+  }
+
   get tokens(): Tokens {
     return this.#run!.tokens;
   }

@@ -36,17 +36,19 @@ export function encodeLookup(service: string, instance: string): Uint8Array {
 /**
  * Answers a query from this site's export. Returns nothing if the payload is invalid or the
  * service is unknown, because silence costs the asking site less than fifty empty answers.
+ * Gossip does not prove who asks, so with `needsCaller` all records have to be fetched over RPC.
  */
 export function answerLookup(
   engine: Pick<SyncEngine, 'lookup'>,
   query: IncomingQuery,
+  needsCaller = false,
 ): Uint8Array | undefined {
   const request = parse(() => LookupRequest.decode(query.payload));
   if (request === undefined || request.service === '') return undefined;
   const records: LookupRecord[] = [];
   let total = 0;
   let bytes = 0;
-  let fits = true;
+  let fits = !needsCaller;
   for (const record of exportedRecords(engine, request)) {
     total += 1;
     // Tag and length of a record take up to 4 bytes.

@@ -16,9 +16,9 @@ function setUp() {
   for (const name of names) {
     watchRegistryHealth(
       {
-        pool: {
+        queries: {
           answer: (_query, handler) => answers.set(name, handler),
-          async query(_name, _payload, { filterNodes = [] }) {
+          async query(_name, _payload, { filterNodes }) {
             state.asked += 1;
             const responses = filterNodes.map((from) => ({
               from,

@@ -2,14 +2,14 @@
 // of all copies would expire while the others are idle. It asks them over gossip first, so that the
 // next leader does reach the registry.
 
-import type { GossipPool } from '../../mesh/gossip/pool.ts';
+import type { ReplicaQueries } from '../../mesh/replica-queries.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import { every, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { isAway } from '../../sync/local/condition.ts';
 
 export interface RegistryHealthOptions {
-  readonly pool: Pick<GossipPool, 'answer' | 'query'>;
+  readonly queries: ReplicaQueries;
   /** Whether the registry serves this replica (`isServed`). */
   readonly reaches: () => boolean;
   readonly leads: () => boolean;
@@ -53,19 +53,19 @@ export function watchRegistryHealth(
   options: RegistryHealthOptions,
   signal: AbortSignal,
 ): RegistryHealth {
-  const { pool, clock, logger } = options;
+  const { queries, clock, logger } = options;
   let awaySinceMs: number | undefined;
   let askFromMs = 0;
   const answers = new Map<string, boolean>();
 
-  pool.answer(query, ({ from }) =>
+  queries.answer(query, ({ from }) =>
     options.others().includes(from) ? Buffer.from(options.reaches() ? yes : 'away') : undefined,
   );
 
   const offer = async (): Promise<void> => {
     const filterNodes = options.others();
     if (filterNodes.length === 0) return;
-    const { responses } = await pool.query(query, new Uint8Array(), {
+    const { responses } = await queries.query(query, new Uint8Array(), {
       timeoutMs: queryTimeoutMs,
       filterNodes,
     });

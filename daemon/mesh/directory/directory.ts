@@ -7,7 +7,7 @@ import type { Successions } from '../../model/succession.ts';
 import type { Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
-import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
+import { runIdTag, type GossipPool, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { asPoolMember, eventOf, mergeMember, withInfo } from './members.ts';
@@ -15,6 +15,7 @@ import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
 import { Successors } from './successors.ts';
+import { belongsToSite } from './tags.ts';
 import type {
   Admission,
   ImportPath,
@@ -53,6 +54,8 @@ export class Directory {
   readonly #admittedMs = new Map<string, number>();
   /** By name. */
   readonly #linked = new Map<string, LinkedMember>();
+  /** Members with our name that the links have reported. */
+  readonly #linkedConflicts = new WeakSet<PoolMember>();
   /** Each member as the last event has described it. */
   readonly #announced = new Map<string, PoolMember>();
   readonly #imports = new Map<string, ImportPath>();
@@ -147,6 +150,13 @@ export class Directory {
     return roster?.isClosed !== true || roster.has(site);
   }
 
+  /** Whether a key of the site that a member names has signed the announcement of this run. */
+  isSigned(member: PoolMember): boolean {
+    const signed = this.#linked.get(member.name)?.member;
+    if (signed === undefined) return this.#linkedConflicts.has(member);
+    return belongsToSite(member, signed.site) && signed.tags[runIdTag] === member.tags[runIdTag];
+  }
+
   /** The other sites that ought to be heard: those of a closed pool, unless it has expelled us. */
   get expected(): readonly string[] {
     const { roster, site, expulsion } = this.#options.closedPool ?? {};
@@ -207,6 +217,7 @@ export class Directory {
   /** Takes a running member that has our name. */
   reportNameConflict(member: MemberRecord): void {
     const other = asPoolMember({ member, status: 'alive', sinceMs: this.#options.clock.nowMs() });
+    this.#linkedConflicts.add(other);
     this.#events.emit({ type: 'name-conflict', other });
   }
 

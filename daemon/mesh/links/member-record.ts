@@ -28,12 +28,7 @@ export function isGenuineMember(member: Member, roster: Roster): boolean {
  */
 export function provenName({ site, node, root }: Member, roster: Roster): string {
   const admitted = roster.admissionOf(root)?.node ?? node;
-  if (admitted === node) return node;
-  const own = [site, ...(roster.successions().get(site) ?? [])];
-  const isTaken = roster.sites.some(
-    ({ name, members }) => !own.includes(name) && members.some((one) => one.node === node),
-  );
-  return isTaken ? admitted : node;
+  return admitted !== node && roster.isNodeOfOther(site, node) ? admitted : node;
 }
 
 function signedText({ id, site, node, host, port, tags, rpc, dialsOut, hasLeft }: Member): string {

@@ -34,6 +34,7 @@ function syncer(given: { others: PoolMember[]; sample: string } & Partial<typeof
       },
     },
     registrySample: () => world.sample,
+    hasKey: () => world.hasKey,
     verdictChanged: () => (world.restarts += 1),
     clock,
     logger: silentLogger,
@@ -59,6 +60,7 @@ const usual = {
   hasMoved: true,
   isDuplicate: false,
   answers: true,
+  hasKey: true as boolean | undefined,
   clusterPort: 0,
   isDiskFull: false,
 };
@@ -198,4 +200,21 @@ describe('a duplicate', () => {
     const own = { cluster: 'a', registry: 'r', node: 'original' };
     expect(viewPool([clone, holder()], own, new Map()).replicas).toEqual([holder()]);
   });
+});
+
+it('gives way to no member without a key of its site', async () => {
+  const { world, claim, pass } = syncer({ others: [holder()], sample: test, hasKey: undefined });
+  await pass(5);
+  world.hasKey = false;
+  await pass(200);
+  expect([world.isDuplicate, claim.mayExport()]).toEqual([false, true]);
+});
+
+it('a third site follows the owner of a name, even if a misnamed member was there first', () => {
+  const [misnamed, own] = [member('dev', { registry: 'other' }), { cluster: 'b', registry: 'b' }];
+  const pins = new Map<string, string>();
+  viewPool([misnamed], own, pins);
+  const view = viewPool([misnamed, holder()], own, pins, undefined, [misnamed]);
+  expect(view.peers).toMatchObject([{ cluster: 'a', registry: 'r' }]);
+  expect(view.conflicts).toMatchObject([{ refusedMembers: ['dev (10.0.0.1:2)'] }]);
 });

@@ -26,6 +26,8 @@ export interface ClaimOptions {
   readonly store: ClaimStore;
   /** A sample of what our registry holds. Empty while unknown. */
   readonly registrySample: () => string;
+  /** Whether a member has a key of our site; `undefined` while that is being checked. Without one it is no rival. */
+  readonly hasKey: (member: PoolMember) => boolean | undefined;
   /** Called once, when we have become a duplicate or ceased to be one. The daemon restarts then. */
   readonly verdictChanged: () => void;
   readonly clock: Clock;
@@ -151,7 +153,10 @@ export class Claim {
       const isListed = listed.has(key);
       if (rival.seen.answeredMs === undefined) {
         if (isListed) this.#prove(rival);
-        else this.#rivals.delete(key);
+        else {
+          this.#rivals.delete(key);
+          this.#nameConflicts.delete(key);
+        }
         continue;
       }
       this.#rivalSeenMs = this.#options.clock.monotonicMs();
@@ -190,7 +195,7 @@ export class Claim {
 
   /** Returns the running syncers of our site that we would give way to. */
   #higherRanked(): readonly Pick<Rival, 'member' | 'tags'>[] {
-    const { own } = this.#options;
+    const { own, hasKey } = this.#options;
     const pool = this.#pool;
     if (pool === undefined) return [];
     const others = pool
@@ -199,7 +204,8 @@ export class Claim {
     return [...others, ...this.#nameConflicts.values()].flatMap((member) => {
       const tags = readTags(member);
       const isOurSite = tags?.cluster === own.cluster && tags.api > 0 && isAlive(member);
-      return isOurSite && outranks(tags.claim, this.tag) ? [{ member, tags }] : [];
+      const isRival = isOurSite && outranks(tags.claim, this.tag) && hasKey(member) !== false;
+      return isRival ? [{ member, tags }] : [];
     });
   }
 
@@ -222,7 +228,8 @@ export class Claim {
   }
 
   #prove({ member, seen }: Rival): void {
-    const { clock } = this.#options;
+    const { clock, hasKey } = this.#options;
+    if (hasKey(member) !== true) return;
     if (clock.monotonicMs() - (seen.differsSinceMs ?? seen.sinceMs) >= failureDetectionMs) {
       seen.answeredMs = clock.monotonicMs();
     }

@@ -7,6 +7,13 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { createMembership } from './membership.ts';
 import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
+const keyProofs = {
+  hasKey: () => true,
+  unproven: () => [],
+  onChange: () => () => undefined,
+  stop: () => undefined,
+};
+
 const claim = { tag: { rank: 2, startedMs: 1 }, start: () => undefined, stop: () => undefined };
 const tagsOf = (name: string): SyncerTags => {
   return {
@@ -45,6 +52,7 @@ it('publishes no sample of a registry that does not answer: its replicas would s
     directory: directoryWith({ node: 'a' }).directory,
     gossip: pool,
     ping: pool.ping,
+    keyProofs,
     own: tagsOf('a'),
     registrySample: () => sample,
     joinAddresses: [],
@@ -74,6 +82,7 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     directory,
     gossip: pool,
     ping: pool.ping,
+    keyProofs,
     own: tagsOf('a'),
     registrySample: () => '',
     joinAddresses: [],

@@ -12,6 +12,7 @@ import { boundedMap } from '../../support/expiring-map.ts';
 import type { Random } from '../../support/random.ts';
 import type { Claim } from './claim.ts';
 import { createJoinLoop, type JoinState } from './join-loop.ts';
+import type { KeyProofs } from './key-proofs.ts';
 import { viewPool } from './peers.ts';
 import type { IdentityConflict, PeerSite, PoolView, SharedRegistry } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
@@ -39,6 +40,7 @@ export interface MembershipOptions {
   /** A sample of what our registry holds. Empty while unknown. */
   readonly registrySample: () => string;
   readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
+  readonly keyProofs: Pick<KeyProofs, 'hasKey' | 'unproven' | 'onChange' | 'stop'>;
   readonly joinAddresses: readonly string[];
   readonly askGossipAddress: AskGossipAddress;
   readonly connector: PeerConnector;
@@ -75,7 +77,7 @@ const sampleIntervalMs = 5_000;
 
 /** Returns the membership of one started pool. */
 export function createMembership(options: MembershipOptions): Membership {
-  const { directory, gossip, ping, own, claim, connector, clock, logger } = options;
+  const { directory, gossip, ping, own, claim, keyProofs, connector, clock, logger } = options;
   const { node, members: listMembers, onEvent } = directory;
   const pins = new Map<string, string>();
   const changes = new Emitter();
@@ -90,6 +92,7 @@ export function createMembership(options: MembershipOptions): Membership {
   let published = JSON.stringify(writeTags(own));
   /** The address of each member at the last refresh. */
   let lastAddresses = new Map<string, string>();
+  let hasUnproven = false;
   let sampleTimer: Timer | undefined;
   let view: PoolView = { peers: [], conflicts: [], replicas: [] };
   let stops: readonly (() => void)[] = [];
@@ -105,7 +108,12 @@ export function createMembership(options: MembershipOptions): Membership {
     const members = listMembers();
     lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
     comparer.see(members);
-    view = viewPool(members, self, pins, comparer);
+    const unproven = keyProofs.unproven(members);
+    hasUnproven = unproven.length > 0;
+    // A member is neither used nor reported while its key is being checked.
+    const misnamed = unproven.filter((one) => keyProofs.hasKey(one) === false);
+    const judged = members.filter((one) => !unproven.includes(one) || misnamed.includes(one));
+    view = viewPool(judged, self, pins, comparer, misnamed);
     const present = new Set<string>();
     const siteOf = new Map(members.map((member) => [member.name, member.info?.cluster]));
     const sites = new Set(siteOf.values());
@@ -185,7 +193,7 @@ export function createMembership(options: MembershipOptions): Membership {
     // While our registry is unknown, an outdated sample would look like that of another registry.
     if (hasDrifted(holds, now)) holds = now;
     publish();
-    if (comparer.isDue) refresh();
+    if (comparer.isDue || hasUnproven) refresh();
   };
 
   const takeMember = (event: MemberEvent): void => {
@@ -226,7 +234,12 @@ export function createMembership(options: MembershipOptions): Membership {
       return [...problems.values()].reverse().filter(({ lastMs }) => lastMs >= since);
     },
     start() {
-      stops = [onEvent(takeMember), directory.onAdmissions(refresh), gossip.onEvent(takeProblem)];
+      stops = [
+        onEvent(takeMember),
+        directory.onAdmissions(refresh),
+        keyProofs.onChange(refresh),
+        gossip.onEvent(takeProblem),
+      ];
       refresh();
       joinLoop.start();
       sampleTimer = every(clock, sampleIntervalMs, sample);
@@ -237,6 +250,7 @@ export function createMembership(options: MembershipOptions): Membership {
       for (const stop of stops) stop();
       joinLoop.stop();
       claim.stop();
+      keyProofs.stop();
       sampleTimer?.cancel();
     },
     announceAbsence: (forMs) =>

@@ -64,13 +64,15 @@ const neverCompared: CompareRegistries = { compare: () => undefined, similarTo: 
 /**
  * Groups the pool by site. `pins` keeps the registry identity that each site name was first seen with. A member
  * that comes later with another registry is refused and reported. The contents of two registries count more than their
- * addresses. A member that calls itself a duplicate (claim.ts) is refused even if it is the only one.
+ * addresses. A member that calls itself a duplicate (claim.ts) is refused even if it is the only one, and so are the
+ * `misnamed` ones, which have no key of their site.
  */
 export function viewPool(
   members: readonly PoolMember[],
   own: { readonly cluster: string; readonly registry: string; readonly node?: string },
   pins: Map<string, string>,
   registries: CompareRegistries = neverCompared,
+  misnamed: readonly PoolMember[] = [],
 ): PoolView {
   const bySite = new Map<string, Candidate[]>();
   for (const member of [...members].sort((a, b) => compareStrings(a.name, b.name))) {
@@ -91,7 +93,9 @@ export function viewPool(
   );
   let replicas: readonly PoolMember[] = [];
   for (const [site, all] of bySite) {
-    const candidates = all.filter(({ tags }) => tags.claim !== 'duplicate');
+    const candidates = all.filter(
+      ({ member, tags }) => tags.claim !== 'duplicate' && !misnamed.includes(member),
+    );
     // Others that use our name are refused, unless we are the duplicate.
     const kept = site === own.cluster ? own.registry : pinFor(site, candidates, pins);
     const owner = site === own.cluster ? own.node : ownerOf(site, kept, candidates, pins);

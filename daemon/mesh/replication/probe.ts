@@ -5,6 +5,8 @@ import type { Clock } from '../../support/clock.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
 import { replicationService } from './grpc-service.ts';
 
+/** The name that a probe looks up. No service has it. */
+export const probedService = 'syncer-doctor';
 const siteHeader = 'syncer-cluster-bin';
 const timeHeader = 'syncer-time-ms';
 
@@ -37,7 +39,7 @@ export function probeRpc(
 ): Promise<RpcAnswer> {
   const client = new Client(`dns:${address}`, credentials, clientOptions);
   const { path, requestSerialize, responseDeserialize } = replicationService.lookup;
-  const request = { service: 'syncer-doctor', instance: '', pageToken: '', pageSize: 1 };
+  const request = { service: probedService, instance: '', pageToken: '', pageSize: 1 };
   const options = { deadline: Date.now() + timeoutMs };
   const sentMs = clock.nowMs();
   let answered: RpcAnswer = { kind: 'answered' };

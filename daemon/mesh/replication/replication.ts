@@ -58,7 +58,10 @@ export interface ReplicationOptions {
   /** Sites through which all others are followed. They follow all themselves, so nothing goes in a circle. */
   readonly through?: () => readonly string[];
   readonly lookup: LookupSource;
-  readonly moveFacts?: (request: MoveFactsRequest) => Promise<MoveFacts>;
+  readonly moveFacts?: (
+    request: MoveFactsRequest,
+    caller: string | undefined,
+  ) => Promise<MoveFacts>;
   readonly consumerNames?: (request: ConsumerNamesRequest) => ConsumerNames;
   /** Reported to syncers that join through our RPC port. */
   readonly gossipAddress?: Promise<GossipAddress>;
@@ -263,6 +266,7 @@ export function createReplication(options: ReplicationOptions): Replication {
       serveReplication(transport, {
         limits,
         lookup: options.lookup,
+        isPausedFor: (site) => options.source.isPausedFor?.(site) === true,
         moveFacts: options.moveFacts,
         consumerNames: options.consumerNames,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),

@@ -30,16 +30,20 @@ import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
 import type { LookupSource } from './lookup.ts';
+import { probedService } from './probe.ts';
 import { serveCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
 
 export interface ReplicationServerOptions {
   readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
+  readonly isPausedFor?: (site: string) => boolean;
   /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
-  /** Answers a site that makes the report of a move. */
-  readonly moveFacts?: ((request: MoveFactsRequest) => Promise<MoveFacts>) | undefined;
+  /** Answers a site that makes the report of a move. `caller` is its proven name, in a closed pool. */
+  readonly moveFacts?:
+    | ((request: MoveFactsRequest, caller: string | undefined) => Promise<MoveFacts>)
+    | undefined;
   readonly consumerNames?: ((request: ConsumerNamesRequest) => ConsumerNames) | undefined;
   /** Resolves once gossip has started. Missing if there is no gossip. */
   readonly gossipAddress?: Promise<GossipAddress> | undefined;
@@ -59,7 +63,14 @@ export function serverOptions(limits: ReplicationLimits): ServerOptions {
 }
 
 export function serveReplication(transport: Transport, options: ReplicationServerOptions): void {
+  const provenSite = (call: { getPeer(): string }): string | undefined =>
+    transport.callerAt(call.getPeer()).identity?.site;
   const lookup: handleUnaryCall<LookupRequest, LookupResponse> = (call, callback) => {
+    const isProbe = call.request.service === probedService;
+    if (!isProbe && options.isPausedFor?.(provenSite(call) ?? '') === true) {
+      callback({ code: status.PERMISSION_DENIED, details: 'the export to this site is paused' });
+      return;
+    }
     try {
       if (options.lookupHeaders !== undefined) call.sendMetadata(options.lookupHeaders());
       callback(null, lookupPage(options.lookup, call.request));
@@ -71,9 +82,8 @@ export function serveReplication(transport: Transport, options: ReplicationServe
   const getMoveFacts: handleUnaryCall<MoveFactsRequest, MoveFacts> = (call, callback) => {
     if (options.moveFacts === undefined) callback({ code: status.UNIMPLEMENTED });
     const { request } = call;
-    const isGenuine =
-      refuseImpostor(transport.callerAt(call.getPeer()), request.site) === undefined;
-    options.moveFacts?.(isGenuine ? request : { ...request, site: '' }).then(
+    const caller = provenSite(call);
+    options.moveFacts?.({ ...request, site: caller ?? request.site }, caller).then(
       (facts) => callback(null, facts),
       (error: unknown) => callback({ code: status.UNAVAILABLE, details: errorMessage(error) }),
     );

@@ -19,6 +19,7 @@ import {
   type Knowledge as PoolState,
   type PreviewRequest,
   type PreviewResponse,
+  type QueryReplicaRequest,
   type QueryRequest,
   type QueryResponse,
   type Readiness,
@@ -34,6 +35,7 @@ interface Methods {
   readonly preview: readonly [PreviewRequest, PreviewResponse];
   readonly exchange: readonly [PoolState, PoolState];
   readonly query: readonly [QueryRequest, QueryResponse];
+  readonly queryReplica: readonly [QueryReplicaRequest, QueryResponse];
   readonly shareTokens: readonly [SiteTokens, SiteTokens];
   readonly reportReadiness: readonly [ReadinessRequest, Readiness];
   readonly handOver: readonly [HandOverRequest, HandOverResponse];

@@ -34,8 +34,8 @@ interface PoolServiceOptions {
   readonly logger: Logger;
 }
 
-/** `mesh/member-calls.ts` answers queries. */
-const { query: _, ...memberMethods } = PoolServiceService;
+/** `mesh/member-calls.ts` and `mesh/replica-queries.ts` answer queries. */
+const { query: _, queryReplica: __, ...memberMethods } = PoolServiceService;
 
 export function servePool(options: PoolServiceOptions): void {
   options.transport.serve({

@@ -79,6 +79,23 @@ export class Roster {
     return this.#names.has(site);
   }
 
+  /** Whether a syncer of this name was ever admitted for a site, or for a predecessor, whose machine the site may have kept. */
+  hasNode(site: string, node: string): boolean {
+    return [...this.#firstAdmissions.values()].some(
+      (one) =>
+        one.node === node &&
+        (one.site === site || this.successions().get(site)?.includes(one.site) === true),
+    );
+  }
+
+  /** Whether a node name belongs to a present member that is neither `site` nor one of its predecessors. */
+  isNodeOfOther(site: string, node: string): boolean {
+    const own = [site, ...(this.successions().get(site) ?? [])];
+    return this.sites.some(
+      ({ name, members }) => !own.includes(name) && members.some((one) => one.node === node),
+    );
+  }
+
   /** Returns the site that a root represents; `undefined` if there is none. */
   siteOf(root: RootId): string | undefined {
     return this.#sites.get(root);

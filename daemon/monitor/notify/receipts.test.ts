@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { GossipPool } from '../../mesh/gossip/pool.ts';
-import { gossipReceipts, type Receipt } from './receipts.ts';
+import { replicaReceipts, type Receipt } from './receipts.ts';
 
 it('takes receipts only from the other replicas, and only readable ones', async () => {
   let handler: Parameters<GossipPool['answer']>[1] = () => undefined;
   const sent: Uint8Array[] = [];
-  const receipts = gossipReceipts(
+  const receipts = replicaReceipts(
     {
       answer: (_, given) => (handler = given),
       query(_, payload) {

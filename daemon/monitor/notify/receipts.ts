@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import type { MemberCalls } from '../../mesh/member-calls.ts';
+import type { ReplicaQueries } from '../../mesh/replica-queries.ts';
 import { identityOf, type Alert } from './alerts.ts';
 
 const receiptShape = z.object({
@@ -28,8 +28,8 @@ export function digestOf(alert: Alert): string {
 }
 
 /** `others` returns the node names of the other replicas. */
-export function gossipReceipts(
-  pool: Pick<MemberCalls, 'query' | 'answer'>,
+export function replicaReceipts(
+  queries: ReplicaQueries,
   others: () => readonly string[],
 ): Receipts {
   return {
@@ -37,10 +37,10 @@ export function gossipReceipts(
       const filterNodes = others();
       if (filterNodes.length === 0) return;
       const payload = Buffer.from(JSON.stringify(receipt));
-      pool.query(queryName, payload, { filterNodes }).catch(() => undefined);
+      queries.query(queryName, payload, { filterNodes }).catch(() => undefined);
     },
     listen(listener) {
-      pool.answer(queryName, ({ from, payload }) => {
+      queries.answer(queryName, ({ from, payload }) => {
         const receipt = others().includes(from) ? readReceipt(payload) : undefined;
         if (receipt !== undefined) listener(receipt);
         return undefined;

@@ -103,7 +103,7 @@ export class ModelReplica {
       this.leadership,
     );
     const reach = {
-      pool: options.pool(process),
+      queries: options.pool(process),
       reaches: () => this.#reaches(),
       leads: () => this.leadership.leads,
       nobodyLeads: () => this.leadership.leader === undefined,

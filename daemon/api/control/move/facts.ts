@@ -22,18 +22,24 @@ import { reused } from './reused.ts';
 
 /**
  * Returns the function that answers for this site. Another site learns who asks the registry only while this site itself
- * has recorded the move, because any site can announce one. It learns nothing about services that export rules restrict.
+ * has recorded the move, because any site can announce one, and in a closed pool only if it is the other site of that move.
+ * It learns nothing about services that export rules restrict.
  */
 export function createMoveFacts(
   sources: FactSources,
-): (request: MoveFactsRequest, asker: 'here' | 'peer') => Promise<MoveFacts> {
+): (request: MoveFactsRequest, asker: 'here' | 'peer', provenSite?: string) => Promise<MoveFacts> {
   const { engine, clock } = sources;
   const callerIndex = new CallerIndex(sources);
   const askPlaces = reused(clock, () => readPlaces(sources));
-  return async ({ other, wantsPlaces, site }, asker) => {
-    const { cluster, registry, move } = engine.status();
+  return async ({ other, wantsPlaces, site }, asker, provenSite) => {
+    const { cluster, registry, move, peers } = engine.status();
     const isRecorded = move !== undefined && move.retired === undefined;
-    const isAllowed = asker === 'here' || (isRecorded && isBetween(move, cluster, other));
+    const isPartner =
+      isRecorded && isBetween(move, cluster, other) && (provenSite ?? other) === other;
+    const isAllowed = asker === 'here' || isPartner;
+    if (!isAllowed && peers.some((one) => one.cluster === site && one.exportPaused === true)) {
+      throw new Error('the export to this site is paused');
+    }
     const isTold = tellsCallers(registry.kind);
     const [answer, places] = await Promise.all([
       isTold && isAllowed ? callerIndex.read() : undefined,

@@ -122,6 +122,13 @@ export interface QueryRequest {
   payload: Buffer;
 }
 
+export interface QueryReplicaRequest {
+  name: string;
+  payload: Buffer;
+  /** The node name of the caller. */
+  from: string;
+}
+
 export interface QueryResponse {
   /** Missing if the member has no answer. */
   payload?: Buffer | undefined;
@@ -1140,6 +1147,85 @@ export const QueryRequest: MessageFns<QueryRequest> = {
   },
 };
 
+function createBaseQueryReplicaRequest(): QueryReplicaRequest {
+  return { name: "", payload: Buffer.alloc(0), from: "" };
+}
+
+export const QueryReplicaRequest: MessageFns<QueryReplicaRequest> = {
+  encode(message: QueryReplicaRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.payload.length !== 0) {
+      writer.uint32(18).bytes(message.payload);
+    }
+    if (message.from !== "") {
+      writer.uint32(26).string(message.from);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryReplicaRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryReplicaRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.payload = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<QueryReplicaRequest>): QueryReplicaRequest {
+    return QueryReplicaRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<QueryReplicaRequest>): QueryReplicaRequest {
+    const message = createBaseQueryReplicaRequest();
+    message.name = object.name ?? "";
+    message.payload = object.payload ?? Buffer.alloc(0);
+    message.from = object.from ?? "";
+    return message;
+  },
+};
+
 function createBaseQueryResponse(): QueryResponse {
   return { payload: undefined };
 }
@@ -1596,6 +1682,16 @@ export const PoolServiceService = {
     responseSerialize: (value: QueryResponse): Buffer => Buffer.from(QueryResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
   },
+  /** Between the syncers of one site: a query that an open pool sends by gossip. */
+  queryReplica: {
+    path: "/syncer.pool.v1.PoolService/QueryReplica" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: QueryReplicaRequest): Buffer => Buffer.from(QueryReplicaRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): QueryReplicaRequest => QueryReplicaRequest.decode(value),
+    responseSerialize: (value: QueryResponse): Buffer => Buffer.from(QueryResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
+  },
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: {
     path: "/syncer.pool.v1.PoolService/ShareTokens" as const,
@@ -1647,6 +1743,8 @@ export interface PoolServiceServer extends UntypedServiceImplementation {
   exchange: handleUnaryCall<Knowledge, Knowledge>;
   /** Between members that gossip does not connect: a query as in gossip, to one member. */
   query: handleUnaryCall<QueryRequest, QueryResponse>;
+  /** Between the syncers of one site: a query that an open pool sends by gossip. */
+  queryReplica: handleUnaryCall<QueryReplicaRequest, QueryResponse>;
   /** Between the syncers of one site: both end with the same tokens. */
   shareTokens: handleUnaryCall<SiteTokens, SiteTokens>;
   /** From a single syncer to the replicas that wait for it: could they take over now? */
@@ -1712,6 +1810,22 @@ export interface PoolServiceClient extends Client {
   ): ClientUnaryCall;
   query(
     request: QueryRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
+  ): ClientUnaryCall;
+  /** Between the syncers of one site: a query that an open pool sends by gossip. */
+  queryReplica(
+    request: QueryReplicaRequest,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
+  ): ClientUnaryCall;
+  queryReplica(
+    request: QueryReplicaRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: QueryResponse) => void,
+  ): ClientUnaryCall;
+  queryReplica(
+    request: QueryReplicaRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: QueryResponse) => void,

@@ -1,0 +1,98 @@
+// Queries between the syncers of one site. Gossip does not prove who sends, so a closed pool carries them over mutual TLS.
+
+import { status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { Buffer } from 'node:buffer';
+import { toServiceError } from '../../proto/control/error-transport.ts';
+import {
+  PoolServiceService,
+  type QueryReplicaRequest,
+  type QueryResponse,
+} from '../../proto/gen/syncer/pool/v1/pool.ts';
+import { hostPort } from '../support/address.ts';
+import type { Directory } from './directory/directory.ts';
+import type { GossipPool, QueryResult } from './gossip/pool.ts';
+import type { Transport } from './transport/transport.ts';
+import { callPool } from './trust/call.ts';
+import type { Roster } from './trust/roster.ts';
+
+export interface ReplicaQueries extends Pick<GossipPool, 'answer'> {
+  query(
+    name: string,
+    payload: Uint8Array,
+    options: { readonly filterNodes: readonly string[]; readonly timeoutMs?: number },
+  ): Promise<Pick<QueryResult, 'responses'>>;
+}
+
+interface ReplicaQueriesOptions {
+  readonly gossip: Pick<GossipPool, 'query' | 'answer'>;
+  readonly directory: Pick<Directory, 'site' | 'node' | 'syncers'>;
+  readonly transport: Pick<Transport, 'serve' | 'callerAt' | 'credentials'>;
+  /** Missing in an open pool. */
+  readonly roster: Pick<Roster, 'isClosed'> | undefined;
+}
+
+const defaultTimeoutMs = 5_000;
+
+export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQueries {
+  const { gossip, directory, transport, roster } = options;
+  if (roster === undefined) return gossip;
+  const { site } = directory;
+  const handlers = new Map<string, Parameters<GossipPool['answer']>[1]>();
+
+  const queryReplica: handleUnaryCall<QueryReplicaRequest, QueryResponse> = (call, callback) => {
+    if (transport.callerAt(call.getPeer()).identity?.site !== site) {
+      callback({ code: status.PERMISSION_DENIED, details: 'not of this site' });
+      return;
+    }
+    Promise.resolve(call.request)
+      .then((asked) => handlers.get(asked.name)?.(asked))
+      .then(
+        (payload) => callback(null, { payload: payload && Buffer.from(payload) }),
+        (error: unknown) => callback(toServiceError(error)),
+      );
+  };
+  const method = { queryReplica: PoolServiceService.queryReplica };
+  transport.serve({ members: (server) => server.addService(method, { queryReplica }) });
+
+  /** Returns `older` if a holder of our site's key answers that it lacks this method, as before 0.4.0. */
+  const call = async (
+    node: string,
+    name: string,
+    payload: Uint8Array,
+    timeoutMs = defaultTimeoutMs,
+  ): Promise<Uint8Array | 'older' | undefined> => {
+    const syncer = directory.syncers().find((one) => one.name === node);
+    if (syncer === undefined) return undefined;
+    const request = { name, payload: Buffer.from(payload), from: directory.node };
+    const address = hostPort(syncer.address, syncer.info.rpcPort);
+    const credentials = transport.credentials(syncer.address, true, site);
+    try {
+      return (await callPool('queryReplica', request, { address, credentials, timeoutMs })).payload;
+    } catch (error) {
+      return (error as ServiceError).code === status.UNIMPLEMENTED ? 'older' : undefined;
+    }
+  };
+
+  return {
+    answer(name, handler) {
+      handlers.set(name, handler);
+      gossip.answer(name, async (query) => {
+        // The version in the sender's tags could be forged, too.
+        const needsGossip =
+          !roster.isClosed || (await call(query.from, '', Buffer.of())) === 'older';
+        return needsGossip ? handler(query) : undefined;
+      });
+    },
+
+    async query(name, payload, wishes) {
+      if (!roster.isClosed) return gossip.query(name, payload, wishes);
+      const answers = wishes.filterNodes.map(async (from) => {
+        const answer = await call(from, name, payload, wishes.timeoutMs);
+        if (answer !== 'older') return answer === undefined ? [] : [{ from, payload: answer }];
+        const { responses } = await gossip.query(name, payload, { ...wishes, filterNodes: [from] });
+        return responses.filter((one) => one.from === from);
+      });
+      return { responses: (await Promise.all(answers)).flat() };
+    },
+  };
+}
