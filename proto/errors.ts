@@ -165,6 +165,7 @@ export const errorTable = {
   'pool.others-are-open': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.in-another': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.not-closed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'pool.cannot-rename': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.expel-itself': { grpc: 'FAILED_PRECONDITION', exit: 'usage' },
 
   // The registry: its conditions (registry/driver.ts UnknownReason) and its plugin.

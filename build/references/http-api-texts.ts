@@ -131,8 +131,8 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '不再等待应用重新注册。',
   },
   accept: {
-    en: 'Confirms that this machine takes over its site, or that another registry is intended.',
-    'zh-CN': '确认由本机接管站点，或确认有意更换注册中心。',
+    en: 'Confirms that this machine takes over its site, another registry, or the new key of `peer`.',
+    'zh-CN': '确认由本机接管站点、更换注册中心，或确认 `peer` 的新密钥。',
   },
   undoWithdraw: { en: 'Brings withdrawn copies back.', 'zh-CN': '恢复已撤出的同步实例。' },
   dismissServices: {
@@ -151,6 +151,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   retire: {
     en: 'Plans, carries out or undoes the removal of the copies of a site that is gone.',
     'zh-CN': '预览、执行或撤销对已停用站点的同步实例的移除。',
+  },
+  renameSite: {
+    en: 'Gives this member of a closed pool another name.',
+    'zh-CN': '为封闭集群池中的本站点改名。',
   },
   expel: { en: 'Permanently removes a site from the pool.', 'zh-CN': '将站点永久移出集群池。' },
   cluster: {

@@ -15,6 +15,7 @@ import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
 import { followKinds } from './last-kinds.ts';
 import { startMoves } from './move/moves.ts';
+import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
@@ -126,6 +127,7 @@ export function controlBackend(
     shutdown: () => requestExit('shutdown'),
     restart: () => requestExit('restart'),
     accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
+    rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,
     leave: parts.leave,
   };

@@ -26,7 +26,7 @@ import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
 import { MirroredExports } from '../sync/export/mirrored-exports.ts';
 import { configuredName } from './member-settings.ts';
-import type { StartContext } from './start-context.ts';
+import type { ExitReason, StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
 
@@ -253,7 +253,10 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   }
 
   /** `syncer leave`. Returns how many leases of copies end before the announced return. */
-  const leave = async (forMs: number | undefined): Promise<number> => {
+  const leave = async (
+    forMs: number | undefined,
+    reason: ExitReason = 'leave',
+  ): Promise<number> => {
     awayForMs = forMs;
     const ofSite = isLast() ? forMs : undefined;
     const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
@@ -262,10 +265,12 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     await sayGoodbye();
     if (ofSite !== undefined) await membership.announceAbsence(ofSite);
     await parts.leavePool(true, ofSite);
-    context.requestExit('leave');
+    context.requestExit(reason);
     return tooShort;
   };
-  return { ...parts, membership, addressBook, leave, isLast };
+  /** A restart during which no absence policy counts. */
+  const restartWithin = (forMs: number) => leave(forMs, 'restart');
+  return { ...parts, membership, addressBook, leave, restartWithin, isLast };
 }
 
 /** Returns the operations of `syncer replicas …`, if there are any. */

@@ -18,6 +18,7 @@ import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
+import { maxPredecessors } from '../model/succession.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { handleRestore } from '../store/data-dir/restore.ts';
@@ -74,7 +75,10 @@ export async function openSite(context: StartContext) {
   const { addresses } = config.registry;
   const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const { succeeds = [] } = config.move;
-  const isMirror = [site, ...succeeds].some((name) => config.peers.through.includes(name));
+  const { firstName = site, renamedFrom = [] } = security.pool?.roster.identities.get(site) ?? {};
+  const isMirror = [site, ...renamedFrom, ...succeeds].some((name) =>
+    config.peers.through.includes(name),
+  );
   const node = claimStore.nodeName;
   const directory = new Directory({
     site,
@@ -85,12 +89,14 @@ export async function openSite(context: StartContext) {
     clock,
     logger: loggerOf('membership'),
   });
-  directory.successors.report(site, succeeds);
-  context.rules?.onChange(() =>
-    directory.successors.report(site, context.rules?.config.move.succeeds ?? []),
-  );
+  const reportPredecessors = (moved: readonly string[] = []): void =>
+    directory.successors.report(site, [...renamedFrom, ...moved].slice(0, maxPredecessors));
+  reportPredecessors(succeeds);
+  context.rules?.onChange(() => reportPredecessors(context.rules?.config.move.succeeds));
   return {
     cluster: site,
+    /** Consul and Kubernetes mark what a site has written with its name, so the driver keeps the first one. */
+    firstName,
     node,
     registry,
     directory,
@@ -177,11 +183,11 @@ async function createCoordinator(
 /** Returns the driver and the engine, not started. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, directory, gateway, isMirror, restored, goSyncer }: Site,
+  { cluster, firstName, security, directory, gateway, isMirror, restored, goSyncer }: Site,
   coordinator: Coordinator,
 ) {
   const { registry, dataDir, compatibility } = config;
-  const settings = { registry: registryAccess(registry, cluster), options: registry.options };
+  const settings = { registry: registryAccess(registry, firstName), options: registry.options };
   const parts = { dataDir, clock, logger: loggerOf('registry') };
   const created = createDriver(registry.kind, settings, { clock, random, logger, compatibility });
   const sameRegistry = requireSameRegistry(
@@ -216,7 +222,10 @@ export function createSync(
     logger: loggerOf('sync'),
   });
   const { successors } = directory;
-  engine.setSuccessions(successors.all);
-  successors.onChange(() => engine.setSuccessions(successors.all));
+  const update = (): void =>
+    engine.setSuccessions(successors.all, security.pool?.roster.identities);
+  update();
+  successors.onChange(update);
+  directory.onAdmissions(update);
   return { engine, dialScope, registryKind: driver.kind, sameRegistry };
 }

@@ -100,7 +100,11 @@ export const commands: readonly CommandEntry[] = [
       '[options]',
       async () => (await import('./commands/stop-waiting.ts')).stopWaitingCommand,
     ),
-    entry('accept', '[options]', async () => (await import('./commands/accept.ts')).acceptCommand),
+    entry(
+      'accept',
+      '[options] [site]',
+      async () => (await import('./commands/accept.ts')).acceptCommand,
+    ),
     entry('calls', '', async () => (await import('./calls/command.ts')).callsCommand),
     entry('move', '', async () => (await import('./commands/move.ts')).moveCommand),
   ]),
@@ -123,6 +127,11 @@ export const commands: readonly CommandEntry[] = [
       'force-leave',
       '[options] <member>',
       async () => (await import('./commands/leave.ts')).forceLeaveCommand,
+    ),
+    entry(
+      'rename',
+      '[options] <name>',
+      async () => (await import('./commands/rename.ts')).renameCommand,
     ),
     entry(
       'expel',

@@ -216,7 +216,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     sites: [...(pool?.roster.siteNames ?? [])],
     waiting: pool === undefined || pool.roster.isClosed ? [] : waitingNames(),
     expelledBy: pool?.expulsion?.by ?? '',
-    expelled: [...(pool?.roster.expelledSites ?? [])],
+    expelled: pool?.roster.expelledSites.filter((name) => !pool.roster.isFormerName(name)) ?? [],
     certificateEndsMs: pool?.certificate.endMs,
     used: pool && { invitations: [...pool.inviter.usedInvitations] },
   });
@@ -231,6 +231,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       for (const one of news) {
         if (one.kind !== 'expel') continue;
         const site = pool.siteOfExpelled(one);
+        if (pool.roster.isFormerName(site)) continue;
         logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
         if (one.removesCopies && pool.roster.expelledSites.includes(site)) {
           parts.closeSite(site, false);

@@ -21,7 +21,7 @@ import { markClosed, markerLocations } from './trust/closed-marker.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
-import { hasPool } from './trust/pool-file.ts';
+import { completeRename, hasPool } from './trust/pool-file.ts';
 import { compareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { TlsFiles } from './transport/certificates.ts';
 import type { Clock } from '../support/clock.ts';
@@ -116,6 +116,7 @@ export function pinnedRelays({ peers }: Config): readonly string[] {
 async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);
+  completeRename(config.dataDir, pool.site);
   const replicas = pool.neighbours.filter(({ site }) => site === pool.site);
   await Promise.all([
     catchUp(pool, logger),

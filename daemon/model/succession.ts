@@ -1,4 +1,4 @@
-// What a site inherits through a move: the status of its predecessors, and the names of their services.
+// What a site inherits through a move or a rename: the status of its predecessors, and the names of their services.
 
 import type { Service, ServiceKey } from './service.ts';
 
@@ -13,10 +13,26 @@ export interface Succession {
    * nothing else.
    */
   readonly isProven: boolean;
+  /** The predecessors that were this same site, under another name. It inherits all that was granted to them. */
+  readonly renamedFrom?: readonly string[];
+  /** The rules that name it were written for an earlier key, and nobody has accepted the present one. */
+  readonly hasNewKey?: boolean;
 }
 
 /** By the name of the successor. */
 export type Successions = ReadonlyMap<string, Succession>;
+
+/** A site of a closed pool, apart from its present name and syncers. */
+export interface SiteIdentity {
+  /** The id of the key with which it joined. */
+  readonly firstKey: string;
+  readonly firstName: string;
+  /** The nearest first, without those that another site has taken since. */
+  readonly renamedFrom: readonly string[];
+}
+
+/** By the present name. */
+export type SiteIdentities = ReadonlyMap<string, SiteIdentity>;
 
 /** A service of the old registry, with what its callers and the rules know it by. */
 export interface FormerService extends ServiceKey, Pick<Service, 'alias' | 'tags' | 'properties'> {

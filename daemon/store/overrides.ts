@@ -16,6 +16,8 @@ export const overrideKeys = {
   hasMoved: 'has-moved',
   /** Followed by a site: whether it inherits the import rules of its predecessors. */
   successor: 'successor/',
+  /** Followed by a site that rules name. The value is the key that they mean. */
+  siteKey: 'site-key/',
   /** Followed by a service. Sorts last, so that new replicas get the pauses first (ha/single-syncer-overrides.ts). */
   outage: 'without-instances/',
 } as const;
@@ -28,8 +30,10 @@ export function isOverride(key: string): boolean {
 
 /** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
 export function needsBackup(key: string): boolean {
-  const { outage, quarantined, successor } = overrideKeys;
-  return isOverride(key) && ![outage, quarantined, successor].some((one) => key.startsWith(one));
+  const { outage, quarantined, successor, siteKey } = overrideKeys;
+  return (
+    isOverride(key) && ![outage, quarantined, successor, siteKey].some((one) => key.startsWith(one))
+  );
 }
 
 /** `value` is `undefined` if the override has ended. */

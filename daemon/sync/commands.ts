@@ -17,6 +17,7 @@ import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
 import { RecoveryWait, type RecoveryWaitDependencies } from './recovery-wait.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
+import type { SiteKeys } from './site-keys.ts';
 import type { Commands } from './types.ts';
 
 /** How much longer leases last than an announced absence, in case the syncer returns late. */
@@ -32,6 +33,7 @@ interface CommandDependencies extends RecoveryWaitDependencies {
   readonly leases: LeaseKeeper;
   readonly exporter: Exporter;
   readonly moveMemory: MoveMemory;
+  readonly siteKeys: SiteKeys;
   readonly log: ExportLog;
   readonly decisions: DecisionLog;
   readonly canary: Canary;
@@ -47,6 +49,8 @@ export interface CommandHooks {
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
   readonly heldChanged: (sites: ReadonlySet<string>) => void;
   readonly endDuePauses: () => void;
+  /** Records the end of a former name once all its copies are replaced. Earlier, another replica might just remove them. */
+  readonly retireFormerNames: () => void;
 }
 
 export function createCommands(deps: CommandDependencies): {
@@ -92,6 +96,7 @@ export function createCommands(deps: CommandDependencies): {
 
     setRules(rules, limits) {
       state.setRules(rules, limits);
+      deps.moveMemory.refresh();
       deps.exporter.setRules(state.rules, clock.nowMs());
       dirty.markAll();
       changed();
@@ -104,8 +109,13 @@ export function createCommands(deps: CommandDependencies): {
       deps.moveMemory.refresh();
       changed();
     },
-    setSuccessions(successions) {
-      deps.moveMemory.setSuccessions(successions);
+    acceptKey(site) {
+      deps.siteKeys.accept(site);
+      deps.moveMemory.refresh();
+      changed();
+    },
+    setSuccessions(successions, identities) {
+      deps.moveMemory.setSuccessions(successions, identities);
       applyPauses();
       changed();
     },
@@ -180,6 +190,14 @@ export function createCommands(deps: CommandDependencies): {
 
   const hooks: CommandHooks = {
     heldChanged,
+    retireFormerNames() {
+      if (!state.leads || !state.isAnswering) return;
+      for (const [from, to] of peers.renames) {
+        if (peers.retired.includes(from) || state.view.copiesOf(from) > 0) continue;
+        peers.close(from);
+        note('retired', from, undefined, because('renamed', { from, to }));
+      }
+    },
     endDuePauses() {
       const ended = peers.pauses.endDue();
       if (ended.length === 0) return;

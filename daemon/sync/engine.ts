@@ -135,6 +135,8 @@ function createLifecycle(
     hooks.endDuePauses();
     parts.keepRecords();
     parts.moveMemory.save();
+    parts.siteKeys.review();
+    hooks.retireFormerNames();
     parts.noteUnexported();
     parts.grants?.review();
     const observed = objectives.observed(state.peers, parts.readBack, state.isAnswering);

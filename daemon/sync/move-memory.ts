@@ -3,7 +3,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { serviceKeyText, withoutVersion, type Service } from '../model/service.ts';
-import type { FormerService, MoveContext, Successions } from '../model/succession.ts';
+import type {
+  FormerService,
+  MoveContext,
+  SiteIdentities,
+  Successions,
+} from '../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../store/overrides.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Exporter } from './export/exporter.ts';
@@ -15,8 +20,10 @@ import type { PeerState } from './peers/peer-state.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
 import { asFormer, bareName } from './rules/former-names.ts';
+import type { SiteKeys } from './site-keys.ts';
 
 interface MoveMemoryDependencies {
+  readonly siteKeys: SiteKeys;
   readonly state: SyncState;
   readonly overrides: OverrideStore;
   readonly exporter: Exporter;
@@ -54,7 +61,8 @@ export class MoveMemory {
     this.#apply();
   }
 
-  setSuccessions(successions: Successions): void {
+  setSuccessions(successions: Successions, identities: SiteIdentities = new Map()): void {
+    this.#deps.siteKeys.identities = identities;
     this.#successions = successions;
     if (this.#isLoaded) this.#independent.note(this.#ofOtherSites, 'heard');
     this.refresh();
@@ -173,6 +181,7 @@ export class MoveMemory {
   /** Returns whether the override is one of ours. These never end, so a missing one was lost, and is written again. */
   #take(key: string, value: string | undefined): boolean {
     if (this.#independent.take(key, value)) return true;
+    if (this.#deps.siteKeys.take(key, value)) return true;
     if (key !== overrideKeys.hasMoved && !key.startsWith(overrideKeys.formerNames)) return false;
     if (value === undefined) this.#unsaved.add(key);
     else if (key === overrideKeys.hasMoved)
@@ -183,10 +192,11 @@ export class MoveMemory {
 
   #apply(): void {
     const { state, exporter, log, dirty, clock } = this.#deps;
+    this.#deps.siteKeys.review();
     const context = this.#currentContext();
     if (isDeepStrictEqual(context, this.#context)) return;
     this.#context = context;
-    log.successions = context.successions;
+    log.setSuccessions(context.successions);
     state.setMoveContext(context);
     exporter.setRules(state.rules, clock.nowMs());
     dirty.markAll();
@@ -195,12 +205,17 @@ export class MoveMemory {
   #currentContext(): MoveContext {
     const { cluster, driver } = this.#deps.state;
     const [from, successor] = [this.#movingFrom, this.#successor];
-    const registryOf = (site: string) => this.#registries.get(overrideKeys.formerNames + site);
+    const { siteKeys } = this.#deps;
+    const registryOf = (site: string) =>
+      siteKeys
+        .namesOf(site)
+        .flatMap((name) => this.#registries.get(overrideKeys.formerNames + name) ?? [])[0];
     const servicesOf = (site: string) => Object.values(registryOf(site)?.services ?? {});
     const old = registryOf(cluster);
+    const { predecessors = [] } = this.#successions.get(cluster) ?? {};
     const independent = this.#independent.sites;
     return {
-      successions: this.#ofOtherSites,
+      successions: siteKeys.addTo(this.#ofOtherSites),
       ...(independent.length > 0 && { independent }),
       ...(old && {
         formerNames: {
@@ -208,7 +223,7 @@ export class MoveMemory {
           isOtherKind: old.kind !== driver.kind,
           hasMoved: this.#hasMoved,
         },
-        isSuccessor: this.#successions.has(cluster),
+        isSuccessor: predecessors.some((name) => !siteKeys.namesOf(cluster).includes(name)),
       }),
       ...(from !== undefined && this.#succeeds(cluster, from) && { predecessor: from }),
       ...(successor !== undefined && {

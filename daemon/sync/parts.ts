@@ -55,6 +55,7 @@ import { PortKeeper, type PortSettings } from './routes/port-keeper.ts';
 import { RouteProber } from './routes/route-prober.ts';
 import { Router } from './routes/router.ts';
 import { importReport } from './views/queries.ts';
+import { SiteKeys } from './site-keys.ts';
 
 export interface SyncEngineOptions extends ProbeOptions {
   /** This site's name. */
@@ -167,7 +168,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
   const { cluster, driver, rules, limits, clock, random, logger } = options;
   const { store, overrides } = options.coordinator;
   const { gateway, callPorts: settings } = options;
-  const router: Router = new Router(driver.kind, gateway !== undefined, clock, () => state.leads);
+  const router: Router = new Router(driver.kind, gateway !== undefined, clock, () => state);
   const state: SyncState = new SyncState({
     cluster,
     peers: new PeerRegistry(store, overrides, clock, observer),
@@ -254,8 +255,9 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
     log.updateHealth({ unexported: log.unexported.listFor(undefined) });
     parts.changed();
   };
-  const moveMemory = new MoveMemory({ ...parts, log, exporter });
-  const exporting = { ...parts, log, exporter, followerLog, noteUnexported, moveMemory };
+  const siteKeys = new SiteKeys(parts.state, parts.overrides);
+  const moveMemory = new MoveMemory({ ...parts, log, exporter, siteKeys });
+  const exporting = { ...parts, log, exporter, followerLog, noteUnexported, siteKeys, moveMemory };
   return { ...exporting, markers, startGap, role: coordinator.createRole(exporting) };
 }
 

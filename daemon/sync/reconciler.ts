@@ -166,7 +166,7 @@ export class Reconciler {
     const { state, held } = this.#options;
     const { stamp, instance } = copy;
     const { originCluster: site } = stamp;
-    const source = state.peers.all.get(site)?.service(stamp.originService);
+    const source = state.peers.originOf(site)?.service(stamp.originService);
     if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
     if (source?.instances.has(stamp.originInstance) === true) {
       // The present content has to wait for the end of a pause.

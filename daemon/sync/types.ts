@@ -12,7 +12,7 @@ import type { ExportRecord, ExportSource, ImportSink } from '../model/records.ts
 import type { RuleInventory } from '../model/rule-inventory.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import type { Presence } from '../model/service-presence.ts';
-import type { Successions } from '../model/succession.ts';
+import type { SiteIdentities, Successions } from '../model/succession.ts';
 import type { ToolCopy } from '../registry/other-writers.ts';
 import type { Steps } from '../support/steps.ts';
 import type { Difference, Explanation } from './types/differences.ts';
@@ -107,7 +107,9 @@ export interface Commands {
   /** Sets the move that this site has recorded, and tells the other sites. */
   setMove(move: Move | undefined): void;
   /** Lets rules and pauses that name a site hold for its successors. Includes the predecessors of this site. */
-  setSuccessions(successions: Successions): void;
+  setSuccessions(successions: Successions, identities?: SiteIdentities): void;
+  /** Lets the rules that name a site hold for its present key. */
+  acceptKey(site: string): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
    * renewed. With `both`, our changes are not sent either.

@@ -335,6 +335,10 @@ export const requests = {
     role: 'administrator',
     routes: { expel: body({ site: name, removeCopies: z.boolean() }) },
   },
+  renameSite: {
+    role: 'administrator',
+    routes: { renameSite: body({ name, dryRun: z.boolean() }) },
+  },
   secure: {
     role: 'administrator',
     routes: { secure: body({ finish: z.boolean() }) },
@@ -422,7 +426,10 @@ export const requests = {
     role: 'administrator',
     routes: { restart: { ...empty, toResponse: () => null } },
   },
-  accept: { role: 'administrator', routes: { accept: body({ dryRun: z.boolean() }) } },
+  accept: {
+    role: 'administrator',
+    routes: { accept: body({ dryRun: z.boolean(), peer: name.optional() }) },
+  },
   probeAddress: {
     role: 'administrator',
     routes: {

@@ -31,6 +31,7 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   keys: slow,
   joinPool: slow,
   expel: slow,
+  renameSite: slow,
   secure: slow,
   transferLeader: slow,
   removeReplica: slow,

@@ -128,6 +128,7 @@ export const healthTable = {
   'certificate-early': 'error',
   'notify-failing': 'warning',
   'second-daemon-down': 'error',
+  'peer-key-changed': 'warning',
   'successor-not-granted': 'warning',
   'successor-without-rules': 'warning',
   'second-daemon-trouble': 'warning',

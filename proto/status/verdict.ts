@@ -112,6 +112,8 @@ export function chooseAction({ code, subject, severity, text }: Condition): Acti
     case 'invisible-copies':
     case 'services-merged':
       return { do: 'add-rule', site: '', query: { offer: subject } };
+    case 'peer-key-changed':
+      return { do: 'accept', site: subject, query: { peer: subject } };
     case 'successor-not-granted':
     case 'successor-without-rules':
       return { do: 'rules', site: '' };

@@ -1,4 +1,4 @@
-<!-- Accepts this machine as the site, or another registry. Shows the consequence first. -->
+<!-- Accepts this machine as the site, another registry, or the new key of `peer`. Shows the consequence first. -->
 <script lang="ts">
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
@@ -8,22 +8,23 @@
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
 
-  const { onclose }: { onclose: () => void } = $props();
+  const { peer, onclose }: { peer: string | undefined; onclose: () => void } = $props();
   const { t } = language;
   const { daemon } = getHost();
-  const plan = new Resource(() => daemon.accept({ dryRun: true }));
+  const plan = new Resource(() => daemon.accept({ dryRun: true, peer }));
   void plan.refresh();
 
-  const effectOf = ({ site = '', registry = '' }, done: 'yes' | 'no'): string =>
+  const effectOf = ({ site = '', registry = '', peer: other = '' }, done: 'yes' | 'no'): string =>
     [
       ...(site === '' ? [] : [t('cli.say.accept-site', { site, done })]),
       ...(registry === '' ? [] : [t('cli.say.accept-registry', { registry, done })]),
+      ...(other === '' ? [] : [t('cli.say.accept-key', { peer: other, done })]),
     ].join(' ');
   const effect = $derived(effectOf(plan.value ?? {}, 'no'));
 
   function accept(): void {
     void carryOut(
-      daemon.accept({ dryRun: false }),
+      daemon.accept({ dryRun: false, peer }),
       t,
       (accepted) => effectOf(accepted, 'yes') || t('cli.say.accept-nothing'),
     );
@@ -32,7 +33,9 @@
 </script>
 
 <Dialog
-  title={t('ui.overview.accept-title')}
+  title={peer === undefined
+    ? t('ui.overview.accept-title')
+    : t('ui.overview.accept-key-title', { peer })}
   verb={t('health.action.accept')}
   danger
   blocked={effect === ''}

@@ -99,7 +99,7 @@
     {:else if action.do === 'stop-waiting'}
       <StopWaitingDialog {onclose} />
     {:else if action.do === 'accept'}
-      <AcceptDialog {onclose} />
+      <AcceptDialog peer={query?.peer} {onclose} />
     {:else if action.do === 'dismiss'}
       <Dialog
         title={t('ui.overview.dismiss-title', {

@@ -11,6 +11,7 @@
   import ExpelDialog from './ExpelDialog.svelte';
   import LeaveDialog from './LeaveDialog.svelte';
   import PauseMenu from './PauseMenu.svelte';
+  import RenameDialog from './RenameDialog.svelte';
   import RetireDialog from './RetireDialog.svelte';
 
   interface Props {
@@ -21,7 +22,7 @@
   }
   const { name, peer, current }: Props = $props();
   const { t } = language;
-  let dialog = $state<'expel' | 'retire' | 'leave' | undefined>();
+  let dialog = $state<'expel' | 'retire' | 'leave' | 'rename' | undefined>();
   const onclose = (): void => (dialog = undefined);
   const count = $derived(peer === undefined ? current.figures?.nativeServices : peer.services);
 
@@ -36,14 +37,21 @@
       divided: true,
       onselect: () => (dialog = which),
     });
+    const isClosed = current.pool?.standing === 'closed';
     if (peer === undefined) {
       const hint = t('ui.site.leave-hint', { node: current.identity?.node ?? '' });
       return [
         activity,
+        {
+          text: `${t('ui.site.rename.do')} …`,
+          hint: t('ui.site.rename.hint', { possible: isClosed }),
+          disabled: !isClosed,
+          does: 'renameSite',
+          onselect: () => (dialog = 'rename'),
+        },
         { ...opening('leave', t('ui.clusters.leave')), hint, danger: false, does: 'leave' },
       ];
     }
-    const isClosed = current.pool?.standing === 'closed';
     const isConnected = peer.link === 'connected';
     return [
       activity,
@@ -84,6 +92,8 @@
   <ExpelDialog site={name} copies={peer?.copies ?? 0} {onclose} />
 {:else if dialog === 'retire'}
   <RetireDialog site={name} {onclose} />
+{:else if dialog === 'rename'}
+  <RenameDialog site={name} {onclose} />
 {:else if dialog === 'leave'}
   <LeaveDialog {onclose} />
 {/if}

@@ -103,6 +103,16 @@ it('expels a site after showing what becomes of its copies', async ({ open }) =>
   await page.getByText('shanghai is out of the pool.').waitFor();
 });
 
+it('renames this site', async ({ open }) => {
+  const { page } = await open('calm', 'site?name=beijing');
+  await page.getByRole('button', { name: 'More actions for beijing' }).click();
+  await page.getByRole('menuitem', { name: /^Rename …/ }).click();
+  await page.getByRole('dialog').getByLabel('New name').fill('north');
+  expect(await axeFindings(page)).toEqual([]);
+  await page.keyboard.press('Enter');
+  await page.getByText('beijing is now north.').waitFor();
+});
+
 it('calls no site in sync while the daemon is away', async ({ open }) => {
   const { page, visit, cut } = await open('calm', 'site?name=shanghai');
   const claims = page.locator('main').getByText(/^\s*(In sync|Identical|Alive)/);

@@ -232,6 +232,7 @@ export function fixtureBackend(
     uiLink: () => ({ url: 'http://127.0.0.1:30193/open/once', expiresMs: startedMs + 300_000 }),
     shutdown: (reason) => order(`shutdown ${reason}`),
     restart: () => order('restart'),
+    rename: async (name, dryRun) => (dryRun ? undefined : void order(`rename ${name}`)),
     accept: () => ({ site: '', registry: '' }),
     closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
     leave: async (forMs) => {
@@ -269,6 +270,7 @@ function engineOf(
     setRules: never,
     setMove: never,
     setSuccessions: never,
+    acceptKey: never,
     siteServices: (site) => [
       registered('orders', '10.0.0.1:80', ...(site === 'beijing' ? [] : ['10.0.0.2:80'])),
       ...(site === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),

@@ -168,6 +168,8 @@ export interface ControlBackend {
   closeSite(site: string | undefined, isOpen: boolean, by: Person): void;
   /** Ends the daemon gracefully after the answer was sent. */
   shutdown(reason: string): void;
+  /** Stores another name for this site, and restarts (app/rename.ts). */
+  rename(name: string, dryRun: boolean): Promise<void>;
   /** Stores that a person accepts this machine or its registry (app/accept.ts). */
   accept(dryRun: boolean): AcceptResponse;
   /** Restarts the daemon with the current configuration file. */

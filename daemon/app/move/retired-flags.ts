@@ -1,5 +1,5 @@
-// After a move, a unit file or a script still starts the daemon with the flags and variables of the old site. They are
-// ignored for as long as they keep the values that they had when the move was finished.
+// After a move or a rename, a unit file or a script still starts the daemon with the flags and variables of the old site.
+// They are ignored for as long as they keep the values that they had then.
 
 import { hash } from 'node:crypto';
 import type { ConfigInput } from '../../config/input.ts';
@@ -18,8 +18,13 @@ export function isSiteKey(key: string): boolean {
 }
 
 /** Returns the hashes of the flags and variables that set keys of the site. Hashes, because some are secrets. */
-export function siteFlagsOf({ flags, environment }: ConfigInput): readonly string[] {
-  return [readFlags(flags), readVariables(environment)].flatMap(hashesOf);
+export function siteFlagsOf(
+  { flags, environment }: ConfigInput,
+  isRetired = isSiteKey,
+): readonly string[] {
+  return [readFlags(flags), readVariables(environment)].flatMap((layer) =>
+    hashesOf(layer, isRetired),
+  );
 }
 
 /** Returns the input without the flags and variables of a retired site, and their names. */
@@ -49,9 +54,9 @@ function readVariables(environment: Given): Layer {
   return withOptionDefaults(readEnvironment(environment), environment);
 }
 
-function hashesOf({ values }: Layer): readonly string[] {
+function hashesOf({ values }: Layer, isRetired = isSiteKey): readonly string[] {
   return [...values]
-    .filter(([key]) => isSiteKey(key))
+    .filter(([key]) => isRetired(key))
     .map(([key, { value }]) => hash('sha256', JSON.stringify([key, value]), 'hex'));
 }
 

@@ -149,8 +149,8 @@ export async function shareWithFirst(
 }
 
 function isShared(key: string): boolean {
-  const { paused, pausedAll, quarantined, formerNames, successor } = overrideKeys;
-  return [paused, pausedAll, quarantined, formerNames, successor].some((prefix) =>
+  const { paused, pausedAll, quarantined, formerNames, successor, siteKey } = overrideKeys;
+  return [paused, pausedAll, quarantined, formerNames, successor, siteKey].some((prefix) =>
     key.startsWith(prefix),
   );
 }

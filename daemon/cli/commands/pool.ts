@@ -153,6 +153,7 @@ export const expelCommand: CommandSpec = {
     if (invited.length > 0) {
       session.paragraph(t('cli.say.expelled-invited', { site, invited: invited.join(', ') }));
     }
+    session.paragraph(t('cli.say.expelled-rules', { site: shellWord(site) }));
     if (!removeCopies) {
       session.paragraph(t('cli.say.expelled-copies', { site: shellWord(site) }));
     }

@@ -89,7 +89,9 @@ export const setCommand: CommandSpec = {
     });
     const verdict = await fetchChangeVerdict(session, client, edits);
     const { losses = [] } = verdict;
-    const problems = locked.length > 0 ? locked : verdict.problems;
+    // Changing the flag would not rename a member either.
+    const isRename = verdict.problems.some(({ code }) => code === 'config.member-name');
+    const problems = locked.length > 0 && !isRename ? locked : verdict.problems;
     if (problems.length > 0 || given.dryRun === true) {
       return report(session, file, { ...verdict, problems, version });
     }

@@ -136,6 +136,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     edits: readonly ConfigEdit[],
     { changesMembership = false }: ApplyOptions = {},
   ): ConfigValidation => {
+    const renames = changesMembership ? [] : memberNameErrors(after, edits);
+    if (renames.length > 0) return { problems: renames, restartKeys: [], losses: [] };
     const locked = after.entries.filter(
       ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
     );
@@ -146,7 +148,6 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       Object.keys(change.values).some((key) => key === levelKey || key.startsWith('rules.'));
     return {
       problems: [
-        ...(changesMembership ? [] : memberNameErrors(after, edits)),
         ...locked.map(({ key, source }) => lockedKeyError(key, sourceName(source))),
         ...problems,
       ],
@@ -354,9 +355,9 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       return status();
     },
     withEdits: (edits) => file.load(textAfter(edits)).config,
-    validate(edits) {
+    validate(edits, how) {
       const candidate = textAfter(edits);
-      return verdictOf(file.load(candidate), candidate, edits);
+      return verdictOf(file.load(candidate), candidate, edits, how);
     },
     async apply(expectedVersion, edits, how = {}) {
       const remoteValidation = await options.validateRemotely?.(edits);

@@ -165,7 +165,7 @@ export interface ConfigAccess {
   atLevel(level: Level): Config | undefined;
   /** What a start would load after these edits, secrets included; `undefined` if it has problems. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
-  validate(edits: readonly ConfigEdit[]): ConfigValidation;
+  validate(edits: readonly ConfigEdit[], how?: ApplyOptions): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(
     expectedVersion: string,

@@ -45,8 +45,8 @@ export async function joinSite(
   }
   const identity = identityEdits(site, configAccess.view().values);
   // The join replaces a pool that this machine has had alone.
-  const { problems } = configAccess.validate(identity);
-  const problem = problems.find(({ code }) => code !== 'config.member-name');
+  const how = { changesMembership: true };
+  const [problem] = configAccess.validate(identity, how).problems;
   // What the site's settings may still put right is judged with them.
   if (problem !== undefined && problem.code !== 'etcd.missing') {
     throw new SyncerError(problem.code, problem.parameters);
@@ -66,7 +66,7 @@ export async function joinSite(
         const edits = adoptSettings({ settings, inviterHost, dataDir }, values).filter(
           ({ key }) => config.mode === 'single' || !isOfRules(key),
         );
-        await applyEdits(configAccess, [...identity, ...edits], { changesMembership: true });
+        await applyEdits(configAccess, [...identity, ...edits], how);
         if (config.clusterName !== site)
           parts.coordinator.store.putState(memberSinceKey, String(parts.clock.nowMs()));
         const addresses = edits.find(({ key }) => key === 'registry.addresses')?.value;

@@ -31,6 +31,7 @@ export function directoryWith({
     siteNames: admitted,
     expelled: new Map(),
     has,
+    identities: new Map(),
     successions: () => new Map(),
   };
   const closedPool = admitted && ({ site, roster, onChange: changes.on } as unknown as ClosedPool);

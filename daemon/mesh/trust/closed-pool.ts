@@ -11,6 +11,8 @@ import type { StoredFile } from '../../store/data-dir/stored-file.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import {
+  completeRename,
+  joiningKey,
   poolText,
   readPool,
   type Neighbour,
@@ -19,6 +21,7 @@ import {
   type StoredPool,
 } from './pool-file.ts';
 import { newestOf, rotated } from './pool-keys.ts';
+import { renameStatements } from './rename.ts';
 import type { Roster } from './roster.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
@@ -260,6 +263,18 @@ export class ClosedPool {
     this.#sign(admission(this.#key, { site, node, root: key.root, consent, succession, atMs }));
   }
 
+  /** Stores the membership under another name, for the next start. Throws `store.unwritable`, and then changes nothing. */
+  rename(dataDir: string, site: string): void {
+    completeRename(dataDir, this.site);
+    const keys = { old: this.#key, next: joiningKey(dataDir, site) };
+    const about = { site, node: this.#names.node, atMs: this.#clock.nowMs() };
+    const statements = [...this.roster.texts, ...renameStatements(this.roster, keys, about)];
+    const neighbours = this.#neighbours.filter((one) => one.site !== this.site);
+    // An invitation names the key that has made it.
+    this.#file?.write(this.#text({ site, statements, neighbours, invitations: [] }));
+    this.end();
+  }
+
   /** Takes the addresses at which the other members reach this one. */
   locate(own: Neighbour): void {
     this.#own = own;
@@ -294,7 +309,7 @@ export class ClosedPool {
     this.#changes.emit({ added, isOurs });
   }
 
-  /** This syncer has joined another pool: the files are no longer ours. */
+  /** This syncer has another membership: the files are no longer ours. */
   end(): void {
     this.#file = undefined;
   }

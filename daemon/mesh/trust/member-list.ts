@@ -8,6 +8,8 @@ export interface MemberList {
   /** All that count, of roots that were not expelled. One root may have several. */
   readonly admissions: readonly Admission[];
   readonly expelled: ReadonlyMap<RootId, Expulsion>;
+  /** The statements that count, also those about roots that were expelled later. */
+  readonly counted: readonly Statement[];
   /** Whether a member has closed the pool. */
   readonly isClosed: boolean;
 }
@@ -30,7 +32,12 @@ export function evaluateStatements(founder: RootId, heard: readonly Statement[])
   const admissions = certain
     .filter((one) => one.kind === 'admit')
     .filter(({ admits }) => admits !== undefined && !expelled.has(admits.id));
-  return { admissions, expelled, isClosed: certain.some(({ kind }) => kind === 'close') };
+  return {
+    admissions,
+    expelled,
+    counted: certain,
+    isClosed: certain.some(({ kind }) => kind === 'close'),
+  };
 }
 
 function expulsionsOf(heard: readonly Statement[]): readonly Expulsion[] {

@@ -46,7 +46,7 @@ export function readPool(dataDir: string): StoredPool {
     });
   };
   const { content, roster } = read('pool.json', parseContent);
-  const key = read('pool.key', readSiteKey);
+  const key = readJoiningKey(dataDir, content.site) ?? read('pool.key', readSiteKey);
   if ((roster.admissionOf(key.id)?.site ?? content.site) !== content.site) {
     const reason = 'the key belongs to another site';
     throw new SyncerError('pool.damaged', { file: dataPath(dataDir, 'pool.json'), reason });
@@ -88,17 +88,30 @@ export function leavePool(dataDir: string): void {
 }
 
 /**
- * Returns the key with which to present an invitation, given by its hash. It is stored first and used for every
+ * Returns the key for an invitation, given by its hash, or for a new name. It is stored first and used for every
  * attempt: the inviter accepts the same key again, so a crash or a full disk does not use up the invitation. Throws
  * `store.unwritable`.
  */
-export function joiningKey(dataDir: string, invitation: string): SiteKey {
-  const head = `${invitation}\n`;
-  const earlier = readDataFile(dataDir, 'pool.joining', (text) =>
-    text.startsWith(head) ? readSiteKey(text.slice(head.length)) : undefined,
-  );
+export function joiningKey(dataDir: string, purpose: string): SiteKey {
+  const earlier = readJoiningKey(dataDir, purpose);
   if (earlier !== undefined) return earlier;
   const key = makeSiteKey();
-  new StoredFile(dataDir, 'pool.joining').write(head + key.secret);
+  new StoredFile(dataDir, 'pool.joining').write(`${purpose}\n${key.secret}`);
   return key;
+}
+
+function readJoiningKey(dataDir: string, purpose: string): SiteKey | undefined {
+  const head = `${purpose}\n`;
+  return readDataFile(dataDir, 'pool.joining', (text) =>
+    text.startsWith(head) ? readSiteKey(text.slice(head.length)) : undefined,
+  );
+}
+
+/** A rename takes effect with one write, that of `pool.json`. This moves its key to `pool.key` afterwards. */
+export function completeRename(dataDir: string, site: string): void {
+  const key = readJoiningKey(dataDir, site);
+  if (key === undefined) return;
+  const file = new StoredFile(dataDir, 'pool.key');
+  file.save(key.secret);
+  if (file.writeError === undefined) removeDataFile(dataDir, 'pool.joining');
 }

@@ -16,9 +16,10 @@ export function ownProof({ roster, root }: ClosedPool): SignedText[] {
     proof.add(statement);
     if (statement.by !== roster.founder) add(roster.admissionOf(statement.by));
     if (statement.kind !== 'admit') return;
-    // A name is only free once its earlier owner is known to be expelled.
+    // A name is only free once its earlier owner is known to be expelled, and a rename ends the signer's name.
+    const names = [statement.site, statement.isRename && roster.admissionOf(statement.by)?.site];
     for (const [earlier, expulsion] of roster.expelled) {
-      if (roster.admissionOf(earlier)?.site === statement.site) add(expulsion);
+      if (names.includes(roster.admissionOf(earlier)?.site ?? '')) add(expulsion);
     }
   };
   add(roster.admissionOf(root));

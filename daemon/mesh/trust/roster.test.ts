@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { renameStatements } from './rename.ts';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
 import {
@@ -58,6 +59,30 @@ it('knows a successor by the signatures of both sites, also after the expulsion 
   expect(() => admit(a, c, 'c', c.sign(successionText(b.id)))).toThrow('no statement');
   // The signer only calls itself `a`.
   expect(known([...founding, admit(b, e, 'a'), appoint(e, b, 'b')])).toEqual({});
+});
+
+it('a site keeps its identity through replicas and renames, and another key under its name has its own', () => {
+  const roster = new Roster(a.id, texts([admit(a, a, 'a'), admit(a, b, 'b'), admit(b, c, 'b')]));
+  const identity = { firstKey: b.id, firstName: 'b', renamedFrom: [] };
+  expect(roster.identities.get('b')).toEqual(identity);
+
+  roster.merge(renameStatements(roster, { old: c, next: d }, { site: 'd', node: 'b', atMs: 1 }));
+  expect(roster.siteNames).toEqual(['a', 'd']);
+  expect(roster.identities.get('d')).toEqual({ ...identity, renamedFrom: ['b'] });
+  expect(roster.identities.has('b')).toBe(false);
+
+  // The first of these is signed by an expelled key.
+  roster.merge(texts([admit(b, e, 'b'), admit(a, e, 'b')]));
+  expect(roster.identities.get('b')?.firstKey).toBe(e.id);
+  expect(roster.identities.get('d')).toEqual(identity);
+});
+
+it('a site does not escape its expulsion by a rename', () => {
+  const about = { site: 'd', node: 'b', atMs: 1 };
+  const roster = new Roster(a.id, texts(founding));
+  const renamed = renameStatements(roster, { old: b, next: d }, about);
+  roster.merge([...renamed, expel(a, b, founding).signed]);
+  expect(roster.siteNames).toEqual(['a', 'c']);
 });
 
 it('an expulsion wins, and later statements of the expelled root do not count', () => {

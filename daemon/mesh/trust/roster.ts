@@ -1,5 +1,7 @@
 // Who belongs to the pool: all statements, and what follows from them.
 
+import type { SiteIdentities } from '../../model/succession.ts';
+import { identitiesOf } from './identities.ts';
 import { evaluateStatements, type MemberList } from './member-list.ts';
 import type { Root, RootId } from './site-key.ts';
 import {
@@ -28,6 +30,7 @@ export class Roster {
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
   #names: ReadonlySet<string> = new Set();
+  #identities: SiteIdentities = new Map();
 
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
@@ -53,6 +56,15 @@ export class Roster {
   get expelledSites(): readonly string[] {
     const names = [...this.expelled.keys()].flatMap((root) => this.admissionOf(root)?.site ?? []);
     return [...new Set(names)].filter((name) => !this.has(name));
+  }
+
+  get identities(): SiteIdentities {
+    return this.#identities;
+  }
+
+  /** Whether a site had this name before `syncer rename`. Its root counts as expelled. */
+  isFormerName(name: string): boolean {
+    return [...this.#identities.values()].some(({ renamedFrom }) => renamedFrom.includes(name));
   }
 
   get sites(): readonly RosterSite[] {
@@ -163,6 +175,7 @@ export class Roster {
     this.#list = evaluateStatements(this.founder, [...this.#heard.values()]);
     this.#sites = this.#namesOf();
     this.#names = new Set(this.#sites.values());
+    this.#identities = identitiesOf(this.#list.counted, this.#sites);
     return taken;
   }
 

@@ -27,6 +27,8 @@ const payloadSchema = z.discriminatedUnion('kind', [
      * because earlier versions pass on no other kinds of statements.
      */
     succession: z.string().max(200).optional(),
+    /** With `succession`: it is the signer's own site, under a new name. */
+    isRename: z.literal(true).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date

@@ -15,7 +15,12 @@ import { leadConditions } from './cluster-conditions.ts';
 import { condition, type Condition } from './condition.ts';
 import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
-import { mergedServices, ownNameRefused, refusedPeerNames } from './name-conditions.ts';
+import {
+  changedKeys,
+  mergedServices,
+  ownNameRefused,
+  refusedPeerNames,
+} from './name-conditions.ts';
 import { outageConditions } from './outage-conditions.ts';
 import { pauseConditions } from './pause-conditions.ts';
 import { linksBetween, peerConditions, withLongStop } from './peer-conditions.ts';
@@ -87,6 +92,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),
+    ...changedKeys(input),
     ...grantConditions('successor-not-granted', input.sync.awaitedGrants),
     ...grantConditions('successor-without-rules', input.sync.uninheritedRules),
     ...notifyConditions(input.webhooks ?? []),

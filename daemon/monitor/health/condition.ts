@@ -145,6 +145,7 @@ const clauseCodes = [
   'notify-failing',
   'second-daemon-down',
   'second-daemon-trouble',
+  'peer-key-changed',
   'successor-not-granted',
   'successor-without-rules',
   'certificate-ending',

@@ -33,6 +33,13 @@ export function refusedPeerNames({
   });
 }
 
+/** Returns a condition for each member that rules name, and whose new key nobody has accepted. */
+export function changedKeys({ sync, pool }: HealthInput): readonly Condition[] {
+  return (sync.newKeys ?? [])
+    .filter((site) => pool?.expelled.includes(site) !== true)
+    .map((subject) => condition('peer-key-changed', { subject }));
+}
+
 /** Returns a condition for each name under which consumers here get services that are apart at home. */
 export function mergedServices({ merges = [] }: HealthInput['sync']): readonly Condition[] {
   return merges.slice(0, maxMerges).map((merge, index) => {

@@ -7,6 +7,7 @@ import { endpointKeys } from '../rules/copy.ts';
 
 /** These reasons name what has taken its place. */
 const successions: ReadonlySet<string> = new Set([
+  'reason.renamed',
   'reason.place-now',
   'reason.endpoint-native',
   'reason.endpoint-of-cluster',

@@ -145,7 +145,7 @@ export class Writer {
   needsMark(copy: LocalCopy): boolean {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
-    const peer = state.peers.all.get(stamp.originCluster);
+    const peer = state.peers.originOf(stamp.originCluster);
     if (instance.status !== 'UP' || peer === undefined) return false;
     if (!peer.isQuarantined && !router.isBroken(copy, peer)) return false;
     // A registry may know no other status.
@@ -256,7 +256,7 @@ export class Writer {
     // Since the job was queued, the removal may have been held, or another replica may have led.
     const isGuarded = cause.kind === 'absence' || cause.kind === 'expired';
     if (isGuarded && !held.mayRemove(instance.instanceId)) return undefined;
-    const peer = peers.all.get(stamp.originCluster);
+    const peer = peers.originOf(stamp.originCluster);
     const named = peer?.service(stamp.originService)?.instances.has(stamp.originInstance) === true;
     const proofOfOrigin = cause.kind === 'tombstone' || cause.kind === 'absence';
     if (named && proofOfOrigin) return undefined;

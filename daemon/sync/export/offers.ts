@@ -14,7 +14,7 @@ import type {
 } from '../../model/records.ts';
 import type { Successions } from '../../model/succession.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
-import { withoutSuccessors } from '../rules/audience.ts';
+import { withSuccessions } from '../rules/audience.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
 import { Unexported } from './unexported.ts';
@@ -38,6 +38,16 @@ export class OfferingLog extends ExportLog {
   pauses: { stopsExportTo(site: string): boolean } | undefined;
   calls: CallExchange | undefined;
   readonly #offers = new Map<string, Offer>();
+
+  /** A new key must not read the part that was built for the earlier one. */
+  setSuccessions(successions: Successions): void {
+    const before = this.successions;
+    this.successions = successions;
+    for (const [site, { hasNewKey }] of successions) {
+      if (hasNewKey === true && before?.get(site)?.hasNewKey !== true)
+        this.#offers.get(site)?.rebuild();
+    }
+  }
 
   /** The sites that have asked this process for the export. */
   get readers(): Iterable<string> {
@@ -133,6 +143,11 @@ class Offer implements ExportSource {
     return this.#log.bucket(index);
   }
 
+  rebuild(): void {
+    if (this.#part !== undefined) this.#begin();
+    this.#follow();
+  }
+
   get #log(): ExportLog {
     return this.#part ?? this.#full;
   }
@@ -205,7 +220,7 @@ class Offer implements ExportSource {
   }
 
   #isOffered({ offeredTo }: Pick<ExportRecord, 'offeredTo'>): boolean {
-    return isOfferedTo(this.#peer, withoutSuccessors(offeredTo, this.#full.successions));
+    return isOfferedTo(this.#peer, withSuccessions(offeredTo, this.#full.successions));
   }
 }
 

@@ -1,5 +1,6 @@
 // All known peers, and what is stored about them: when each was last heard from, and which are away, paused, quarantined or closed.
 
+import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -31,6 +32,7 @@ export class PeerRegistry {
   readonly #retired = new Set<string>();
   readonly #quarantined = new Set<string>();
   #withdrawn = false;
+  #renames: ReadonlyMap<string, string> = new Map();
 
   constructor(store: StateStore, overrides: OverrideStore, clock: Clock, observer: PeerObserver) {
     this.#store = store;
@@ -89,6 +91,29 @@ export class PeerRegistry {
 
   get all(): ReadonlyMap<string, PeerState> {
     return this.#peers;
+  }
+
+  setSuccessions(successions: Successions): void {
+    this.#forgetReopened();
+    this.pauses.successions = successions;
+    this.#renames = new Map(
+      [...successions].flatMap(([site, { renamedFrom = [] }]) =>
+        renamedFrom.map((name) => [name, site] as const),
+      ),
+    );
+    this.#applyClosures();
+  }
+  /** The present name for each former one. A former name is closed, but its copies stay until they are replaced. */
+  get renames(): ReadonlyMap<string, string> {
+    return this.#renames;
+  }
+  /** Returns the peer whose export decides about the copies with this site in their stamp. */
+  originOf(site: string): PeerState | undefined {
+    const renamed = this.#renames.get(site);
+    return renamed === undefined ? this.#peers.get(site) : this.get(renamed);
+  }
+  firstNameOf(site: string): string {
+    return this.pauses.successions.get(site)?.renamedFrom?.at(-1) ?? site;
   }
 
   get awayUntilMs(): ReadonlyMap<string, number> {
@@ -184,7 +209,7 @@ export class PeerRegistry {
   }
   #closureOf(site: string): PeerState['closed'] {
     if (this.#withdrawn) return 'withdrawn';
-    return this.#retired.has(site) ? 'retired' : undefined;
+    return this.#retired.has(site) || this.#renames.has(site) ? 'retired' : undefined;
   }
   #applyClosures(): void {
     for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
@@ -202,7 +227,8 @@ export class PeerRegistry {
   }
 
   /** Returns the pause that applies to a peer; `undefined` if it is not paused. */
-  pauseOf(site: string): Pause | undefined {
+  pauseOf(name: string): Pause | undefined {
+    const site = this.#renames.get(name) ?? name;
     // The copies of a closed site are removed despite a pause.
     if (this.#peers.get(site)?.isClosed === true) return undefined;
     return this.pauses.of(site);

@@ -78,6 +78,8 @@ export class DirtySet {
   markPeer(site: string): void {
     const { view, peers, desired } = this.#state;
     this.#markEach(view.keysWithCopiesOf(site));
+    for (const [from, to] of peers.renames)
+      if (to === site) this.#markEach(view.keysWithCopiesOf(from));
     // A service that was created for this peer may be empty by now, so that no copy leads to it.
     for (const { madeBy, keyText } of view.services()) if (madeBy === site) this.mark(keyText);
     for (const source of peers.all.get(site)?.services() ?? []) {

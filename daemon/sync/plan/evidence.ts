@@ -11,6 +11,7 @@ import { isConfirmed, type Contribution, type DesiredService, type LeftOut } fro
 import type { DesiredState } from './desired-state.ts';
 import {
   awaiting,
+  leftOutCause,
   removalCause,
   type RemovalEvidence,
   type RemovalCause,
@@ -36,7 +37,7 @@ export function findRemovalCause(
 ): RemovalCause {
   const { originCluster, originService, originInstance } = copy.stamp;
   if (originCluster === state.cluster) return { kind: 'unproven', reason: because('own-stamp') };
-  const peer = state.peers.all.get(originCluster);
+  const peer = state.peers.originOf(originCluster);
   if (peer === undefined) {
     return { kind: 'unproven', reason: because('cluster-unknown', { cluster: originCluster }) };
   }
@@ -46,6 +47,9 @@ export function findRemovalCause(
   const source = peer.service(originService);
   const live = source?.instances.has(originInstance) === true;
   const contribution = source && desiredState.contributionOf(source);
+  if (live && contribution && peer.cluster !== originCluster) {
+    return renamedCause(copy, local, contribution, { state, desired, desiredState });
+  }
   const excluded = leftOut ?? excludedBy(contribution);
   if (live && contribution && excluded === undefined && isAlias(copy.instance)) {
     return aliasCause(copy, local, contribution, { state, desiredState });
@@ -77,6 +81,28 @@ export function findRemovalCause(
   return cause.kind === 'absence' && !isRewritten && hasReturned(copy, local, desired)
     ? { kind: 'decision', reason: because('registered-again', { cluster: originCluster }) }
     : cause;
+}
+
+/** Returns the reason to remove or keep a copy of a living instance, whose site has another name by now. */
+function renamedCause(
+  { stamp }: LocalCopy,
+  local: LocalService,
+  own: Contribution,
+  { state, desired, desiredState }: Omit<EvidenceContext, 'leftOut'>,
+): RemovalCause {
+  const contribution =
+    [...desiredState.withAliases(local.keyText)].find(({ source }) => source === own.source) ?? own;
+  const { keyText, service, source, peer } = contribution;
+  const instance = source.instances.get(stamp.originInstance);
+  const copyId = instance === undefined ? '' : desiredState.copyId(contribution, instance);
+  const leftOut = desired.leftOut.find((each) => each.copyId === copyId) ?? excludedBy(own);
+  if (leftOut !== undefined) return leftOutCause(leftOut);
+  return state.view.byKey(keyText)?.copies.has(copyId) === true
+    ? {
+        kind: 'decision',
+        reason: because('renamed', { from: stamp.originCluster, to: peer.cluster }),
+      }
+    : awaiting({ keyText, where: serviceTitle(service), present: false });
 }
 
 /** For each plan, by `placeOf`: how many more copies are wanted than unwanted. */

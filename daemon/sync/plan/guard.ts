@@ -61,21 +61,7 @@ export interface RemovalEvidence {
 /** Weighs the evidence. Anything short of proof is `unproven`, which keeps the copy. */
 export function removalCause(evidence: RemovalEvidence): RemovalCause {
   const { cluster, leftOut, replacement, removal } = evidence;
-  if (leftOut !== undefined) {
-    switch (leftOut.code) {
-      case 'expired':
-        return { kind: 'expired', reason: leftOut.reason };
-      case 'unreachable':
-      case 'import-rule':
-      case 'conflict':
-      case 'twin':
-      case 'other-tool':
-      case 'echo':
-        return { kind: 'decision', reason: leftOut.reason };
-      default:
-        return { kind: 'unproven', reason: leftOut.reason };
-    }
-  }
+  if (leftOut !== undefined) return leftOutCause(leftOut);
   if (replacement !== undefined) {
     return replacement.present
       ? { kind: 'decision', reason: because('place-now', { place: replacement.where }) }
@@ -106,6 +92,22 @@ export function removalCause(evidence: RemovalEvidence): RemovalCause {
     return { kind: 'absence', reason: because('absent', { cluster }) };
   }
   return { kind: 'unproven', reason: because('unproven', { cluster }) };
+}
+
+export function leftOutCause(leftOut: NonNullable<RemovalEvidence['leftOut']>): RemovalCause {
+  switch (leftOut.code) {
+    case 'expired':
+      return { kind: 'expired', reason: leftOut.reason };
+    case 'unreachable':
+    case 'import-rule':
+    case 'conflict':
+    case 'twin':
+    case 'other-tool':
+    case 'echo':
+      return { kind: 'decision', reason: leftOut.reason };
+    default:
+      return { kind: 'unproven', reason: leftOut.reason };
+  }
 }
 
 /** Keeps a copy until its replacement is there. */

@@ -89,7 +89,7 @@ export class SyncState {
   }
   setMoveContext(context: MoveContext): void {
     this.#moveContext = context;
-    this.peers.pauses.successions = context.successions;
+    this.peers.setSuccessions(context.successions);
     this.setRules(this.rules.source, this.#limits);
   }
   /** Compiles rules with the meaning that they have at this site. */

@@ -32,6 +32,11 @@ interface Needs {
   obstacle?: Obstacle | undefined;
 }
 
+interface RouterState {
+  readonly leads: boolean;
+  readonly peers: { firstNameOf(site: string): string };
+}
+
 /** Only previews show it. */
 const unknownHost = 'pool';
 
@@ -44,11 +49,11 @@ export class Router {
   readonly #kind: string;
   readonly #isAvailable: boolean;
   readonly #clock: Clock;
-  readonly #leads: () => boolean;
+  readonly #state: () => RouterState;
   readonly #needs = new WeakMap<PeerInstance, Needs>();
 
-  constructor(kind: string, isAvailable: boolean, clock: Clock, leads: () => boolean) {
-    this.#leads = leads;
+  constructor(kind: string, isAvailable: boolean, clock: Clock, state: () => RouterState) {
+    this.#state = state;
     this.#kind = kind;
     this.#isAvailable = isAvailable;
     this.#clock = clock;
@@ -56,7 +61,9 @@ export class Router {
 
   /** The host in the copies, which is the leader's, once it is known. */
   get host(): string | undefined {
-    return (this.#leads() ? undefined : this.open?.table.address) ?? this.open?.listeners.host;
+    return (
+      (this.#state().leads ? undefined : this.open?.table.address) ?? this.open?.listeners.host
+    );
   }
 
   /** Returns `undefined` for an instance that has no endpoints, or is unreadable. `present` is its copy in the registry. */
@@ -167,7 +174,9 @@ export class Router {
         leftOut: { code: 'import-rule', reason: because('pool-dubbo-application') },
       };
     }
-    const service = `${peer.cluster}\n${serviceKeyText(exported)}`;
+    // Consumers cache addresses, so the ports outlast a rename.
+    const site = this.#state().peers.firstNameOf(peer.cluster);
+    const service = `${site}\n${serviceKeyText(exported)}`;
     const ports = callableEndpoints(original).map((each) => ({
       ...each,
       owner: hash('sha256', `${service}\n${each.address}`, 'hex').slice(0, 20),

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { admits, audienceOf, isWithin, offeredToOf } from './audience.ts';
+import { admits, audienceOf, isWithin, offeredToOf, withSuccessions } from './audience.ts';
+import { revokeCalls, routeCalls } from './call-edits.ts';
 
 const allBut = (...except: string[]) => offeredToOf({ except });
 
@@ -22,4 +23,42 @@ it('knows when a new leader would offer a service to more sites than the former 
   expect(isWithin(['*'], allBut('a'))).toBe(false);
   expect(isWithin(undefined, allBut('a'))).toBe(false);
   expect(isWithin(allBut('a'), ['b'])).toBe(false);
+});
+
+const moved = { predecessors: ['old'], isProven: true };
+const renamed = { ...moved, renamedFrom: ['old'] };
+const rekeyed = { ...renamed, hasNewKey: true };
+
+it.each([
+  [{ to: ['old'] }, [false, true, false]],
+  [{ to: ['new'] }, [true, true, false]],
+  [{ to: ['o*'] }, [false, true, true]],
+  [{ to: ['n*'] }, [false, true, true]],
+  [{ to: ['other'] }, [false, false, false]],
+  [{ except: ['old'] }, [false, false, false]],
+  [{ except: ['other'] }, [true, true, true]],
+  [{ to: ['old'], except: ['new'] }, [false, false, false]],
+])('%j admits a site after a move, a rename and a new key: %j', (rule, wanted) => {
+  const admitted = [moved, renamed, rekeyed].map((succession) => {
+    const successions = new Map([['new', succession]]);
+    const list = withSuccessions(offeredToOf(rule), successions);
+    // The offer for a site applies it again to the list in each record.
+    expect(withSuccessions(list, successions)).toEqual(list);
+    return admits(list, 'new');
+  });
+  expect(admitted).toEqual(wanted);
+});
+
+it('calls with a renamed site end although the rules have its former name', () => {
+  const rules = {
+    export: [{ match: {}, action: 'include', calls: ['old', 'other'] }],
+    import: [{ match: { cluster: 'old' }, action: 'include', via: 'pool' }],
+    absence: { kind: 'keep' },
+    compatibility: '0.2.0',
+    moves: { successions: new Map([['new', renamed]]) },
+  } as const;
+  expect(revokeCalls(rules, 'new', ['new', 'other']).after.export).toMatchObject([
+    { calls: ['other'] },
+  ]);
+  expect(routeCalls(rules, 'new', undefined).after.import).toEqual([]);
 });

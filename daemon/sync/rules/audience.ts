@@ -1,7 +1,7 @@
 // The sites that a service is offered to. Records carry them as one list of patterns (`offeredTo`). Pure.
 
-import type { Rule } from '../../model/rules.ts';
-import type { Successions } from '../../model/succession.ts';
+import type { Rule, Rules } from '../../model/rules.ts';
+import type { Succession, Successions } from '../../model/succession.ts';
 import { compilePattern } from './patterns.ts';
 
 /** Marks a site of `except` in that list. No name of a site begins with a space. */
@@ -35,22 +35,47 @@ export function admits(offeredTo: Rule['to'], site: string): boolean {
   return offeredTo.some((pattern) => compilePattern(pattern)(site) !== undefined);
 }
 
-/** Returns the list without the successors of sites that it does not admit, unless it has their exact names. */
-export function withoutSuccessors(
+/** Returns the names and patterns to which rules give something that other sites do not get. */
+export function grantedNames(rules: Pick<Rules, 'export' | 'import'>): ReadonlySet<string> {
+  return new Set([
+    ...rules.export.flatMap((rule) => [...(rule.to ?? []), ...(callersOf(rule) ?? [])]),
+    ...rules.import.flatMap(({ action, match }) =>
+      action === 'include' ? (match.cluster ?? []) : [],
+    ),
+  ]);
+}
+
+/** Returns the list with an entry for each site about which its name alone would decide wrongly. */
+export function withSuccessions(
   offeredTo: Rule['to'],
   successions: Successions | undefined,
 ): Rule['to'] {
   if (offeredTo === undefined || successions === undefined || successions.size === 0)
     return offeredTo;
-  const refused = [...successions].flatMap(([site, { predecessors }]) => {
-    const deciding = [site, ...predecessors].find(
-      (name) => offeredTo.includes(name) || !admits(offeredTo, name),
-    );
-    return deciding === undefined || deciding === site || admits(offeredTo, deciding)
-      ? []
-      : notPrefix + site;
+  const added = [...successions].flatMap(([site, succession]) => {
+    const isAdmitted = admitsSuccessor(offeredTo, site, succession);
+    if (isAdmitted === admits(offeredTo, site)) return [];
+    return isAdmitted ? site : notPrefix + site;
   });
-  return refused.length === 0 ? offeredTo : [...offeredTo, ...refused];
+  return added.length === 0 ? offeredTo : [...offeredTo, ...added];
+}
+
+/** A renamed site inherits grants and refusals, the new site of a move only refusals. The nearest exact name decides. */
+function admitsSuccessor(
+  offeredTo: readonly string[],
+  site: string,
+  { predecessors, renamedFrom = [], hasNewKey }: Succession,
+): boolean {
+  const names = [site, ...renamedFrom];
+  const list = hasNewKey === true ? offeredTo.filter((one) => !names.includes(one)) : offeredTo;
+  const exact = names.find((name) => list.includes(name) || list.includes(notPrefix + name));
+  if (exact !== undefined) return admits(list, exact);
+  const deciding = predecessors.find(
+    (name) => !names.includes(name) && (list.includes(name) || !admits(list, name)),
+  );
+  return (
+    names.some((name) => admits(list, name)) && (deciding === undefined || admits(list, deciding))
+  );
 }
 
 /** Returns the predecessor to which a rule offers its services, if it does not mention this successor. */

@@ -20,6 +20,11 @@ export function isExact(name: unknown): boolean {
   return typeof name === 'string' && !/[*?]/.test(name);
 }
 
+/** Rules that were written before a rename have a former name. */
+function namesOf({ moves }: Rules, site: string): readonly string[] {
+  return [site, ...(moves?.successions.get(site)?.renamedFrom ?? [])];
+}
+
 /** Sets or removes `via: pool` for these services of a site, or for all that it will ever have. */
 export function routeCalls(
   rules: Rules,
@@ -28,11 +33,15 @@ export function routeCalls(
   services?: readonly Service[],
 ): CallEdits {
   const draft = new Draft(rules, 'import');
-  for (const service of services ?? [undefined]) {
-    const target = { cluster: site, ...(service && { service: service.name, app: service.app }) };
+  const targets = namesOf(rules, site).flatMap((cluster) =>
+    (services ?? [undefined]).map((service) => ({ cluster, service })),
+  );
+  for (const { cluster, service } of targets) {
+    const target = { cluster, ...(service && { service: service.name, app: service.app }) };
     if (!Object.values(target).every(isExact)) continue;
     for (const { rule, index } of draft.candidates(target, service).toReversed()) {
       if (rule.action === 'exclude' || rule.via === via) continue;
+      if (cluster !== site && admits([rule.match.cluster ?? '*'], site)) continue;
       const { via: _via, endpoints: _endpoints, ...rest } = rule;
       draft.override(index, { ...rest, ...(via && { via }) }, target, service);
     }
@@ -62,6 +71,8 @@ export function allowCalls(
     const target = Object.fromEntries(fields.map((field) => [field, service[partOf[field]]]));
     const index = [...draft.list, fallback].indexOf(rule);
     if (index < 0 || rule.action === 'exclude' || admits(calls, site)) continue;
+    // A new key under a listed name needs `syncer accept`.
+    if (callersOf(rule)?.includes(site) === true) continue;
     if (!Object.values(target).every(isExact)) continue;
     draft.override(index, { ...rule, calls: [...(callersOf(rule) ?? []), site] }, target, service);
   }
@@ -71,13 +82,14 @@ export function allowCalls(
 /** `calls` has no exceptions, so a pattern that matches the site is replaced by those of `sites` that it matches. */
 export function revokeCalls(rules: Rules, site: string, sites: readonly string[]): CallEdits {
   const draft = new Draft(rules, 'export');
+  const names = namesOf(rules, site);
   for (const [index, rule] of [...rules.export.entries()].toReversed()) {
     const callers = callersOf(rule) ?? [];
     const mayCall = (name: string) => admits(callers, name) && admits(offeredToOf(rule), name);
-    if (!mayCall(site) && !callers.includes(site)) continue;
-    const kept = callers.filter((pattern) => !admits([pattern], site));
+    if (!names.some((name) => mayCall(name) || callers.includes(name))) continue;
+    const kept = callers.filter((pattern) => !names.some((name) => admits([pattern], name)));
     const named = sites.filter(
-      (name) => name !== site && isExact(name) && mayCall(name) && !admits(kept, name),
+      (name) => !names.includes(name) && isExact(name) && mayCall(name) && !admits(kept, name),
     );
     const calls = [...kept, ...named];
     const { calls: _calls, ...rest } = rule;

@@ -13,7 +13,7 @@ import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import type { MoveContext } from '../../model/succession.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
-import { admits, callersOf, offeredToOf, withoutSuccessors } from './audience.ts';
+import { admits, callersOf, offeredToOf, withSuccessions } from './audience.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { FormerIndex } from './former-names.ts';
 import { directWithinMove, exportingMoved, importingMoved } from './moved-services.ts';
@@ -196,8 +196,8 @@ function compileRule(
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
       reserve: rule.reserve,
       merge: rule.merge === true,
-      offeredTo: withoutSuccessors(offeredToOf(rule), successions),
-      calls: withoutSuccessors(callersOf(rule), successions),
+      offeredTo: withSuccessions(offeredToOf(rule), successions),
+      calls: withSuccessions(callersOf(rule), successions),
       via: rule.via,
       position: index,
       sources: [rule],

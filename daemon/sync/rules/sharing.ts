@@ -10,7 +10,7 @@ import { wrongArgument } from '../../../proto/errors.ts';
 import type { RuleSubject } from '../../model/rule-inventory.ts';
 import type { AbsencePolicy, Rule, Rules, ServiceMatch } from '../../model/rules.ts';
 import type { Successions } from '../../model/succession.ts';
-import { admits, offeredToOf, withoutSuccessors } from './audience.ts';
+import { admits, offeredToOf, withSuccessions } from './audience.ts';
 import { compilePattern } from './patterns.ts';
 import { compileMatch, compileRules, matchedName, nameUnder, partOf, verdictOn } from './rules.ts';
 
@@ -186,7 +186,7 @@ function exportRule(
   const offersSome = [rule, ...earlier].some(({ action }) => action === 'include');
   if (!offersSome) return share ? { match: rule.match, action: 'include', to: [site] } : undefined;
   const offers = (audience: Pick<Rule, 'to' | 'except'>): boolean =>
-    admits(withoutSuccessors(offeredToOf(audience), successions), site);
+    admits(withSuccessions(offeredToOf(audience), successions), site);
   if (offers(rule) === share) return undefined;
   const { to, except = [], ...rest } = rule;
   const others = (sites: readonly string[]) => sites.filter((each) => each !== site);

@@ -173,6 +173,8 @@ export interface SyncStatus {
   };
   readonly peers: readonly PeerStatus[];
   readonly conflicts: number;
+  /** The sites that rules name, and that have joined again with a key which nobody here has accepted. */
+  readonly newKeys?: readonly string[];
   readonly awaitedGrants?: readonly AwaitedGrant[];
   /** The same for import rules that a successor has not inherited. */
   readonly uninheritedRules?: readonly AwaitedGrant[];

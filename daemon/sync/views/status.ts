@@ -106,6 +106,9 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     invisible: sources.visibility.list(),
     awaitedGrants: awaitedGrants(state),
     uninheritedRules: uninheritedRules(state),
+    newKeys: [...(state.rules.source.moves?.successions ?? [])].flatMap(([site, { hasNewKey }]) =>
+      hasNewKey === true ? site : [],
+    ),
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),
@@ -117,9 +120,9 @@ export function syncStatus(sources: StatusSources): SyncStatus {
 function awaitedGrants({ rules: { source }, peers }: SyncState): readonly AwaitedGrant[] {
   return [...(source.moves?.successions ?? [])].flatMap(([site, succession]) => {
     if (!succession.isProven || peers.all.get(site)?.streamState !== 'connected') return [];
-    const named = source.export.flatMap(
-      (rule) => awaitsGrant(rule, site, succession.predecessors) ?? [],
-    );
+    const named = source.export
+      .flatMap((rule) => awaitsGrant(rule, site, succession.predecessors) ?? [])
+      .filter((name) => succession.renamedFrom?.includes(name) !== true);
     return named[0] === undefined ? [] : { site, predecessor: named[0], rules: named.length };
   });
 }

@@ -82,7 +82,16 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       setImmediate(() => backend.restart());
       return {};
     }),
-    accept: serve.unary(({ dryRun }, _signal, by) => {
+    accept: serve.unary(async ({ dryRun, peer }, _signal, by) => {
+      if (peer !== undefined) {
+        const isNew = backend.engine.status().newKeys?.includes(peer) === true;
+        if (isNew && !dryRun) {
+          backend.engine.acceptKey(peer);
+          audit(backend, by, 'configured', because('key-accepted', { site: peer }));
+          await backend.storage.confirmOverrides();
+        }
+        return { site: '', registry: '', peer: isNew ? peer : '' };
+      }
       const accepted = backend.accept(dryRun);
       const what = [accepted.site, accepted.registry].filter((text) => text !== '').join(', ');
       if (dryRun || what === '') return accepted;

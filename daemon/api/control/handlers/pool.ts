@@ -81,6 +81,15 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       if (request.removeCopies) await storage.confirmOverrides();
       return outcome;
     }),
+    renameSite: serve.unary(async ({ name: to, dryRun }, _signal, by) => {
+      requireText('name', to);
+      const from = backend.identity.cluster;
+      const reason = await storage.flush();
+      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      await backend.rename(to, dryRun);
+      if (!dryRun) audit(backend, by, 'configured', because('renamed', { from, to }));
+      return { from, to };
+    }),
     secure: serve.unary((request, _signal, by) =>
       auditRestriction(backend, by, 'secured', because('secured'), () =>
         backend.poolAdmin.secure(request),

@@ -130,6 +130,17 @@ export interface ExpelResponse {
   present: number;
 }
 
+export interface RenameSiteRequest {
+  name: string;
+  /** Only checks whether it is possible. */
+  dryRun: boolean;
+}
+
+export interface RenameSiteResponse {
+  from: string;
+  to: string;
+}
+
 export interface SecureRequest {
   /** Closes it now, whoever still waits: those are out until they have joined. */
   finish: boolean;
@@ -1589,6 +1600,8 @@ export interface RestartResponse {
 export interface AcceptRequest {
   /** Only asks what would be accepted. */
   dryRun: boolean;
+  /** Accepts the new key of this other site instead, without a restart. */
+  peer?: string | undefined;
 }
 
 /** Each field is empty if there is nothing of its kind to accept. */
@@ -1597,6 +1610,8 @@ export interface AcceptResponse {
   site: string;
   /** The identity of the new registry. */
   registry: string;
+  /** The site whose key is accepted. Only set if the request names one. */
+  peer?: string | undefined;
 }
 
 export interface ProbeAddressRequest {
@@ -2180,6 +2195,140 @@ export const ExpelResponse: MessageFns<ExpelResponse> = {
     message.invited = object.invited?.map((e) => e) || [];
     message.told = object.told ?? 0;
     message.present = object.present ?? 0;
+    return message;
+  },
+};
+
+function createBaseRenameSiteRequest(): RenameSiteRequest {
+  return { name: "", dryRun: false };
+}
+
+export const RenameSiteRequest: MessageFns<RenameSiteRequest> = {
+  encode(message: RenameSiteRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.dryRun !== false) {
+      writer.uint32(16).bool(message.dryRun);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenameSiteRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenameSiteRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.dryRun = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RenameSiteRequest>): RenameSiteRequest {
+    return RenameSiteRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RenameSiteRequest>): RenameSiteRequest {
+    const message = createBaseRenameSiteRequest();
+    message.name = object.name ?? "";
+    message.dryRun = object.dryRun ?? false;
+    return message;
+  },
+};
+
+function createBaseRenameSiteResponse(): RenameSiteResponse {
+  return { from: "", to: "" };
+}
+
+export const RenameSiteResponse: MessageFns<RenameSiteResponse> = {
+  encode(message: RenameSiteResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.from !== "") {
+      writer.uint32(10).string(message.from);
+    }
+    if (message.to !== "") {
+      writer.uint32(18).string(message.to);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenameSiteResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenameSiteResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RenameSiteResponse>): RenameSiteResponse {
+    return RenameSiteResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RenameSiteResponse>): RenameSiteResponse {
+    const message = createBaseRenameSiteResponse();
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
     return message;
   },
 };
@@ -15946,13 +16095,16 @@ export const RestartResponse: MessageFns<RestartResponse> = {
 };
 
 function createBaseAcceptRequest(): AcceptRequest {
-  return { dryRun: false };
+  return { dryRun: false, peer: undefined };
 }
 
 export const AcceptRequest: MessageFns<AcceptRequest> = {
   encode(message: AcceptRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.dryRun !== false) {
       writer.uint32(8).bool(message.dryRun);
+    }
+    if (message.peer !== undefined) {
+      writer.uint32(18).string(message.peer);
     }
     return writer;
   },
@@ -15978,6 +16130,14 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
             message.dryRun = reader.bool();
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.peer = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15996,12 +16156,13 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
   fromPartial(object: DeepPartial<AcceptRequest>): AcceptRequest {
     const message = createBaseAcceptRequest();
     message.dryRun = object.dryRun ?? false;
+    message.peer = object.peer ?? undefined;
     return message;
   },
 };
 
 function createBaseAcceptResponse(): AcceptResponse {
-  return { site: "", registry: "" };
+  return { site: "", registry: "", peer: undefined };
 }
 
 export const AcceptResponse: MessageFns<AcceptResponse> = {
@@ -16011,6 +16172,9 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     }
     if (message.registry !== "") {
       writer.uint32(18).string(message.registry);
+    }
+    if (message.peer !== undefined) {
+      writer.uint32(26).string(message.peer);
     }
     return writer;
   },
@@ -16044,6 +16208,14 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
             message.registry = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.peer = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16063,6 +16235,7 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     const message = createBaseAcceptResponse();
     message.site = object.site ?? "";
     message.registry = object.registry ?? "";
+    message.peer = object.peer ?? undefined;
     return message;
   },
 };
@@ -17530,6 +17703,16 @@ export const ControlServiceService = {
     responseSerialize: (value: ExpelResponse): Buffer => Buffer.from(ExpelResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExpelResponse => ExpelResponse.decode(value),
   },
+  /** Gives this member of a closed pool another name, and restarts it. */
+  renameSite: {
+    path: "/syncer.control.v1.ControlService/RenameSite" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RenameSiteRequest): Buffer => Buffer.from(RenameSiteRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RenameSiteRequest => RenameSiteRequest.decode(value),
+    responseSerialize: (value: RenameSiteResponse): Buffer => Buffer.from(RenameSiteResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RenameSiteResponse => RenameSiteResponse.decode(value),
+  },
   /** Begins to close the pool that this syncer is in. */
   secure: {
     path: "/syncer.control.v1.ControlService/Secure" as const,
@@ -17898,6 +18081,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   joinPool: handleUnaryCall<JoinPoolRequest, JoinPoolResponse>;
   /** Takes a site out of the pool for good. */
   expel: handleUnaryCall<ExpelRequest, ExpelResponse>;
+  /** Gives this member of a closed pool another name, and restarts it. */
+  renameSite: handleUnaryCall<RenameSiteRequest, RenameSiteResponse>;
   /** Begins to close the pool that this syncer is in. */
   secure: handleUnaryCall<SecureRequest, SecureResponse>;
   /** Cluster mode: the replicas of this cluster, who leads, and their etcd. */
@@ -18668,6 +18853,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ExpelResponse) => void,
+  ): ClientUnaryCall;
+  /** Gives this member of a closed pool another name, and restarts it. */
+  renameSite(
+    request: RenameSiteRequest,
+    callback: (error: ServiceError | null, response: RenameSiteResponse) => void,
+  ): ClientUnaryCall;
+  renameSite(
+    request: RenameSiteRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RenameSiteResponse) => void,
+  ): ClientUnaryCall;
+  renameSite(
+    request: RenameSiteRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RenameSiteResponse) => void,
   ): ClientUnaryCall;
   /** Begins to close the pool that this syncer is in. */
   secure(

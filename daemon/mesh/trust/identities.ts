@@ -1,0 +1,45 @@
+// What stays the same about a site through new replicas and new names, and differs for another site under its name. Pure.
+
+import type { SiteIdentities, SiteIdentity } from '../../model/succession.ts';
+import type { RootId } from './site-key.ts';
+import type { Statement } from './statement.ts';
+
+/** `present` has the site of each root that represents one. The result also has the expelled sites, but no former names. */
+export function identitiesOf(
+  counted: readonly Statement[],
+  present: ReadonlyMap<RootId, string>,
+): SiteIdentities {
+  const admissions = counted.filter((one) => one.kind === 'admit');
+  // Reversed, so that the first admission of each root wins.
+  const byRoot = new Map(admissions.toReversed().map((one) => [one.admits?.id, one]));
+
+  /** Follows the admissions back for as long as the site has signed them itself. */
+  const trace = (site: string, root: RootId): SiteIdentity => {
+    const [roots, renamedFrom] = [[root], [] as string[]];
+    for (let at = byRoot.get(root); at !== undefined && !roots.includes(at.by);) {
+      const signer = byRoot.get(at.by);
+      if (signer === undefined) break;
+      if (at.isRename === true && at.succession !== undefined) renamedFrom.push(signer.site);
+      else if (signer.site !== at.site) break;
+      roots.push(at.by);
+      at = signer;
+    }
+    return { firstKey: roots.at(-1) ?? root, firstName: renamedFrom.at(-1) ?? site, renamedFrom };
+  };
+
+  const holders = new Map([
+    ...admissions.map(({ site, admits }) => [site, admits?.id ?? ''] as const),
+    ...[...present].map(([root, site]) => [site, root] as const),
+  ]);
+  const traced = new Map([...holders].map(([site, root]) => [site, trace(site, root)]));
+  const inUse = new Set(present.values());
+  const identities = [...traced].map(([site, identity]) => {
+    // A former name counts until another key has it.
+    const renamedFrom = identity.renamedFrom.filter(
+      (name) => !inUse.has(name) && traced.get(name)?.firstKey === identity.firstKey,
+    );
+    return [site, { ...identity, renamedFrom }] as const;
+  });
+  const former = new Set(identities.flatMap(([, { renamedFrom }]) => renamedFrom));
+  return new Map(identities.filter(([site]) => !former.has(site)));
+}
