@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Instance } from '../../daemon/model/service.ts';
+import { stampKeys } from '../../daemon/model/stamp.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { MemoryDisk } from './memory-store.ts';
 import { service } from './one-engine.ts';
@@ -68,6 +69,31 @@ it.each(['time', 'person'])('exports the rest as absent when a %s ends the wait'
   await (by === 'time' ? site.clock.advanceAsync(1) : site.engine.stopWaiting());
   expect(changes()).toMatchObject([{ key: 'i/s/10', proof: 'absence' }]);
   expect(healthOf(site)).toBe('healthy');
+});
+
+it.each([false, true])(
+  'sends a returned instance to a site whose snapshot lacked it (restart: %s)',
+  async (restarts) => {
+    const disk = await diskWithTen();
+    let site = await startReading(disk);
+    await readAnew(site, range(1, 9));
+    const sent = Math.max(
+      ...Array.from(site.engine.exportSource.records(), ({ revision }) => revision),
+    );
+    if (restarts) site = await site.stop().then(() => startReading(disk));
+    await readAnew(site, range(1, 10));
+    const returned = [...site.engine.exportSource.records()].find(({ key }) => key === 'i/s/10');
+    // Its old revision was the next one.
+    expect(returned?.revision).toBeGreaterThan(sent + 1);
+  },
+);
+
+it('does not remove the service of missing instances when only copies are in it', async () => {
+  const { engine, feed } = await startReading(await diskWithTen());
+  const { epoch, revision } = engine.exportSource;
+  const made = { ...service, properties: { [stampKeys.originCluster]: 'b' } };
+  feed.seen({ services: [made], instances: [] });
+  expect(engine.exportSource.since({ epoch, revision }, 10)).toEqual([]);
 });
 
 it('waits at a registry that has no markers', async () => {

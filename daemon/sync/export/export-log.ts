@@ -233,6 +233,19 @@ export class ExportLog implements ExportSource {
     }
   }
 
+  /**
+   * Gives the unconfirmed records a new revision when they return, also in a later run. Snapshots lack them from now on, and
+   * a peer would take one that is not sent again for gone.
+   */
+  resendUnconfirmed(): void {
+    for (const [key, record] of this.#unconfirmed) {
+      if (record.hash === 0) continue;
+      this.#unconfirmed.set(key, { ...record, hash: 0 });
+      const { kind, revision, originTimeMs } = record;
+      this.#store.putExported({ kind, key, revision, originTimeMs, hash: 0 });
+    }
+  }
+
   /** Leaves a gap for revisions that the last writer may have sent, but not stored. */
   skipRevisions(random: Random): void {
     this.#revisions.skip(random);

@@ -12,6 +12,7 @@ import {
   maxKeyLength,
   serviceRecordKey,
   splitRecordKey,
+  type RemovalProof,
 } from '../../model/records.ts';
 import type { Instance } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
@@ -108,6 +109,7 @@ export class Exporter {
     }
     const nowMs = change.seenAtMs;
     this.#gap.read(change);
+    if (!this.#log.ready && this.#isRestored && change.kept !== true) this.#log.setPartial(true);
     let wrote = false;
     for (const serviceId of this.#servicesOf(change)) {
       const local = this.#view.byId(serviceId);
@@ -134,10 +136,9 @@ export class Exporter {
         this.#log.remove(instanceRecordKey(ref), ref.proof, nowMs, { deregistered: true }) || wrote;
     }
     for (const ref of change.removedServices) {
-      wrote = this.#log.remove(serviceRecordKey(ref), ref.proof, nowMs) || wrote;
+      wrote = this.#removeService(ref.serviceId, ref.proof, nowMs) || wrote;
     }
     if (!this.#log.ready) {
-      if (this.#isRestored && change.kept !== true) this.#log.setPartial(true);
       this.#log.markReady();
       wrote = true;
     }
@@ -193,6 +194,7 @@ export class Exporter {
     const { revision } = log;
     const mayRemove = this.#writes && log.ready && this.#driverCondition?.state === 'answering';
     this.#updateCondition(mayRemove ? this.#removeUnconfirmed(nowMs) : 0);
+    if (this.#writes && log.ready) log.resendUnconfirmed();
     const condition = this.#condition;
     if (!this.#writes || condition === undefined) return false;
     const isChanged = log.setHealth(
@@ -217,7 +219,7 @@ export class Exporter {
       else remove(key);
     }
     if (gap.isOver) this.#log.setPartial(false);
-    if (awaited > 0) return awaited;
+    if (awaited > 0 || this.#log.isPartial) return awaited;
     for (const key of this.#log.unconfirmedKeys()) remove(key);
     gap.forgetProofs();
     return 0;
@@ -273,8 +275,9 @@ export class Exporter {
     const key = serviceRecordKey(service);
     const verdict = this.#rules.exportVerdict(service);
     const native = local.madeBy === undefined || local.natives.size > 0;
+    if (native && !verdict.included) return this.#log.remove(key, 'tombstone', nowMs);
     if (!native || !this.#isExported(local, verdict)) {
-      return this.#log.remove(key, 'tombstone', nowMs);
+      return this.#removeService(service.serviceId, 'tombstone', nowMs);
     }
     const own = { ...service, properties: withoutStamp(service.properties) };
     const outgoing = verdict.rename?.(own, '') ?? own;
@@ -282,6 +285,19 @@ export class Exporter {
     const payload = this.#encode(local, key, encodeService, outgoing);
     if (payload === undefined) return false;
     return this.#log.upsert('service', key, payload, nowMs, { offeredTo });
+  }
+
+  /** Peers remove the instances with their service, so it stays as long as some of them may be waited for. */
+  #removeService(serviceId: string, proof: RemovalProof, nowMs: number): boolean {
+    const log = this.#log;
+    const key = serviceRecordKey({ serviceId });
+    if (!log.has(key)) return false;
+    const prefix = instanceRecordKey({ serviceId, instanceId: '' });
+    const isAwaited =
+      log.isPartial || log.unconfirmedKeys().some((each) => each.startsWith(prefix));
+    if (!isAwaited) return log.remove(key, proof, nowMs);
+    log.markUnconfirmed([key]);
+    return false;
   }
 
   #putInstance(local: LocalService, instance: Instance, nowMs: number, since?: Span): boolean {
