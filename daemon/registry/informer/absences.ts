@@ -19,6 +19,8 @@ export interface Absence<E, W> {
   readonly missing: Missing;
   /** How many were there before it left with others. */
   readonly before: number;
+  /** How many of those were natives. */
+  readonly nativesBefore: number;
   /** The absence of a copy is reported at once, so that it is written again soon. */
   readonly isCopy: boolean;
   hold: Hold | undefined;
@@ -36,6 +38,7 @@ export interface MissingEntry {
   readonly lossless?: boolean | undefined;
   /** Whether its lease cannot have ended yet. Then it has deregistered, unless most of the others are missing, too. */
   readonly isYoung?: boolean | undefined;
+  readonly isNative?: boolean;
   /** The site that it is a copy from; `undefined`: native, or judged like one. */
   readonly from?: string | undefined;
 }
@@ -43,8 +46,11 @@ export interface MissingEntry {
 export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   readonly #items = new Map<string, Absence<E, W>>();
   readonly #losses = lossWindow();
+  readonly #nativeLosses = lossWindow();
   /** How many are there now. */
   listed = 0;
+  /** How many of them are natives, if some may be copies. */
+  natives = 0;
 
   /** Returns the absence of an entry, if it has been added. */
   of({ key }: Pick<E, 'key'>): Absence<E, W> | undefined {
@@ -82,13 +88,17 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   addLost(entries: readonly E[], where: W, nowMs: number, emptied = false): void {
     const mayBeLost = ({ deregistered, lossless, from }: E): boolean =>
       deregistered !== true && lossless !== true && from === undefined;
-    const lost = entries.filter((entry) => mayBeLost(entry) && entry.isYoung !== true).length;
-    const before = lost === 0 ? this.listed : this.#losses.add(nowMs, lost, this.listed);
+    const lost = entries.filter((entry) => mayBeLost(entry) && entry.isYoung !== true);
+    const before =
+      lost.length === 0 ? this.listed : this.#losses.add(nowMs, lost.length, this.listed);
+    const lostNatives = lost.filter(({ isNative }) => isNative === true).length;
+    const nativesBefore =
+      lostNatives === 0 ? 0 : this.#nativeLosses.add(nowMs, lostNatives, this.natives);
     const isMass = emptied || isMassLoss(before, this.listed);
     for (const entry of entries) {
       const { lastPresentMs = -Infinity, from } = entry;
       const missing = { lastPresentMs, sinceMs: nowMs, suspicious: isMass && mayBeLost(entry) };
-      this.#add(entry, where, missing, { before, isCopy: from !== undefined });
+      this.#add(entry, where, missing, { before, nativesBefore, isCopy: from !== undefined });
     }
   }
 
@@ -96,7 +106,7 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   addFound(entries: readonly E[], where: W, nowMs: number): void {
     for (const entry of entries) {
       const missing = { lastPresentMs: nowMs, sinceMs: nowMs, suspicious: false };
-      this.#add(entry, where, missing, { before: 0, isCopy: false });
+      this.#add(entry, where, missing, { before: 0, nativesBefore: 0, isCopy: false });
     }
   }
 
@@ -140,16 +150,16 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
     );
   }
 
-  /** A loss is no longer suspicious once there are as many entries as before. */
-  #isSuspicious({ missing, before }: Absence<E, W>): boolean {
-    return missing.suspicious && this.listed < before;
+  /** A loss is no longer suspicious once there are as many entries as before. Copies replace no native. */
+  #isSuspicious({ missing, before, nativesBefore }: Absence<E, W>): boolean {
+    return missing.suspicious && (this.listed < before || this.natives < nativesBefore);
   }
 
   #add(
     entry: E,
     where: W,
     how: Omit<Missing, 'leaseMs' | 'deregistered' | 'isYoung'>,
-    more: Pick<Absence<E, W>, 'before' | 'isCopy'>,
+    more: Pick<Absence<E, W>, 'before' | 'nativesBefore' | 'isCopy'>,
   ): void {
     const { key, leaseMs, deregistered, isYoung } = entry;
     const missing = { ...how, leaseMs, deregistered, isYoung };

@@ -31,6 +31,7 @@ export class Cache<Data> implements CacheView<Data> {
   /** The services that have instances. */
   readonly #groups = new Map<Group, Set<ServiceRecord<Data>>>();
   readonly #newest = new NewestRegistrations(() => this.#registrations());
+  #copies = 0;
 
   get size(): number {
     return this.#instances.size;
@@ -39,6 +40,11 @@ export class Cache<Data> implements CacheView<Data> {
     let listed = this.#instances.size - this.#missing.size;
     for (const canary of this.#canaries) if (canary.listed) listed -= 1;
     return listed;
+  }
+  get listedNatives(): number {
+    let natives = this.#instances.size - this.#copies;
+    for (const { item } of this.#missing.values()) if (item.origin === undefined) natives -= 1;
+    return natives;
   }
   get missing(): ReadonlyMap<string, Missing<InstanceRecord<Data>>> {
     return this.#missing;
@@ -125,7 +131,9 @@ export class Cache<Data> implements CacheView<Data> {
   /** Updates the fields that follow from the content of an instance. */
   setContent(record: InstanceRecord<Data>, instance: Instance, hash: number): void {
     record.hash = hash;
+    if (record.origin !== undefined) this.#copies -= 1;
     record.origin = readInstanceStamp(instance.properties)?.originCluster;
+    if (record.origin !== undefined) this.#copies += 1;
     const hasAddress = record.origin === undefined && instance.endpoints.length > 0;
     record.address = hasAddress ? hash52(addressText(instance)) : undefined;
     if (isCanary(instance)) this.#canaries.add(record);
@@ -148,6 +156,7 @@ export class Cache<Data> implements CacheView<Data> {
     const { key, parent } = record;
     if (this.#instances.get(key) !== record) return;
     this.#instances.delete(key);
+    if (record.origin !== undefined) this.#copies -= 1;
     this.#missing.delete(key);
     this.#canaries.delete(record);
     this.#newest.changed(key, undefined);

@@ -149,6 +149,14 @@ describe.each([
     expect(registry.removed).toEqual(as('tombstone', twenty));
   });
 
+  it('new copies make up for no lost native', async () => {
+    const registry = await started(ten);
+    registry.remove(...ten);
+    await registry.pass();
+    await registry.add(numbered('a/copy', 20)).pass();
+    expect(registry.removed).toEqual([]);
+  });
+
   it('nothing is removed while the servers differ', async () => {
     const registry = await started(ten);
     registry.status = { serversDiffer: 'one has less' };

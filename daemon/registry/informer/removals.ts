@@ -98,6 +98,7 @@ export class Removals<Data> {
     const circumstances = this.#begin(evidence);
     const { cache } = this.#tracker;
     this.#instances.listed = cache.listed;
+    this.#instances.natives = cache.listedNatives;
     const { gone, unconfirmed } = byPolls(
       this.#instances,
       'absent',
@@ -217,6 +218,7 @@ export class Removals<Data> {
       for (const each of first.absent) each.isYoung = nowMs < each.item.bornAfterMs + each.leaseMs;
     }
     absences.listed = cache.listed;
+    absences.natives = cache.listedNatives;
     absences.addLost(first.absent, 'absent', nowMs);
     // New instances only make up for a loss if the registry counts as many as we do.
     if (totalsAgree === false) absences.listed = 0;

@@ -332,6 +332,7 @@ export class Tracker<Data> {
       item,
       key,
       leaseMs: isJudgedCopy ? Math.min(leaseMs, copyWaitMs) : leaseMs,
+      isNative: origin === undefined,
       from: isJudgedCopy ? undefined : origin,
       lastPresentMs,
       deregistered: deregistered || (isJudgedCopy && this.cache.isCanary(item)),

@@ -81,7 +81,7 @@ export function createRemovalGuard(): RemovalGuard {
     const from = readInstanceStamp(instance.properties)?.originCluster;
     const maxLeaseMs = from === undefined ? Infinity : copyWaitMs;
     const leaseMs = Math.min(leaseSecondsOf(instance) * 1_000, maxLeaseMs);
-    instances.set(key, { key, ref, leaseMs, from });
+    instances.set(key, { key, ref, leaseMs, from, isNative: from === undefined });
     absences.forget({ key });
   };
   const remove = ({ key, ref, proof = 'absence' }: Reported): RemovedInstance => {
@@ -130,6 +130,13 @@ export function createRemovalGuard(): RemovalGuard {
       removed.set(reported.key, { ...reported, proof });
     }
     absences.listed = instances.size - absences.size - removed.size;
+    if (removed.size + absences.size > 0) {
+      absences.natives = 0;
+      for (const each of instances.values()) {
+        if (each.from === undefined && !removed.has(each.key) && !absences.of(each))
+          absences.natives += 1;
+      }
+    }
     absences.addLost([...removed.values()], 'removed', nowMs);
     // The driver has already waited for these, while its condition was unknown.
     const waitedFor = [...removed.values()]
