@@ -6,13 +6,15 @@ import { because } from '../../model/reason.ts';
 import { isAlias } from '../../model/stamp.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { LocalService } from '../local/local-view.ts';
+import type { DesiredService } from '../plan/desired.ts';
 import { judgeAbsences } from '../plan/guard.ts';
 import type { MissingCopy, ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import { copyIdOf } from '../rules/copy.ts';
 import type { HeldRemovals } from './held-removals.ts';
-import { MassLosses } from './mass-losses.ts';
+import { MassLosses, type Certainty } from './mass-losses.ts';
 import type { RefusedEndpoints } from './refused-endpoints.ts';
+import { Replacements } from './replacements.ts';
 
 /** How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. */
 const settleMs = 2_000;
@@ -39,6 +41,8 @@ export interface AbsenceGuardOptions {
 export class AbsenceGuard {
   readonly #options: AbsenceGuardOptions;
   readonly #losses: MassLosses;
+  /** By site. */
+  readonly #replacements = new Map<string, Replacements>();
   /** By site: since when too many copies have been missing. */
   readonly #massSince = new Map<string, number>();
   /**
@@ -63,6 +67,7 @@ export class AbsenceGuard {
     before: ServicePlan | undefined,
     local: LocalService | undefined,
   ): void {
+    this.#noteArrivals(keyText, desired, before?.desired, local);
     const counts = new Map<string, Counts>();
     const of = (site: string): Counts => {
       const count = counts.get(site) ?? { named: 0, copies: 0, departed: 0 };
@@ -94,15 +99,45 @@ export class AbsenceGuard {
     }
   }
 
+  #noteArrivals(
+    keyText: string,
+    now: DesiredService,
+    before: DesiredService | undefined,
+    local: LocalService | undefined,
+  ): void {
+    const gone = new Map<string, string>();
+    for (const { copyId, contribution } of before ? [...before.instances, ...before.leftOut] : []) {
+      gone.set(copyId, contribution.peer.cluster);
+    }
+    for (const { copyId, contribution } of [...now.instances, ...now.leftOut]) {
+      if (gone.delete(copyId)) continue;
+      const hasCopy = local?.copies.has(copyId) === true;
+      this.#replacementsOf(contribution.peer.cluster).arrived({ keyText, copyId }, hasCopy);
+    }
+    for (const [copyId, site] of gone) this.#replacementsOf(site).left({ keyText, copyId });
+  }
+
+  #replacementsOf(site: string): Replacements {
+    const replacements = this.#replacements.get(site) ?? new Replacements(this.#options.clock);
+    this.#replacements.set(site, replacements);
+    replacements.setCertainty(this.#certaintyOf(site));
+    return replacements;
+  }
+
+  #certaintyOf(site: string): Certainty {
+    const peer = this.#options.state.peers.all.get(site);
+    if (peer?.streamState !== 'connected') return 'unheard';
+    if (peer.health.state !== 'healthy') return 'unsure';
+    return peer.position === undefined ? 'partial' : 'sure';
+  }
+
   /** Judges all missing copies. These include those that wait for a person or were already decided. */
   judge(missingCopies: Iterable<MissingCopy>): void {
     const { state, held, isQueued } = this.#options;
-    this.#losses.settle((site) => {
-      const peer = state.peers.all.get(site);
-      if (peer?.streamState !== 'connected') return 'unheard';
-      if (peer.health.state !== 'healthy') return 'unsure';
-      return peer.position === undefined ? 'partial' : 'sure';
-    });
+    this.#losses.settle((site) => this.#certaintyOf(site));
+    for (const site of this.#replacements.keys()) {
+      this.#replacementsOf(site).forgetOld((name) => this.#losses.surplusOf(site, name) > 0);
+    }
     const bySite = new Map<string, MissingCopy[]>();
     const present = new Set<string>();
     const aliases: MissingCopy[] = [];
@@ -146,10 +181,14 @@ export class AbsenceGuard {
       const counted = this.#movedTo.get(`${site}\n${keyText}`) ?? keyText;
       return { keyText: counted, copyId: unwanted.copy.instance.instanceId };
     });
-    const losses = this.#losses.of(site, absent, limits.windowSeconds * 1000);
+    const replacements = this.#replacementsOf(site);
+    const unreplaced = replacements.unreplaced(absent);
+    const losses = this.#losses.of(site, absent, limits.windowSeconds * 1000, unreplaced);
+    // Amid restarts, the loss includes applications that are between two rounds, so every round counts for the share, too.
+    const doubled = replacements.restartsIn(absent) > 0 ? 0 : losses.doubled;
     const toWait = judgeAbsences({
       lost: losses.total,
-      copies: view.copiesOf(site) - view.aliasesOf(site) + losses.recent,
+      copies: view.copiesOf(site) - view.aliasesOf(site) + losses.recent - doubled,
       limits,
     });
     const left = missingCopies.filter(({ keyText, unwanted }, index) => {

@@ -17,6 +17,8 @@ interface Level {
   readonly cluster: string;
   /** Number per version, by `keyText`. */
   readonly versions: Map<string, number>;
+  /** The copies here, by `keyText`. */
+  readonly copies: Map<string, number>;
   /** All versions together, at the last `settle`. */
   last: number;
   /** Earlier, higher numbers, and when they fell. Each is lower than those before it, so there are only a few. */
@@ -36,7 +38,7 @@ interface Level {
  * replacements first, notices seconds later that it is not sure about what they replace, and may be sure again a moment
  * before its removals arrive.
  */
-const uncertaintyMarginMs = 15_000;
+export const uncertaintyMarginMs = 15_000;
 /**
  * A deployment starts new instances before the old ones leave. If those are seen leaving within this time, the higher
  * number was only a surge, and nothing is measured against it.
@@ -54,6 +56,8 @@ export interface Losses {
   readonly total: number;
   /** Copies that were removed without a tombstone within the window. */
   readonly recent: number;
+  /** Missing or recent copies whose replacements have a copy, too. Counting both would make the share of a loss too small. */
+  readonly doubled: number;
   /** Whether all missing copies of this service were replaced by others. */
   isReplaced(keyText: string): boolean;
 }
@@ -88,6 +92,7 @@ export class MassLosses {
       return {
         cluster: site,
         versions: new Map<string, number>(),
+        copies: new Map<string, number>(),
         last: 0,
         highs: [],
         surplusSinceMs: new Map<string, number>(),
@@ -101,6 +106,8 @@ export class MassLosses {
     if (before === undefined) level.last += copies;
     if (copies <= count) level.surplusSinceMs.delete(keyText);
     else entryOf(level.surplusSinceMs, keyText, () => this.#clock.monotonicMs());
+    if (copies === 0) level.copies.delete(keyText);
+    else level.copies.set(keyText, copies);
     if (count + copies === 0) level.versions.delete(keyText);
     if (before === count) return;
     // The rise has lasted until now, so it counts.
@@ -111,6 +118,12 @@ export class MassLosses {
     this.#changed.add(level);
     level.departed += departed;
     if (count + copies > 0) level.versions.set(keyText, count);
+  }
+
+  /** Returns how many more copies of a name there are here than the site exports. */
+  surplusOf(site: string, name: string): number {
+    const level = this.#levels.get(site)?.get(name);
+    return level === undefined ? 0 : sumOf(level.copies.values()) - sumOf(level.versions.values());
   }
 
   /** Yields the sites that had instances or copies of a service when it was last planned. */
@@ -188,8 +201,16 @@ export class MassLosses {
     gone.set(copyId, { atMs: this.#clock.monotonicMs(), name: withoutVersion(keyText) });
   }
 
-  /** Returns the losses of a site: what is missing now, together with what was removed within the window. */
-  of(site: string, absent: readonly MissingCopyRef[], windowMs: number): Losses {
+  /**
+   * Returns the losses of a site: what is missing now, together with what was removed within the window. `unreplaced` has,
+   * by name, how many are lost at least (replacements.ts).
+   */
+  of(
+    site: string,
+    absent: readonly MissingCopyRef[],
+    windowMs: number,
+    unreplaced?: ReadonlyMap<string, number>,
+  ): Losses {
     const nowMs = this.#clock.monotonicMs();
     const gone = this.#removed.get(site) ?? new Map<string, never>();
     for (const [copyId, { atMs }] of gone) if (atMs < nowMs - windowMs) gone.delete(copyId);
@@ -206,20 +227,26 @@ export class MassLosses {
       gone.delete(copyId);
       add(withoutVersion(keyText), since.get(copyId) ?? nowMs);
     }
-    const lost = new Map<string, number>();
+    const lost = new Map(unreplaced);
     // Without an instance left, nothing has replaced them, even if their rise was never counted.
     for (const [name, { count }] of missing) {
       const level = this.#levels.get(site)?.get(name);
       if ((level?.pending ?? level?.last) === 0) lost.set(name, count);
     }
     for (const { name } of gone.values()) add(name, nowMs);
+    const removed = Map.groupBy(gone.values(), ({ name }) => name);
+    let doubled = 0;
     for (const [name, { count, sinceMs }] of missing) {
       const fall = Math.min(count, this.#fallOf(site, name, sinceMs, windowMs));
-      lost.set(name, Math.max(fall, lost.get(name) ?? 0));
+      const loss = Math.max(fall, lost.get(name) ?? 0);
+      lost.set(name, loss);
+      const surplus = this.surplusOf(site, name) + (removed.get(name)?.length ?? 0);
+      doubled += Math.max(0, Math.min(count, surplus) - loss);
     }
     return {
       total: sumOf(lost.values()),
       recent: gone.size,
+      doubled,
       isReplaced: (keyText) => (lost.get(withoutVersion(keyText)) ?? 0) === 0,
     };
   }
