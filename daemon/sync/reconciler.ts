@@ -21,7 +21,6 @@ import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
 import type { PortKeeper } from './routes/port-keeper.ts';
-import { isRouted } from './rules/routed-copy.ts';
 
 export interface ReconcilerOptions {
   readonly state: SyncState;
@@ -120,8 +119,8 @@ export class Reconciler {
         const jobKey = copyJobKey(keyText, id);
         const isHeld = held.holding(id) !== undefined;
         if (!isHeld && queue.isPending(jobKey)) wantedJobs.add(jobKey);
-        if (isHeld && isRouted(copy.instance) && writer.needsMark(copy))
-          enqueue(writer.mark(keyText, copy));
+        const stays = isHeld || !state.mayRemove(cause);
+        if (stays && writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
       } else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
     }
     for (const lost of state.lost.of(keyText)) {
@@ -166,7 +165,9 @@ export class Reconciler {
     const { state, held } = this.#options;
     const { stamp, instance } = copy;
     const { originCluster: site } = stamp;
-    const source = state.peers.originOf(site)?.service(stamp.originService);
+    const peer = state.peers.originOf(site);
+    if (peer?.isExpelled === true) return undefined;
+    const source = peer?.service(stamp.originService);
     if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
     if (source?.instances.has(stamp.originInstance) === true) {
       // The present content has to wait for the end of a pause.

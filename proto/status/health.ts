@@ -34,6 +34,7 @@ export const healthTable = {
   'peer-too-large': 'error',
   'peer-paused': 'info',
   'peer-quarantined': 'info',
+  'peer-marked': 'info',
   'paused-there': 'info',
   'refused-there': 'warning',
   'export-unread': 'warning',

@@ -155,6 +155,7 @@ export function chooseAction({ code, subject, severity, text }: Condition): Acti
     case 'peer-origin-unknown':
     case 'peer-too-large':
     case 'peer-quarantined':
+    case 'peer-marked':
     case 'refused-there':
     case 'backlog-there':
     case 'link-between':

@@ -43,6 +43,9 @@ export function peerConditions(
     found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
   }
   if (peer.quarantined === true) found.push(condition('peer-quarantined', { subject }));
+  else if (peer.marked !== undefined) {
+    found.push(condition('peer-marked', { subject, values: { count: peer.marked } }));
+  }
   if (peer.unreachable !== undefined && peer.unreachable > 0) {
     found.push(condition('unreachable-copies', { subject, values: { count: peer.unreachable } }));
   }

@@ -4,6 +4,7 @@
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Reason } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
+import type { Instance, Service } from '../../model/service.ts';
 import { stampKeys } from '../../model/stamp.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -11,6 +12,7 @@ import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts
 import type { LostCopy } from '../local/lost-copies.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { isInQuarantine } from '../plan/copy-policy.ts';
 import { isFromSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
 import type { RemovalCause } from '../plan/guard.ts';
 import { awaitsReplacement } from '../plan/make-before-break.ts';
@@ -18,6 +20,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Router } from '../routes/router.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
+import { isRouted } from '../rules/routed-copy.ts';
 import { isReplaced } from './replaced.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { WriteEvent } from './write-event.ts';
@@ -62,10 +65,15 @@ export class Writer {
   readonly #options: WriterOptions;
   /** By service key: since when an unwanted copy has been waiting for its replacements. */
   readonly #replacementWaits = new Map<string, number>();
+  /** The ids of copies that were up until their policy marked them. A held copy has no record that would bring it back. */
+  readonly #quarantined = new Set<string>();
 
   constructor(options: WriterOptions) {
     this.services = new ServiceWriter(options);
     this.#options = options;
+    this.onWrite(({ type, ref }) => {
+      if (type !== 'restored') this.#quarantined.delete(ref.instanceId);
+    });
   }
 
   /**
@@ -141,18 +149,27 @@ export class Writer {
     };
   }
 
-  /** Whether a copy is still up, although a person has taken those of its site out of service, or its route is broken. */
   needsMark(copy: LocalCopy): boolean {
+    const { service } = this.#options.state.view.byId(copy.instance.serviceId) ?? {};
+    return service !== undefined && this.#statusFor(copy, service) !== copy.instance.status;
+  }
+
+  /** A copy is taken out of service by a person, by its absence policy, or because its route is broken. */
+  #statusFor(copy: LocalCopy, service: Service): Instance['status'] {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
     const peer = state.peers.originOf(stamp.originCluster);
-    if (instance.status !== 'UP' || peer === undefined) return false;
-    if (!peer.isQuarantined && !router.isBroken(copy, peer)) return false;
+    const wasUp = instance.status === 'UP' || this.#quarantined.has(instance.instanceId);
+    if (!wasUp || peer === undefined) return instance.status;
+    const isOut =
+      peer.isQuarantined || router.isBroken(copy, peer) || isInQuarantine(state, copy, service);
     // A registry may know no other status.
-    return driver.normalise({ ...instance, status: 'OUTOFSERVICE' }).status !== 'UP';
+    if (isOut) return driver.normalise({ ...instance, status: 'OUTOFSERVICE' }).status;
+    // Only a record shows whether a route works again.
+    return peer.position === undefined || isRouted(instance) ? instance.status : 'UP';
   }
 
-  /** Marks a copy as out of service without the record of its instance, which is not kept across a restart. */
+  /** Changes the status of a copy without the record of its instance, which is not kept across a restart. */
   mark(keyText: string, planned: LocalCopy): WriteJob {
     const { driver, state, role, dirty } = this.#options;
     const { instanceId, serviceId } = planned.instance;
@@ -169,7 +186,9 @@ export class Writer {
         const copy = state.view.copy(planned.instance);
         if (service === undefined || copy === undefined || !this.needsMark(copy)) return undefined;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
-        const instance = driver.normalise({ ...copy.instance, status: 'OUTOFSERVICE', properties });
+        const status = this.#statusFor(copy, service) === 'UP' ? 'UP' : 'OUTOFSERVICE';
+        if (isInQuarantine(state, copy, service)) this.#quarantined.add(instanceId);
+        const instance = driver.normalise({ ...copy.instance, status, properties });
         const result = await driver.putInstance(service, instance, signal);
         if (!result.ok) {
           this.#noteFailure(result.failure, serviceId, keyText);
@@ -253,6 +272,8 @@ export class Writer {
     const local = view.byId(instance.serviceId);
     if (local?.copies.get(instance.instanceId) === undefined) return undefined;
     if (!state.mayRemove(cause)) return undefined;
+    // A successor of this process has written the copy, so it hears the site that is silent here.
+    if (cause.kind === 'expired' && stamp.epoch > this.#options.role.epoch) return undefined;
     // Since the job was queued, the removal may have been held, or another replica may have led.
     const isGuarded = cause.kind === 'absence' || cause.kind === 'expired';
     if (isGuarded && !held.mayRemove(instance.instanceId)) return undefined;

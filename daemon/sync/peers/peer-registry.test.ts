@@ -64,3 +64,28 @@ it('stores when a quiet stream ended, and shows when its last heartbeat arrived'
   expect(peer.lastHeardMs).toBe(receivedAtMs);
   expect(saved.get('peer-heard/far')).toBe(String(clock.nowMs()));
 });
+
+it('does not count a site as silent for longer than it was, after a crash just before the next save', () => {
+  const clock = new VirtualClock();
+  const saved = new Map<string, string>();
+  const store = {
+    ...nullStore,
+    putState: (key: string, value: string) => void saved.set(key, value),
+  };
+  const observer = {
+    serviceChanged: () => undefined,
+    peerChanged: () => undefined,
+    reportTo: () => undefined,
+  };
+  const first = new PeerRegistry(store, localOverrides(nullStore), clock, observer);
+  for (let beat = 0; beat < 3; beat += 1) {
+    first.get('b').setStreamState('connected', '');
+    first.saveLastHeard();
+    clock.advance(4_900);
+  }
+  first.get('b').setStreamState('connected', '');
+  clock.advance(60_000);
+  const second = new PeerRegistry(store, localOverrides(nullStore), clock, observer);
+  second.load(saved);
+  expect(second.get('b').silentForMs).toBeLessThanOrEqual(60_000);
+});

@@ -15,8 +15,10 @@ const {
   quarantined: quarantinedPrefix,
 } = overrideKeys;
 
-/** How often the last contact is stored. After a restart, we assume that it was this much later. */
+/** How often the last contact is stored. */
 const saveIntervalMs = 10_000;
+/** How much later than the stored one the last contact may have been: `saveLastHeard` runs only every 5 s. */
+const unsavedMs = saveIntervalMs + 5_000;
 /** With a higher value, a large pool is stored less often, but a grace that began during our absence lasts longer. */
 const heartbeatsAhead = 3;
 
@@ -31,6 +33,7 @@ export class PeerRegistry {
   readonly pauses: Pauses;
   readonly #retired = new Set<string>();
   readonly #quarantined = new Set<string>();
+  #expelled: ReadonlySet<string> = new Set();
   #withdrawn = false;
   #renames: ReadonlyMap<string, string> = new Map();
 
@@ -127,11 +130,12 @@ export class PeerRegistry {
       const savedMs = this.#heard.get(site);
       // The peer may have been heard from since then, and that must not shorten its grace.
       const heardMs =
-        savedMs === undefined ? undefined : Math.min(this.#clock.nowMs(), savedMs + saveIntervalMs);
+        savedMs === undefined ? undefined : Math.min(this.#clock.nowMs(), savedMs + unsavedMs);
       const awayUntilMs = this.#away.get(site);
       peer = new PeerState(site, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(site);
       peer.isQuarantined = this.#quarantined.has(site);
+      peer.isExpelled = this.#expelled.has(site);
       this.#peers.set(site, peer);
     }
     return peer;
@@ -152,6 +156,16 @@ export class PeerRegistry {
       this.#heard.set(site, heardMs + aheadMs);
       this.#store.putState(heardPrefix + site, String(heardMs + aheadMs));
     }
+  }
+
+  /** Returns the peers for which that is a change. */
+  setExpelled(sites: readonly string[]): readonly PeerState[] {
+    this.#expelled = new Set(sites);
+    const changed = [...this.#peers.values()].filter(
+      ({ cluster, isExpelled }) => isExpelled !== this.#expelled.has(cluster),
+    );
+    for (const peer of changed) peer.isExpelled = !peer.isExpelled;
+    return changed;
   }
 
   /** Returns whether that is a change. */

@@ -42,7 +42,7 @@ export interface PeerObserver {
 }
 
 /** The most by which the stored time of the last contact is too late (peer-registry.ts). */
-const storedAheadMs = 130_000;
+const storedAheadMs = 135_000;
 
 export class PeerState implements ImportSink {
   readonly cluster: string;
@@ -50,6 +50,8 @@ export class PeerState implements ImportSink {
   closed: 'retired' | 'withdrawn' | undefined;
   /** See `Silence`. */
   isQuarantined = false;
+  /** Its last records stay, but add no copy: nobody would ever report that their instances have left. */
+  isExpelled = false;
   /** Whether no earlier process has heard this site. */
   readonly isNew: boolean;
   /** When its last stream began, by the wall clock. For a stream of an earlier process, a time before its end. */

@@ -45,6 +45,7 @@ export class DesiredState extends Contributions {
   readonly #fallbacks: Fallbacks;
   readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
   readonly #routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
+  readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
@@ -60,6 +61,7 @@ export class DesiredState extends Contributions {
         copies?.get(this.#copies.knownId(contribution, source)),
       );
     };
+    this.#view = options.view;
     this.#moves = options.moves;
   }
 
@@ -67,7 +69,7 @@ export class DesiredState extends Contributions {
   *copyIds(keyText: string): Iterable<string> {
     for (const contribution of this.withAliases(keyText)) {
       const { peer, source, verdict } = contribution;
-      if (!verdict.included || peer.isClosed) continue;
+      if (!verdict.included || peer.isClosed || peer.isExpelled) continue;
       for (const instance of source.instances.values()) {
         if (!instance.unproven) yield this.#copies.knownId(contribution, instance);
       }
@@ -120,6 +122,7 @@ export class DesiredState extends Contributions {
   ): void {
     const { peer, source, verdict } = contribution;
     if (peer.isClosed) return;
+    const copies = this.#view.byKey(contribution.keyText)?.copies;
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
     for (const instance of source.instances.values()) {
@@ -137,6 +140,8 @@ export class DesiredState extends Contributions {
       else if (phase.phase === 'expired') {
         const { cluster } = peer;
         out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
+      } else if (peer.isExpelled && copies?.has(copyId) !== true) {
+        out('expired', because('origin-expelled', { cluster: peer.cluster }));
       } else if (enough !== undefined) {
         out('import-rule', because('reserve', { natives: enough, rule: verdict.ruleName }));
       } else if (route?.leftOut !== undefined) out(route.leftOut.code, route.leftOut.reason);

@@ -5,8 +5,9 @@ import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle, addressText } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
-import { absencePhase, longestOf, startGraceMs } from '../rules/absence.ts';
+import { absencePhase, startGraceMs } from '../rules/absence.ts';
 import { copyIdOf, endpointKeys } from '../rules/copy.ts';
+import { policyOf } from './copy-policy.ts';
 import { isConfirmed, type Contribution, type DesiredService, type LeftOut } from './desired.ts';
 import type { DesiredState } from './desired-state.ts';
 import {
@@ -54,9 +55,7 @@ export function findRemovalCause(
   if (live && contribution && excluded === undefined && isAlias(copy.instance)) {
     return aliasCause(copy, local, contribution, { state, desiredState });
   }
-  const policy =
-    contribution?.verdict.absence ??
-    longestOf(desiredState.rules.policiesOf(local.service, originCluster), peer);
+  const policy = policyOf(copy, local.service, peer, desiredState);
   const absence = absencePhase(policy, peer).phase;
   const key = instanceRecordKey({ serviceId: originService, instanceId: originInstance });
   const wasHeard = peer.lastHeardMs !== undefined;

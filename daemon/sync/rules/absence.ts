@@ -13,6 +13,8 @@ export interface Silence {
   readonly silentForMs: number;
   /** How long this process has been listening. */
   readonly listeningForMs: number;
+  /** False until it has connected to this process. */
+  readonly heardHere?: boolean;
   /** A person has taken its copies out of service. The countdown stays that of the policy. */
   readonly isQuarantined?: boolean;
 }
@@ -56,12 +58,20 @@ function phaseByPolicy(policy: AbsencePolicy, silence: Silence): AbsencePhase {
     case 'grace':
       return connecting(policy.seconds * 1000, silence);
     case 'quarantine': {
-      const marked = hasLeft || silence.silentForMs >= reconnectMs ? 'quarantined' : 'kept';
+      const marked = isQuarantinedBy(policy, silence) ? 'quarantined' : 'kept';
       if (policy.seconds === 0) return { phase: marked, remainingMs: undefined };
       const rest = connecting(policy.seconds * 1000, silence);
       return rest.phase === 'kept' ? { phase: marked, remainingMs: rest.remainingMs } : rest;
     }
   }
+}
+
+/** Whether `policy` takes the copies of a peer that is not connected out of service, also those that outlast its time. */
+export function isQuarantinedBy(policy: AbsencePolicy, silence: Silence): boolean {
+  if (policy.kind !== 'quarantine' || silence.silentForMs < 0) return false;
+  if (silence.streamState === 'left') return true;
+  const mayBeConnecting = silence.heardHere === false && silence.listeningForMs < startGraceMs;
+  return silence.silentForMs >= reconnectMs && !mayBeConnecting;
 }
 
 /** Returns the first of these policies that still keeps the copies of a silent peer, if one does. */

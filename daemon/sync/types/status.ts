@@ -87,6 +87,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly exportPaused?: true | undefined;
   /** Set while a person has taken its copies out of service. */
   readonly quarantined?: true | undefined;
+  /** How many of its copies are out of service under their absence policy. */
+  readonly marked?: number | undefined;
   /** Milliseconds since 1970; missing if it is not paused, or the time is not known. */
   readonly pausedSinceMs?: number | undefined;
   /** When the pause ends by itself; missing if it lasts until somebody resumes. */

@@ -2,6 +2,7 @@
 
 import type { ComparedView } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
+import type { AbsencePolicy } from '../../model/rules.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { withoutVersion, type Instance, type ServiceKey } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -16,7 +17,8 @@ import type { ServicePlan, Unwanted } from '../plan/plan.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
-import { absencePhase } from '../rules/absence.ts';
+import { isInQuarantine, policyOf } from '../plan/copy-policy.ts';
+import { absencePhase, type Silence } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import type { InstanceFilter, InstanceRow, KnownService, Probe, ServiceRow } from '../types.ts';
 import { keyOf } from './plan-view.ts';
@@ -223,7 +225,8 @@ export class WantedRow implements InstanceRow {
     return this.#actual === undefined ? undefined : leaseUntilMs(this.#sources, this.#actual);
   }
   get expiresAtMs(): number | undefined {
-    return expiresAtMs(this.#sources, this.#wanted);
+    const { verdict, peer } = this.#wanted.contribution;
+    return expiresAtMs(this.#sources, verdict.absence, peer);
   }
   get sinceMs(): number {
     return seenSinceMs(this.#wanted.source);
@@ -262,7 +265,12 @@ export function unwantedRow(
     cause.kind === 'decision' ||
     sources.held.isApproved(copy.instance.instanceId);
   const isKept = held?.decision === 'keep';
-  const rowState = held !== undefined ? 'held' : proven ? 'pending' : 'kept';
+  const { state } = sources;
+  const peer = state.peers.originOf(copy.stamp.originCluster);
+  const isOut = peer?.isQuarantined === true || isInQuarantine(state, copy, local.service);
+  const staying = isOut && copy.instance.status !== 'UP' ? 'quarantined' : 'kept';
+  const rowState = held !== undefined ? 'held' : proven ? 'pending' : staying;
+  const countsDown = peer?.lastHeardMs !== undefined && rowState === staying;
   return {
     key: local.service,
     instance: copy.instance,
@@ -273,7 +281,9 @@ export function unwantedRow(
     stateReason: isKept ? because('person-keeps') : (held?.reason ?? cause.reason),
     probe: sources.reachability.formerProbeOf(copy.instance),
     leaseUntilMs: leaseUntilMs(sources, copy),
-    expiresAtMs: undefined,
+    expiresAtMs: countsDown
+      ? expiresAtMs(sources, policyOf(copy, local.service, peer, state.desired), peer)
+      : undefined,
     sinceMs: held?.heldSinceMs ?? sources.clock.nowMs(),
   };
 }
@@ -287,8 +297,12 @@ function leaseUntilMs(sources: RowSources, { instance }: LocalCopy): number | un
   return Math.round(sources.clock.nowMs() + endMs - sources.clock.monotonicMs());
 }
 
-function expiresAtMs(sources: RowSources, { contribution }: DesiredInstance): number | undefined {
-  const phase = absencePhase(contribution.verdict.absence, contribution.peer);
+function expiresAtMs(
+  sources: RowSources,
+  policy: AbsencePolicy,
+  peer: Silence,
+): number | undefined {
+  const phase = absencePhase(policy, peer);
   if (phase.phase !== 'kept' && phase.phase !== 'quarantined') return undefined;
   if (phase.remainingMs === undefined) return undefined;
   return Math.round(sources.clock.nowMs() + phase.remainingMs);

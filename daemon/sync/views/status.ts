@@ -2,6 +2,7 @@
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
 import type { AwaitedGrant } from '../../model/move.ts';
+import { isAlias } from '../../model/stamp.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Store } from '../../store/ports.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -17,6 +18,7 @@ import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Objectives } from '../measure/objectives.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import { isInQuarantine, policyOf } from '../plan/copy-policy.ts';
 import type { Merges } from '../plan/merges.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
@@ -182,6 +184,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     paused: pause !== undefined,
     exportPaused: sources.log.isPausedFor(cluster) || undefined,
     quarantined: peer.isQuarantined || undefined,
+    marked: countMarked(sources.state, peer) || undefined,
     pausedSinceMs: pause?.sinceMs,
     pausedUntilMs: pause?.untilMs,
     suspendedPause:
@@ -201,16 +204,44 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   };
 }
 
+/** Yields the copies of a peer by their service at its site, which decides about the policy. */
+function* copiesByService({ view }: SyncState, { cluster }: PeerState) {
+  for (const keyText of view.keysWithCopiesOf(cluster)) {
+    const local = view.byKey(keyText);
+    if (local === undefined) continue;
+    const own = [...local.copies.values()].filter(
+      ({ stamp, instance }) => stamp.originCluster === cluster && !isAlias(instance),
+    );
+    for (const [first, ...others] of Map.groupBy(
+      own,
+      ({ stamp }) => stamp.originService,
+    ).values()) {
+      if (first !== undefined)
+        yield { service: local.service, copies: [first, ...others] as const };
+    }
+  }
+}
+
+function countMarked(state: SyncState, peer: PeerState): number {
+  const mayMark = state.rules.policies.some(({ kind }) => kind === 'quarantine');
+  if (!mayMark || peer.streamState === 'connected') return 0;
+  let marked = 0;
+  for (const { service, copies } of copiesByService(state, peer)) {
+    if (!isInQuarantine(state, copies[0], service)) continue;
+    marked += copies.filter(({ instance }) => instance.status !== 'UP').length;
+  }
+  return marked;
+}
+
 /** Returns when the first copies of a silent peer will be removed, by the policies of its services. */
 function earliestExpiry({ state, clock }: StatusSources, peer: PeerState): number | undefined {
-  if (peer.streamState === 'connected') return undefined;
+  const isEndless = state.rules.policies.every(({ kind }) => kind === 'keep');
+  if (isEndless || peer.streamState === 'connected') return undefined;
   const policies = new Set(
-    [...peer.services()].flatMap((source) => {
-      const contribution = state.desired.contributionOf(source);
-      return contribution === undefined ? [] : [contribution.verdict.absence];
-    }),
+    Array.from(copiesByService(state, peer), ({ service, copies: [first] }) =>
+      policyOf(first, service, peer, state.desired),
+    ),
   );
-  if (policies.size === 0) for (const policy of state.rules.policies) policies.add(policy);
   let earliestMs: number | undefined;
   for (const policy of policies) {
     const phase = absencePhase(policy, peer);

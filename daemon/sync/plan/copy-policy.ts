@@ -1,0 +1,35 @@
+// The absence policy of a copy in the registry. It needs no record of the copy's site, because a restart loses those.
+
+import type { AbsencePolicy } from '../../model/rules.ts';
+import type { Service } from '../../model/service.ts';
+import type { LocalCopy } from '../local/local-view.ts';
+import type { PeerState } from '../peers/peer-state.ts';
+import { isQuarantinedBy, longestOf } from '../rules/absence.ts';
+import type { DesiredState } from './desired-state.ts';
+import type { SyncState } from './state.ts';
+
+export function policyOf(
+  { stamp }: LocalCopy,
+  service: Service,
+  peer: PeerState,
+  desired: DesiredState,
+): AbsencePolicy {
+  const source = peer.service(stamp.originService);
+  const contribution = source && desired.contributionOf(source);
+  return (
+    contribution?.verdict.absence ??
+    longestOf(desired.rules.policiesOf(service, peer.cluster), peer)
+  );
+}
+
+/** Whether its policy takes a copy out of service now. */
+export function isInQuarantine(
+  { peers, desired }: SyncState,
+  copy: LocalCopy,
+  service: Service,
+): boolean {
+  const peer = peers.originOf(copy.stamp.originCluster);
+  // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
+  if (peer?.lastHeardMs === undefined || peer.streamState === 'connected') return false;
+  return isQuarantinedBy(policyOf(copy, service, peer, desired), peer);
+}
