@@ -41,7 +41,7 @@ export interface DaemonRun {
 export async function runDaemon(run: DaemonRun): Promise<number> {
   let present: OneRun = run;
   let before: DaemonRun | undefined;
-  for (;;) {
+  while (!run.interrupt.aborted) {
     if (await switchSiteIfDue(run.input, present.config.dataDir)) {
       const loaded = loadChecked(run.input);
       present = { ...run, loaded, config: configOf(loaded) };
@@ -61,6 +61,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
       before = undefined;
     }
   }
+  return exitCodes.ok;
 }
 
 interface OneRun extends DaemonRun {
@@ -127,7 +128,6 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   const starting = syncer.start();
   const addresses = await Promise.race([starting, aborted(interrupt)]);
   if (typeof addresses === 'string') {
-    // Do not wait for a start that hangs.
     starting.catch((error: unknown) => logger.debug({ error: String(error) }, 'start interrupted'));
     await endSoon(syncer, logger);
     return exitCodes.ok;

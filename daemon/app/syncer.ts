@@ -13,6 +13,7 @@ import type { ReplicaEngine } from '../sync/engine.ts';
 import { exportedTools } from '../sync/views/tool-subjects.ts';
 import { shareWithFirst } from './move/shared-decisions.ts';
 import { runningSyncer } from './running-syncer.ts';
+import { Shutdown } from './shutdown.ts';
 import { startApi } from './start-api.ts';
 import type { ExitReason, StartContext, SyncerDependencies } from './start-context.ts';
 import {
@@ -31,7 +32,7 @@ export interface Syncer {
    * registry or a peer that is absent is no error.
    */
   start(): Promise<SyncerAddresses>;
-  /** Stops gracefully: drains the write queue, leaves the pool, removes nothing from the registry. */
+  /** Stops gracefully: drains the write queue, leaves the pool, removes nothing from the registry. A running `start` rejects. */
   stop(): Promise<void>;
   /** Applies new rules at once. */
   setRules(rules: Rules, limits: GuardLimits): void;
@@ -62,7 +63,11 @@ const drainMs = 5_000;
 
 function followExpulsions(directory: Directory, engine: ReplicaEngine): void {
   const update = (): void =>
-    engine.setExpelled([...directory.admissions()].flatMap(([site, { state }]) => (state === 'expelled' ? site : [])));
+    engine.setExpelled(
+      [...directory.admissions()].flatMap(([site, { state }]) =>
+        state === 'expelled' ? site : [],
+      ),
+    );
   directory.onAdmissions(update);
   update();
 }
@@ -70,7 +75,7 @@ function followExpulsions(directory: Directory, engine: ReplicaEngine): void {
 /** Returns a syncer, not started. */
 export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   const { logger } = deps;
-  const stopSteps: { readonly name: string; readonly run: () => void | Promise<void> }[] = [];
+  const shutdown = new Shutdown(deps.clock, logger);
   const exit = Promise.withResolvers<ExitReason>();
   let exitReason: ExitReason | undefined;
   const context: StartContext = {
@@ -78,7 +83,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     config,
     random: systemRandom,
     loggerOf: (part) => logger.child({ part }),
-    onStop: (name, run) => stopSteps.push({ name, run }),
+    onStop: (name, run) => shutdown.add(name, run),
     requestExit(reason) {
       exitReason ??= reason;
       exit.resolve(reason);
@@ -86,11 +91,13 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   };
   let engine: ReplicaEngine | undefined;
 
-  const start = async (): Promise<SyncerAddresses> => {
+  const start = async (signal: AbortSignal): Promise<SyncerAddresses> => {
     const startedMs = context.clock.nowMs();
     const site = await openSite(context);
     context.onStop('gateway', () => site.gateway?.stop(exitReason === 'restart'));
+    signal.throwIfAborted();
     const stores = await openStores(context, site);
+    signal.throwIfAborted();
     const sync = createSync(context, site, stores.coordinator);
     engine = sync.engine;
     engine.setMove(moveOf(config.move));
@@ -98,10 +105,14 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const isRestored = (site.restored?.().atMs ?? 0) >= startedMs;
     await sync.engine.start(isRestored);
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
+    signal.throwIfAborted();
     await shareWithFirst(context, stores.coordinator);
+    signal.throwIfAborted();
 
     const withReplication = await startReplication(context, { site, ...stores, ...sync });
+    signal.throwIfAborted();
     const withGossip = await startGossip(context, withReplication);
+    signal.throwIfAborted();
     const mesh = startMembership(context, withGossip);
     const replicas = startCoordinator(context, mesh);
     const admin = startPoolAdmin(context, mesh);
@@ -123,6 +134,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
           .then(() => guide.stop())
           .then(() => mesh.leave(forMs)),
     });
+    signal.throwIfAborted();
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
     sync.dialScope.started(runningSyncer(context, mesh, ports));
     context.onStop('calls', stopCalls);
@@ -136,27 +148,16 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     };
   };
 
-  const stop = async (): Promise<void> => {
-    for (const { name, run } of stopSteps.splice(0).reverse()) {
-      try {
-        await run();
-      } catch (error) {
-        logger.error({ error: String(error) }, `stopping: ${name} failed`);
-      }
-    }
-  };
-
   return {
     exitRequested: exit.promise,
     async start() {
       try {
-        return await start();
+        return await shutdown.start(start);
       } catch (error) {
-        await stop();
         throw asSyncerError(error);
       }
     },
-    stop,
+    stop: () => shutdown.stop(),
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),
