@@ -133,17 +133,19 @@ class Pool {
     this.history.push(`${kind} ${one?.name ?? ''}`);
     if (one === undefined) return stopped === undefined ? undefined : this.start(stopped);
     if (kind < 4) one.serf.userEvent(`e${this.#events++}`, Buffer.from('x'), false);
-    else if (kind === 4 && running.length > 2) {
+    else if (kind === 4 && running.length > 1) {
       const { serf } = one;
       (one as Process).serf = undefined;
       await serf.shutdown();
-    } else if (kind === 5 && running.length > 2) {
+    } else if (kind === 5 && running.length > 1) {
       const { serf } = one;
       (one as Process).serf = undefined;
       void serf.leave();
     } else if (kind === 6 && stopped !== undefined) {
       // A process that is still leaving holds its address.
-      await this.start(stopped).catch(() => (stopped.serf = undefined));
+      await this.start(stopped).catch((error: unknown) => {
+        if (!String(error).includes('is in use')) throw error;
+      });
     } else if (kind === 7) this.#partition();
     else if (kind === 8) {
       const loss = this.random.next() * 0.2;

@@ -23,8 +23,8 @@ export class Application {
   readonly service: Service;
   serviceId = '';
   alive = false;
-  /** When it last had to register, because the registry did not know it. */
-  registeredMs = Number.NEGATIVE_INFINITY;
+  /** When it first registered after its last start. `Infinity` until then. */
+  firstRegisteredMs = Infinity;
   readonly #clock: Clock;
   readonly #registry: ModelRegistry;
   #version = 0;
@@ -43,6 +43,7 @@ export class Application {
   start(): void {
     if (this.alive) return;
     this.alive = true;
+    this.firstRegisteredMs = this.#known ? this.#clock.monotonicMs() : Infinity;
     this.#beat();
   }
   /**
@@ -97,7 +98,7 @@ export class Application {
 
   #register(): void {
     this.serviceId = this.#registry.putService(this.service);
-    if (!this.#known) this.registeredMs = this.#clock.monotonicMs();
+    this.firstRegisteredMs = Math.min(this.firstRegisteredMs, this.#clock.monotonicMs());
     this.#registry.register(this.serviceId, this.content);
   }
 

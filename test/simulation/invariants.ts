@@ -5,7 +5,7 @@ import { stampKeys } from '../../daemon/model/stamp.ts';
 import type { Application } from './application.ts';
 import type { Site, WorldState } from './world-state.ts';
 
-/** An instance may register again while its tombstone is on the way. */
+/** An instance that has ended may start again while its tombstone is on the way. */
 const crossingMs = 6000;
 
 /** Returns the application that this is a copy of. An id is only used again after its application has ended. */
@@ -26,12 +26,12 @@ export function removalViolation(
   const app = originOf(world, copy);
   if (app === undefined) return `${site.name} held a copy of nothing: ${copy.instanceId}`;
   const nowMs = world.clock.monotonicMs();
-  if (!app.alive || nowMs - app.registeredMs < crossingMs) return undefined;
+  if (!app.alive || nowMs - app.firstRegisteredMs < crossingMs) return undefined;
   const heardMs = world.links.get(`${siteName}>${site.name}`)?.heardMs ?? nowMs;
   // A frozen syncer hears nobody, which says nothing about them.
   const { frozenMs, awakeMs } = site.clock;
   const suspendedMs = Math.max(0, awakeMs - Math.max(frozenMs, heardMs));
-  if (nowMs - heardMs - suspendedMs >= (world.story.graceSeconds - 11) * 1000) return undefined;
+  if (nowMs - heardMs - suspendedMs >= world.story.graceSeconds * 1000) return undefined;
   const rival = world.apps.find(
     (each) => each !== app && each.endpoint === app.endpoint && mayBeSeen(world, each),
   );

@@ -2,7 +2,7 @@
 // registries must be in sync after the faults.
 
 import { describe, expect, it } from 'vitest';
-import { shrink, storyText, generateStory, type Story } from './story.ts';
+import { shrink, storyText, generateStory, type Step, type Story } from './story.ts';
 import { World } from './world.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
@@ -36,6 +36,28 @@ describe('simulation', () => {
     },
     600_000 + 3000 * seeds,
   );
+
+  it.each<[string, number, Step[]]>([
+    [
+      'a syncer restarts again while it waits after a reboot',
+      600,
+      [
+        { atMs: 30_600, site: 0, kind: 'reboot', forMs: 500 },
+        { atMs: 32_200, site: 0, kind: 'daemon-kill', forMs: 500, wipe: false },
+      ],
+    ],
+    [
+      'a replaced process does not hear a site that is back',
+      75,
+      [
+        { atMs: 13_700, site: 0, kind: 'reboot', forMs: 85_000 },
+        { atMs: 90_000, site: 2, kind: 'daemon-replace', app: 334 },
+      ],
+    ],
+  ])('keeps the invariants if %s', async (_name, graceSeconds, steps) => {
+    const story = { seed: 910_097, sites: 3, apps: 1, graceSeconds, guarded: false, steps };
+    expect(await violationsOf(story)).toEqual([]);
+  });
 
   it('replays a story exactly', async () => {
     const first = await new World(generateStory(7)).live();

@@ -89,6 +89,12 @@ export class World implements WorldState {
       await this.clock.advanceAsync(2500);
       // A person approves what is held. If any of it were alive, that would count as a violation.
       for (const { engine } of this.sites) await engine?.approve({ all: true });
+      // A registry that stays empty is only believed when a person says so.
+      for (const { engine, registry, index } of this.sites) {
+        const isUnused = !this.apps.some(({ site, alive }) => alive && site === index);
+        if (!isUnused || registry.services.size > 0) continue;
+        void engine?.stopWaiting().catch((error: unknown) => this.violations.push(String(error)));
+      }
       differences = differencesIn(this);
       calm = differences.length === 0 ? calm + 1 : 0;
       if (this.clock.monotonicMs() - fromMs > settleLimitMs) break;

@@ -127,7 +127,8 @@ export class World {
   #reachable(left: SimulatedMember, right: SimulatedMember): boolean {
     if (left.isPaused || right.isPaused) return false;
     const { network } = this;
-    if (network.pathLoss.size > 0) return false;
+    const paths = [`${left.host}>${right.host}`, `${right.host}>${left.host}`];
+    if (paths.some((path) => network.pathLoss.has(path))) return false;
     return !network.isCut(left.host, right.host) && !network.isCut(right.host, left.host);
   }
 
