@@ -12,7 +12,7 @@ const root = path.join(import.meta.dirname, '../..');
 const breaks = [
   ['command resume', 'daemon/cli/commands/pause.ts', "name: 'resume'", "name: 'go-on'"],
   ['command pause --for <value>', 'daemon/cli/commands/pause.ts', '--for <', '--during <'],
-  ['command pause requires argument 1', 'daemon/cli/commands/pause.ts', '[cluster]', '<cluster>'],
+  ['command pause requires argument 1', 'daemon/cli/commands/pause.ts', '[site]', '<site>'],
   ['command pause exits 66', 'daemon/cli/commands/pause.ts', "['notFound']", '[]'],
   [
     'command lab --instances default 2',
