@@ -127,3 +127,23 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
   await sites.close();
   await expect.poll(() => gateways.filter(isGatewayRunning)).toEqual([]);
 });
+
+it('keeps the port and the consent when either site is renamed', async () => {
+  const { sites, importer, exporter } = await startPool();
+  const { url } = importer.registry;
+  await register(exporter.applications, 'orders', await listen(namedServer('orders')));
+  await sites.inSync();
+  await ask(importer, 'calls request shanghai --yes');
+  await expect.poll(() => ask(exporter, 'calls'), patiently).toContain('calls allow beijing');
+  await ask(exporter, 'calls allow beijing --yes');
+  const copy = await untilCopy(url, 'orders', 'UP');
+
+  await ask(exporter, 'rename east');
+  await expect.poll(() => ask(importer, 'why orders'), patiently).toMatch(`:${copy.port} → `);
+  await ask(importer, 'rename north');
+  await expect.poll(() => ask(importer, 'why orders'), patiently).toContain('east → ');
+  await expect.poll(() => call(copy), patiently).toBe('orders');
+
+  await ask(exporter, 'calls revoke north --yes');
+  await expect.poll(() => call(copy), patiently).toBe('ended');
+});
