@@ -1,6 +1,14 @@
 // The situations in which an operation can happen. A run counts the pairs of the two.
 
-import { hasReplicas, isEdge, isMember, isRunning, removesSoon, type Site } from './model/model.ts';
+import {
+  hasReplicas,
+  isEdge,
+  isMember,
+  isRunning,
+  presentName,
+  removesSoon,
+  type Site,
+} from './model/model.ts';
 import type { Place } from './operations/operation.ts';
 
 const another = ({ model, site }: Place, fits: (other: Site) => boolean): boolean =>
@@ -15,7 +23,8 @@ const situations: Readonly<Record<string, (place: Place) => boolean>> = {
   'at a leader': ({ site, machine }) => hasReplicas(site) && site.leader === machine.name,
   'at a follower': ({ site, machine }) => hasReplicas(site) && site.leader !== machine.name,
   'during a move': ({ site }) => site.movingTo !== undefined,
-  'after a move': ({ site }) => site.name !== site.id,
+  'after a move': ({ site }) => site.name !== presentName({ sites: [site] }, site.id),
+  'after a renaming': ({ site }) => Object.keys(site.renamed).length > 0,
   'after a restore': ({ site }) => site.wasRestored,
   'after a change of rules': ({ site }) => site.undo !== undefined,
   'during a pause': ({ site }) => site.decisions.some(({ paused }) => paused.length > 0),

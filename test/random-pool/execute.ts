@@ -197,7 +197,7 @@ export class Execution {
   #checkWrites(): void {
     const { registries, recorder, knownPorts } = this.#pool;
     this.#watch();
-    for (const { name, lab } of registries.values()) {
+    for (const { name, lab } of new Set(registries.values())) {
       const { entries } = lab.history(this.#checked.get(name));
       for (const entry of entries) {
         this.#checked.set(name, entry.seq);

@@ -46,7 +46,7 @@ const movedHub = (given: Case): Console | undefined =>
 
 const table: readonly Advice[] = [
   { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
-  { remedy: /“syncer (stop-waiting|config apply)”/ },
+  { remedy: /“syncer (stop-waiting|config apply|accept [\w-]+)”/ },
   {
     remedy: /“syncer (dismiss [\w/-]+)”/,
     applies: ({ found, condition }) =>
@@ -125,6 +125,7 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
   const { sites } = pool.model;
   sites.forEach(changeIdentity);
+  for (const one of sites) one.hasNewKey = true;
   site.machines[0]!.hasLostKey = false;
   for (const other of sites.filter((one) => one !== site)) {
     if (other.membership !== 'member') {
@@ -176,6 +177,7 @@ async function joinAgain({
   if (inviter === undefined) return;
   const there = pool.machine(inviter).syncer;
   changeIdentity(site);
+  if (inviting !== site) site.hasNewKey = true;
   if (inviting !== site && condition.remedy.includes('expel this site')) {
     await there.run(`expel ${registry} --yes`);
   }

@@ -8,6 +8,7 @@ import {
   isHealthy,
   isMember,
   isRunning,
+  presentName,
   registriesOf,
   siteOf,
   type Instance,
@@ -68,7 +69,11 @@ function unpermitted(
     const origin = siteOf(model, instance.site);
     // A replica that is out of reach learns of a decision late.
     const isKnown = [view.site, origin].every((one) => !hasReplicas(one) || isHealthy(one));
-    if (!answers.has(port) || !isKnown || callsOf(model, instance, registry).permitted !== 'no')
+    if (
+      !answers.has(port) ||
+      !isKnown ||
+      callsOf(model, instance, presentName(model, registry)).permitted !== 'no'
+    )
       return [];
     return [
       findingAt(view, 'call:unpermitted', `${describe(instance)} answers at ${port}`, origin),

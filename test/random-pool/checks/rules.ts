@@ -27,7 +27,8 @@ export function areRulesKept(
         list === 'exports' ? decided.allowed : decided.requested,
         service,
         name,
-        other,
+        // The rules keep the names with which they were written.
+        { ...other, renamed: {} },
       );
       const isShown = rule.via === 'pool' || rule.calls?.includes(name) === true;
       return rule.action === 'exclude' || consent !== (isShown ? 'no' : 'yes');

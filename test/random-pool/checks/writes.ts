@@ -6,7 +6,7 @@ import type { PastChange } from '../../support/checker/history.ts';
 import type { Finding } from '../history.ts';
 import { callsOf } from '../model/calls.ts';
 import { expectationOf, type Expectation } from '../model/expectation.ts';
-import type { Instance, Model } from '../model/model.ts';
+import { presentName, type Instance, type Model } from '../model/model.ts';
 import { registeredEndpoint } from '../pool/callers.ts';
 
 interface Allowance extends Pick<Expectation, 'barriers' | 'isRemovable'> {
@@ -76,7 +76,7 @@ export class WriteChecker {
     const instance = this.#instanceOf(change);
     return (
       change.cause === 'lease-ended' &&
-      instance?.registry === registry &&
+      instance?.registry === presentName(this.#model, registry) &&
       instance.state === 'running'
     );
   }
@@ -99,7 +99,7 @@ export class WriteChecker {
     instance: Instance,
     registry: string,
   ): string | undefined {
-    if (instance.registry === registry)
+    if (instance.registry === presentName(this.#model, registry))
       return cause === 'lease-ended' ? undefined : 'touched:instance';
     const { barriers, isRemovable, mayBeCalled } = this.#allowed.get(
       `${registry} ${instance.endpoint}`,
@@ -120,9 +120,10 @@ export function describe({ service, endpoint, registry }: Instance): string {
 
 function* expectations(model: Model): Iterable<readonly [string, Expectation & Allowance]> {
   for (const registry of model.sites.flatMap(({ names }) => names)) {
+    const name = presentName(model, registry);
     for (const instance of model.instances) {
-      const mayBeCalled = callsOf(model, instance, registry).requested !== 'no';
-      const expectation = expectationOf(model, instance, registry);
+      const mayBeCalled = callsOf(model, instance, name).requested !== 'no';
+      const expectation = expectationOf(model, instance, name);
       yield [`${registry} ${instance.endpoint}`, { ...expectation, mayBeCalled }];
     }
   }

@@ -1,6 +1,6 @@
 // Whether the copy of an instance is called through the pool, and whether those calls work.
 
-import { agreed, any, barriersBetween, names, opposite } from './expectation.ts';
+import { agreed, any, barriersBetween, granted, names, opposite } from './expectation.ts';
 import {
   isEdge,
   isMember,
@@ -36,7 +36,11 @@ export function callsOf(model: Model, instance: Instance, registry: string): Cal
   );
   const permitted = all(
     requested,
-    agreed(origin.decisions.map((one) => covers(one.allowed, service, registry, site))),
+    agreed(
+      origin.decisions.map((one) =>
+        granted(covers(one.allowed, service, registry, site), origin, site),
+      ),
+    ),
     opposite[any([barriers['export-rule'], barriers['import-rule'], barriers.membership])],
   );
   const isCurrent =

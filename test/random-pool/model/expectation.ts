@@ -3,6 +3,7 @@
 import {
   allSites,
   isMember,
+  presentName,
   registriesOf,
   relaysBetween,
   removesSoon,
@@ -57,10 +58,16 @@ export function expectationOf(model: Model, instance: Instance, registry: string
   };
 }
 
-/** What an operator has said about one name of a site may or may not hold for its other names. */
+/** What an operator has said about one name of a site holds after a renaming, and may hold after a move. */
 export function names(listed: readonly string[], name: string, named: Site): Answer {
-  if (listed.includes(name)) return 'yes';
+  if (listed.some((one) => presentName({ sites: [named] }, one) === name)) return 'yes';
   return named.names.some((other) => listed.includes(other)) ? 'maybe' : 'no';
+}
+
+/** What is granted to a name holds for a new key once an operator has agreed, which a recovery does and a restore undoes. */
+export function granted(byName: Answer, origin: Site, site: Site): Answer {
+  const mayWait = site.hasNewKey === true && (site.recent.outage ?? origin.recent.outage) === true;
+  return byName === 'yes' && mayWait ? 'maybe' : byName;
 }
 
 export function barriersBetween(
@@ -80,7 +87,8 @@ export function barriersBetween(
     if (rule === undefined) return 'no';
     if (origin === site) return 'maybe';
     if (rule.action === 'exclude') return 'yes';
-    if (rule.to !== undefined) return opposite[names(rule.to, registry, site)];
+    if (rule.to !== undefined)
+      return opposite[granted(names(rule.to, registry, site), origin, site)];
     return against(rule.except ?? [], registry, site);
   };
   const refuses = ({ imports }: Decisions): Answer => {

@@ -14,7 +14,7 @@ export interface Instance {
   readonly endpoint: string;
   readonly service: string;
   readonly site: string;
-  readonly registry: string;
+  registry: string;
   state: 'running' | 'deregistered' | 'crashed';
   status: 'UP' | 'DOWN';
   /** The sites to which the export has been paused ever since it registered. */
@@ -69,6 +69,10 @@ export interface Site {
   movingTo: string | undefined;
   /** All names that it has had. */
   readonly names: string[];
+  /** What `syncer rename` has made of former names. */
+  readonly renamed: Record<string, string>;
+  /** It has been admitted again under its name. */
+  hasNewKey?: boolean;
   /** For each service, the registry at which its new instances register. */
   readonly homes: Record<string, string>;
   readonly machines: Machine[];
@@ -139,6 +143,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     name: id,
     movingTo: undefined,
     names: [id],
+    renamed: {},
     homes: Object.fromEntries(services.map((service) => [service, id])),
     machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
     leader: id,
@@ -210,6 +215,13 @@ export function endFaults(site: Site): void {
   site.splitFrom = [];
 }
 
+/** Returns what a site or its registry is called after all renamings. */
+export function presentName({ sites }: Pick<Model, 'sites'>, name: string): string {
+  const next = sites.find(({ renamed }) => name in renamed)?.renamed[name];
+  return next === undefined ? name : presentName({ sites }, next);
+}
+
+export const nextName = ({ id, names }: Site): string => `${id}-${names.length + 1}`;
 export const replicaNames = (id: string): readonly string[] => [`${id}-b`, `${id}-c`];
 export const siteOf = ({ sites }: Model, id: string): Site => sites.find((one) => one.id === id)!;
 export const servicesOf = ({ homes }: Site): readonly string[] => Object.keys(homes);

@@ -7,6 +7,7 @@ import {
   isHealthy,
   isMember,
   isRunning,
+  nextName,
   registriesOf,
   type Site,
 } from '../model/model.ts';
@@ -38,7 +39,7 @@ export const membership: Operations = {
       if (other.expulsion?.removesCopies === true) {
         for (const { recent } of model.sites) (recent.retired ??= []).push(other.id);
       }
-      Object.assign(other, { membership: 'member', expulsion: undefined });
+      Object.assign(other, { membership: 'member', expulsion: undefined, hasNewKey: true });
       changeIdentity(other);
     },
   },
@@ -90,6 +91,34 @@ export const membership: Operations = {
     apply({ model }) {
       model.isClosed = true;
       model.sites.forEach(changeIdentity);
+    },
+  },
+  rename: {
+    requests: ['renameSite'],
+    isExclusive: true,
+    // The last release cannot follow a renaming, and is not always known to the site that has to refuse it.
+    choices: ({ model, site }) =>
+      when(site.membership === 'member' && !model.sites.some(({ isReleased }) => isReleased)),
+    mustBeRefused: ({ model, site }) =>
+      !model.isClosed || !isMember(site) || hasReplicas(site) || site.movingTo !== undefined,
+    async run({ pool, site, syncer }) {
+      const name = nextName(site);
+      await syncer.restartBy(async () => (await syncer.run(`rename ${name} --yes`)).isOk);
+      await syncer.untilRunning();
+      if ((await syncer.read('getState', {}))?.identity?.cluster !== name) return 'refused';
+      pool.registries.set(name, pool.registry(site.name));
+      return 'done';
+    },
+    apply({ model, site }) {
+      const [former, name] = [site.name, nextName(site)];
+      site.renamed[former] = name;
+      site.name = name;
+      site.names.push(name);
+      for (const service of Object.keys(site.homes)) site.homes[service] = name;
+      for (const instance of model.instances) {
+        if (instance.registry === former) instance.registry = name;
+      }
+      changeIdentity(site);
     },
   },
   'force-leave': {

@@ -8,6 +8,7 @@ import {
   hasReplicas,
   isExportPaused,
   isMember,
+  nextName,
   runningAt,
   servicesOf,
   type Site,
@@ -22,8 +23,6 @@ import {
   type Place,
   type RealTarget,
 } from './operation.ts';
-
-const nextName = ({ id, names }: Site): string => `${id}-${names.length + 1}`;
 
 /** Whether a move runs, and all applications register at that registry. */
 const isAllAt = (site: Site, registry: string | undefined): boolean =>

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { PastChange } from '../../support/checker/history.ts';
-import type { Instance, Site } from '../model/model.ts';
+import { presentName, type Instance, type Site } from '../model/model.ts';
 import type { RealMachine } from './machine.ts';
 
 /** A port of a syncer that a copy has or has had. */
@@ -71,10 +71,11 @@ export class KnownPorts {
    * Forgets what no syncer of the site can know: after a loss of data, the ports that its registry does not list, and in a
    * move, those of the registries that earlier moves have left behind.
    */
-  at({ name, names, movingTo, recent }: Site): readonly KnownPort[] {
+  at(site: Site): readonly KnownPort[] {
+    const { name, names, movingTo, recent } = site;
     const isHere = ({ registry }: KnownPort): boolean => names.includes(registry);
     const isKnown = ({ registry, isListed }: KnownPort): boolean =>
-      [name, movingTo].includes(registry)
+      [name, movingTo].includes(presentName({ sites: [site] }, registry))
         ? isListed || recent.forgottenPorts !== true
         : movingTo === undefined && recent.forgottenPorts !== true;
     this.#all = this.#all.filter((one) => !isHere(one) || isKnown(one));

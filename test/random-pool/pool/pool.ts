@@ -36,6 +36,7 @@ export class Pool {
   readonly clock: TestClock;
   readonly internet = createInternet();
   readonly machines = new Map<string, RealMachine>();
+  /** A registry has an entry for each name that its site has had. */
   readonly registries = new Map<string, RealRegistry>();
   readonly knownPorts = new KnownPorts();
   /** By the id of their site. */
