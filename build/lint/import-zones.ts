@@ -45,7 +45,7 @@ const narrower: Readonly<Record<string, readonly string[]>> = {
   'mesh/links': ['mesh/directory', 'mesh/trust', 'mesh/transport', 'mesh/gossip'],
   'mesh/membership': ['mesh/directory', 'mesh/gossip', 'store/data-dir', 'model'],
   'mesh/directory': ['mesh/trust', 'mesh/replication', 'mesh/gossip', 'store/data-dir', 'model'],
-  'mesh/trust': ['mesh/replication', 'mesh/transport', 'mesh/gossip', 'store/data-dir'],
+  'mesh/trust': ['mesh/replication', 'mesh/transport', 'mesh/gossip', 'store/data-dir', 'model'],
   'mesh/replication': ['mesh/transport', 'model'],
   'mesh/transport': [],
   // Examples and the template show what an outside author can do: they import the kit by its package name.

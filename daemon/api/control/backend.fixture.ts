@@ -232,7 +232,9 @@ export function fixtureBackend(
     uiLink: () => ({ url: 'http://127.0.0.1:30193/open/once', expiresMs: startedMs + 300_000 }),
     shutdown: (reason) => order(`shutdown ${reason}`),
     restart: () => order('restart'),
-    rename: async (name, dryRun) => (dryRun ? undefined : void order(`rename ${name}`)),
+    rename: async (name, dryRun) => {
+      if (!dryRun) order(`rename ${name}`);
+    },
     accept: () => ({ site: '', registry: '' }),
     closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
     leave: async (forMs) => {

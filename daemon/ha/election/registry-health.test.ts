@@ -24,7 +24,7 @@ function setUp() {
               from,
               payload: answers.get(from)?.({ from: name } as IncomingQuery) as Uint8Array,
             }));
-            return { responses } as never;
+            return { responses };
           },
         },
         reaches: () => reaching.has(name),

@@ -8,14 +8,16 @@ import type { Directory } from '../directory/directory.ts';
 import { readTags } from '../directory/tags.ts';
 import type { Member } from '../directory/types.ts';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
-import type { Transport } from '../transport/transport.ts';
-import type { Roster } from '../trust/roster.ts';
 
 interface KeyProofsOptions {
-  readonly directory: Pick<Directory, 'site' | 'node' | 'isSigned'>;
+  readonly directory: Pick<Directory, 'node' | 'isSigned'>;
   /** Missing in an open pool, where every name is believed. */
-  readonly roster: Pick<Roster, 'isClosed' | 'hasNode'> | undefined;
-  readonly transport: Pick<Transport, 'answersDirectly'>;
+  readonly roster:
+    | { readonly isClosed: boolean; hasNode(site: string, node: string): boolean }
+    | undefined;
+  readonly transport: {
+    answersDirectly(to: { site: string; address: string }, signal: AbortSignal): Promise<boolean>;
+  };
   readonly clock: Clock;
 }
 
