@@ -222,8 +222,10 @@ export function createSync(
     logger: loggerOf('sync'),
   });
   const { successors } = directory;
-  const update = (): void =>
+  const update = (): void => {
     engine.setSuccessions(successors.all, security.pool?.roster.identities);
+    engine.setEnded(directory.endedSites);
+  };
   update();
   successors.onChange(update);
   directory.onAdmissions(update);

@@ -4,7 +4,6 @@ import { asSyncerError } from '../../proto/errors.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
-import type { Directory } from '../mesh/directory/directory.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
@@ -61,17 +60,6 @@ export interface SyncerAddresses {
 /** How long a stop waits for pending writes. */
 const drainMs = 5_000;
 
-function followExpulsions(directory: Directory, engine: ReplicaEngine): void {
-  const update = (): void =>
-    engine.setExpelled(
-      [...directory.admissions()].flatMap(([site, { state }]) =>
-        state === 'expelled' ? site : [],
-      ),
-    );
-  directory.onAdmissions(update);
-  update();
-}
-
 /** Returns a syncer, not started. */
 export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
   const { logger } = deps;
@@ -101,7 +89,6 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const sync = createSync(context, site, stores.coordinator);
     engine = sync.engine;
     engine.setMove(moveOf(config.move));
-    followExpulsions(site.directory, engine);
     const isRestored = (site.restored?.().atMs ?? 0) >= startedMs;
     await sync.engine.start(isRestored);
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));

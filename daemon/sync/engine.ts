@@ -35,8 +35,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly registrySample: string;
   /** Export rules that withhold what the former leader withheld (export/inferred-rules.ts). */
   withheldRules(): readonly Rule[];
-  /** Names all sites that the pool has expelled. */
-  setExpelled(sites: readonly string[]): void;
+  /** Names all sites that were expelled, or whose syncers run under another name. */
+  setEnded(sites: readonly string[]): void;
   /** Adds to the history what has happened outside the engine. */
   readonly record: DecisionLog['note'];
   /** What the review of held removals is made from. */
@@ -76,8 +76,8 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       parts.decisions.note(entry);
       changes.emit();
     },
-    setExpelled(sites) {
-      for (const { cluster } of state.peers.setExpelled(sites)) parts.dirty.markPeer(cluster);
+    setEnded(sites) {
+      for (const { cluster } of state.peers.setEnded(sites)) parts.dirty.markPeer(cluster);
     },
     allowsCalls: () => state.rules.hasCalls,
     callRequests: () => parts.grants?.requests() ?? [],

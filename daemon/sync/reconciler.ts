@@ -166,7 +166,7 @@ export class Reconciler {
     const { stamp, instance } = copy;
     const { originCluster: site } = stamp;
     const peer = state.peers.originOf(site);
-    if (peer?.isExpelled === true) return undefined;
+    if (peer?.hasEnded === true) return undefined;
     const source = peer?.service(stamp.originService);
     if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
     if (source?.instances.has(stamp.originInstance) === true) {

@@ -74,7 +74,7 @@ describe('an expelled site', () => {
   it('gets no copy of an instance that has left under its new name', async () => {
     const { engine, clock, snapshot, copies } = await withCopies(2);
     engine.peer('b').setStreamState('left', '');
-    engine.setExpelled(['b']);
+    engine.setEnded(['b']);
     snapshot(engine, 2, 'e', 'renamed');
     await clock.advanceAsync(5_000);
     expect(copies()).toBe(2);
@@ -91,12 +91,12 @@ describe('an expelled site', () => {
       const site = await withCopies(2);
       const engine = restarts ? await site.restart() : site.engine;
       engine.peer('b').setStreamState('left', '');
-      engine.setExpelled(['b']);
+      engine.setEnded(['b']);
       expect(await site.statusesAfter(5_000)).toBe('UP');
       site.registry.restart(false);
       expect(await site.statusesAfter(60_000)).toBe('');
 
-      engine.setExpelled([]);
+      engine.setEnded([]);
       site.snapshot(engine, 2);
       expect(await site.statusesAfter(5_000)).toBe('UP');
     },

@@ -55,3 +55,14 @@ it('leaves out private addresses that may lead to a machine of our own', () => {
   const { directory } = directoryWith({ node: own.name, members: () => [edge(own)] });
   expect(directory.hostsOf('own')).toEqual(['192.168.1.10']);
 });
+
+it('takes a site for ended while its last syncer runs under another name', () => {
+  const members = [member('west', '10.0.0.1'), member('west', '10.0.0.2')];
+  const { directory, tell } = directoryWith({ members: () => members });
+  const restart = (at: number, site: string) => {
+    members[at] = member(site, members[at]!.address);
+    tell({ type: 'member-updated', member: members[at] });
+    return directory.endedSites;
+  };
+  expect([restart(0, 'east'), restart(1, 'east'), restart(0, 'west')]).toEqual([[], ['west'], []]);
+});

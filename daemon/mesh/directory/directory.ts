@@ -15,7 +15,7 @@ import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
 import { Successors } from './successors.ts';
-import { belongsToSite } from './tags.ts';
+import { belongsToSite, readTags } from './tags.ts';
 import type {
   Admission,
   ImportPath,
@@ -58,6 +58,8 @@ export class Directory {
   readonly #linkedConflicts = new WeakSet<PoolMember>();
   /** Each member as the last event has described it. */
   readonly #announced = new Map<string, PoolMember>();
+  /** In an open pool: sites whose last syncer has come back under another name. */
+  readonly #abandoned = new Set<string>();
   readonly #imports = new Map<string, ImportPath>();
   readonly #clockAheadMs;
   readonly #events = new Emitter<[MemberEvent]>();
@@ -142,6 +144,11 @@ export class Directory {
       admissions.set(site, { state: 'admitted', sinceMs });
     }
     return admissions;
+  }
+
+  /** The sites that will never report another change. `onAdmissions` tells of changes. */
+  get endedSites(): readonly string[] {
+    return this.#options.closedPool?.roster.expelledSites ?? [...this.#abandoned];
   }
 
   /** Whether we may exchange instances with a site. */
@@ -272,11 +279,24 @@ export class Directory {
   #announce(name: string): void {
     const gossiped = this.#gossiped().find((member) => member.name === name);
     const now = this.#merge(name, gossiped);
-    const event = eventOf(this.#announced.get(name), now);
+    const before = this.#announced.get(name);
+    const event = eventOf(before, now);
     if (now === undefined) this.#announced.delete(name);
     else this.#announced.set(name, now);
     if (event === undefined) return;
     this.#hosts = undefined;
     this.#events.emit(event);
+    if (now !== undefined)
+      this.#noteSite(before && readTags(before)?.cluster, readTags(now)?.cluster);
+  }
+
+  #noteSite(former: string | undefined, present: string | undefined): void {
+    if (present === undefined || present === former) return;
+    const isAbandoned =
+      former !== undefined &&
+      this.#options.named?.some(({ cluster }) => cluster === former) !== true &&
+      ![...this.#announced.values()].some((one) => belongsToSite(one, former));
+    if (isAbandoned) this.#abandoned.add(former);
+    if (this.#abandoned.delete(present) || isAbandoned) this.#admissionChanges.emit();
   }
 }

@@ -33,7 +33,7 @@ export class PeerRegistry {
   readonly pauses: Pauses;
   readonly #retired = new Set<string>();
   readonly #quarantined = new Set<string>();
-  #expelled: ReadonlySet<string> = new Set();
+  #ended: ReadonlySet<string> = new Set();
   #withdrawn = false;
   #renames: ReadonlyMap<string, string> = new Map();
 
@@ -135,7 +135,7 @@ export class PeerRegistry {
       peer = new PeerState(site, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(site);
       peer.isQuarantined = this.#quarantined.has(site);
-      peer.isExpelled = this.#expelled.has(site);
+      peer.hasEnded = this.#ended.has(site);
       this.#peers.set(site, peer);
     }
     return peer;
@@ -159,12 +159,12 @@ export class PeerRegistry {
   }
 
   /** Returns the peers for which that is a change. */
-  setExpelled(sites: readonly string[]): readonly PeerState[] {
-    this.#expelled = new Set(sites);
+  setEnded(sites: readonly string[]): readonly PeerState[] {
+    this.#ended = new Set(sites);
     const changed = [...this.#peers.values()].filter(
-      ({ cluster, isExpelled }) => isExpelled !== this.#expelled.has(cluster),
+      ({ cluster, hasEnded }) => hasEnded !== this.#ended.has(cluster),
     );
-    for (const peer of changed) peer.isExpelled = !peer.isExpelled;
+    for (const peer of changed) peer.hasEnded = !peer.hasEnded;
     return changed;
   }
 

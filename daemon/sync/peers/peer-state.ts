@@ -51,7 +51,7 @@ export class PeerState implements ImportSink {
   /** See `Silence`. */
   isQuarantined = false;
   /** Its last records stay, but add no copy: nobody would ever report that their instances have left. */
-  isExpelled = false;
+  hasEnded = false;
   /** Whether no earlier process has heard this site. */
   readonly isNew: boolean;
   /** When its last stream began, by the wall clock. For a stream of an earlier process, a time before its end. */

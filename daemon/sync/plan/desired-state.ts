@@ -69,7 +69,7 @@ export class DesiredState extends Contributions {
   *copyIds(keyText: string): Iterable<string> {
     for (const contribution of this.withAliases(keyText)) {
       const { peer, source, verdict } = contribution;
-      if (!verdict.included || peer.isClosed || peer.isExpelled) continue;
+      if (!verdict.included || peer.isClosed || peer.hasEnded) continue;
       for (const instance of source.instances.values()) {
         if (!instance.unproven) yield this.#copies.knownId(contribution, instance);
       }
@@ -140,8 +140,8 @@ export class DesiredState extends Contributions {
       else if (phase.phase === 'expired') {
         const { cluster } = peer;
         out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
-      } else if (peer.isExpelled && copies?.has(copyId) !== true) {
-        out('expired', because('origin-expelled', { cluster: peer.cluster }));
+      } else if (peer.hasEnded && copies?.has(copyId) !== true) {
+        out('expired', because('origin-ended', { cluster: peer.cluster }));
       } else if (enough !== undefined) {
         out('import-rule', because('reserve', { natives: enough, rule: verdict.ruleName }));
       } else if (route?.leftOut !== undefined) out(route.leftOut.code, route.leftOut.reason);
