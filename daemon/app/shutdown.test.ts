@@ -8,7 +8,7 @@ it('does not wait for a step that hangs, but keeps the data directory until that
   const shutdown = new Shutdown(clock, silentLogger);
   const stopped: string[] = [];
   const begin = (name: string) => shutdown.add(name, () => void stopped.push(name));
-  const hanging = Promise.withResolvers<void>();
+  const hanging = Promise.withResolvers<undefined>();
   const starting = shutdown.start(async (signal) => {
     begin('data directory');
     begin('store');
@@ -19,7 +19,7 @@ it('does not wait for a step that hangs, but keeps the data directory until that
   });
   await Promise.all([shutdown.stop(), clock.advanceAsync(3_000)]);
   expect(stopped).toEqual(['store']);
-  hanging.resolve();
+  hanging.resolve(undefined);
   await expect(starting).rejects.toThrow('aborted');
   expect(stopped).toEqual(['store', 'sync', 'data directory']);
 });

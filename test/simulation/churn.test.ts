@@ -59,7 +59,10 @@ interface Listed {
   untilMs: number;
 }
 
-it.each(seeds)(
+/** In these, an application is between two rounds when its site is sure again. */
+const savedSeeds = [7, 8, 9];
+
+it.each([...new Set([...seeds, ...savedSeeds])])(
   'soon removes the copies of instances that were replaced (seed %i)',
   async (seed) => {
     const { clock, start, snapshot, copies } = setUp();

@@ -18,7 +18,7 @@ async function withOrigin(count: number) {
     state: 'healthy' | 'unknown',
     added: number[],
     absent: number[] = [],
-    thenMs = 3_000,
+    thenMs = 6_000,
   ) => {
     const nowMs = clock.nowMs();
     const records = (some: number[]) =>

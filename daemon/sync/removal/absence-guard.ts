@@ -18,6 +18,8 @@ import { Replacements } from './replacements.ts';
 
 /** How long a large loss may settle before a person is asked: replacements or tombstones may be on their way. */
 const settleMs = 2_000;
+/** The same while applications keep restarting, so that one between two rounds does not have all losses held. */
+const restartingSettleMs = 5_000;
 
 /** The instances of one service from one site (`MassLosses.named`). */
 interface Counts {
@@ -185,7 +187,8 @@ export class AbsenceGuard {
     const unreplaced = replacements.unreplaced(absent);
     const losses = this.#losses.of(site, absent, limits.windowSeconds * 1000, unreplaced);
     // Amid restarts, the loss includes applications that are between two rounds, so every round counts for the share, too.
-    const doubled = replacements.restartsIn(absent) > 0 ? 0 : losses.doubled;
+    const isRestarting = replacements.isRestarting(absent);
+    const doubled = isRestarting ? 0 : losses.doubled;
     const toWait = judgeAbsences({
       lost: losses.total,
       copies: view.copiesOf(site) - view.aliasesOf(site) + losses.recent - doubled,
@@ -212,7 +215,7 @@ export class AbsenceGuard {
     );
     const sinceMs = this.#massSince.get(site) ?? clock.monotonicMs();
     this.#massSince.set(site, sinceMs);
-    const restMs = sinceMs + settleMs - clock.monotonicMs();
+    const restMs = sinceMs + (isRestarting ? restartingSettleMs : settleMs) - clock.monotonicMs();
     if (restMs > 0) {
       this.#timer?.cancel();
       this.#timer = clock.after(restMs, () => this.#options.recheck());

@@ -77,8 +77,20 @@ export class Replacements {
     }
   }
 
+  /** Whether applications keep restarting: instances came and went while the site was unsure, or were seen leaving when new. */
+  isRestarting(absent: readonly MissingCopyRef[]): boolean {
+    if (this.#restartsIn(absent) > 0) return true;
+    const missing = new Set(absent.map(({ copyId }) => copyId));
+    for (const arrivals of this.#arrivals.values()) {
+      for (const [copyId, { atMs, leftMs = Infinity }] of arrivals) {
+        if (leftMs - atMs < uncertaintyMarginMs && !missing.has(copyId)) return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns how many of the missing instances came and went while the site was unsure. */
-  restartsIn(absent: readonly MissingCopyRef[]): number {
+  #restartsIn(absent: readonly MissingCopyRef[]): number {
     return absent.filter(({ keyText, copyId }) =>
       isRound(this.#arrivals.get(withoutVersion(keyText))?.get(copyId)),
     ).length;
@@ -86,7 +98,7 @@ export class Replacements {
 
   /** Returns how many missing copies have no replacement of their own, for each name that has lost new instances. */
   unreplaced(absent: readonly MissingCopyRef[]): ReadonlyMap<string, number> {
-    const restarts = this.restartsIn(absent);
+    const restarts = this.#restartsIn(absent);
     const counts = new Map<string, number>();
     for (const [name, copies] of Map.groupBy(absent, ({ keyText }) => withoutVersion(keyText))) {
       const arrivals = this.#arrivals.get(name);
