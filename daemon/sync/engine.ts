@@ -112,7 +112,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
       return state.view.newestEpoch;
     },
     get registrySample() {
-      if (!state.viewed || !state.isAnswering) return '';
+      // A clone misses all that the original exported, and needs its sample to recognise itself.
+      const isRead = state.isAnswering || parts.exporter.awaitsEarlierExport;
+      if (!state.viewed || !isRead) return '';
       const { nativeChanges } = state.view;
       if (sample.changes !== nativeChanges) {
         sample = { changes: nativeChanges, value: sampleOf(state.view.natives()) };
