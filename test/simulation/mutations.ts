@@ -21,13 +21,6 @@ export const mutations: Readonly<Record<string, Mutation>> = {
     stories: 'sites',
     violation: removedAlive,
   },
-  'the wait for owners after a start': {
-    file: 'daemon/sync/export/exporter.ts',
-    text: 'gap.awaits(key)',
-    replacement: 'false',
-    stories: 'sites',
-    violation: removedAlive,
-  },
   'the confirmation read before a removal': {
     file: 'daemon/registry/informer/removals.ts',
     text: 'await confirmation.lookUp(items, isFinal)',

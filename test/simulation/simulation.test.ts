@@ -59,6 +59,16 @@ describe('simulation', () => {
     expect(await violationsOf(story)).toEqual([]);
   });
 
+  it('keeps the invariants if a confirmation read is the first to reach a restarted registry', async () => {
+    const steps: Step[] = [
+      { atMs: 3403, site: 0, kind: 'daemon-replace', app: 432 },
+      { atMs: 3896, site: 0, kind: 'registry-manner', manner: 'incomplete', forMs: 85000 },
+      { atMs: 8593, site: 0, kind: 'registry-restart', keepsData: false },
+    ];
+    const story = { seed: 920_251, sites: 2, apps: 1, graceSeconds: 600, guarded: false, steps };
+    expect(await violationsOf(story)).toEqual([]);
+  });
+
   it('replays a story exactly', async () => {
     const first = await new World(generateStory(7)).live();
     const second = await new World(generateStory(7)).live();

@@ -113,7 +113,8 @@ function step(random: Random, sites: number): Step {
     case 20:
       return { ...at, kind: 'registry-manner', manner: 'incomplete', forMs };
     case 21:
-      return { ...at, kind: 'reboot', forMs };
+      // The syncer starts after most applications are back, and before the slow ones.
+      return { ...at, kind: 'reboot', forMs: 6000 + (forMs % 7000) };
     case 22:
       return { ...at, kind: 'registry-restart', keepsData: false };
     default:

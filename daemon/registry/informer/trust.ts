@@ -133,7 +133,7 @@ function verdictByTime(missing: Missing, circumstances: Circumstances): RemovalV
   if (circumstances.serversDiffer)
     return { kind: 'hold', reason: 'differing-nodes', untilMs: Infinity };
 
-  const gapEndMs = lastGapThatMatters(missing, continuity.gaps, nowMs);
+  const gapEndMs = lastGapThatMatters(missing, continuity.gaps);
   // An empty registry after a gap has lost its data, and may stay empty for any time.
   if (circumstances.empty && gapEndMs !== undefined) {
     return { kind: 'hold', reason: 'suspicious-loss', untilMs: Infinity };
@@ -176,14 +176,9 @@ export function isSuspiciousLoss(lost: number, knownBefore: number): boolean {
  * - if the process may have been replaced, and no read since some seconds after the gap contained the missing one;
  * - if it came after the absence was noticed, because the owner could not come back meanwhile.
  */
-function lastGapThatMatters(
-  missing: Missing,
-  gaps: readonly Gap[],
-  nowMs: number,
-): number | undefined {
+function lastGapThatMatters(missing: Missing, gaps: readonly Gap[]): number | undefined {
   let lastMs: number | undefined;
   for (const { endMs, lengthMs, interrupted: cut } of gaps) {
-    if (endMs > nowMs) continue;
     const long = lengthMs >= Math.max(shortestGapMs, missing.leaseMs / 3);
     if (!long && !cut) continue;
     const after = endMs > missing.sinceMs;
