@@ -69,6 +69,16 @@ describe('simulation', () => {
     expect(await violationsOf(story)).toEqual([]);
   });
 
+  it('keeps the invariants if a write finds a native service gone while its applications restart', async () => {
+    const steps: Step[] = [
+      { atMs: 53204, site: 2, kind: 'daemon-replace', app: 342 },
+      { atMs: 53904, site: 2, kind: 'mass-restart' },
+      { atMs: 55113, site: 2, kind: 'registry-restart', keepsData: false },
+    ];
+    const story = { seed: 920_365, sites: 3, apps: 3, graceSeconds: 600, guarded: false, steps };
+    expect(await violationsOf(story)).toEqual([]);
+  });
+
   it('replays a story exactly', async () => {
     const first = await new World(generateStory(7)).live();
     const second = await new World(generateStory(7)).live();

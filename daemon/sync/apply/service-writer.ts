@@ -112,12 +112,14 @@ export class ServiceWriter {
   }
 
   /**
-   * A write has found that the registry no longer has this service. Its natives stay in the view until the driver proves
-   * their removal, because it does not report one that comes back unchanged.
+   * A write has found that the registry no longer has this service. What is native stays in the view until the driver proves
+   * its removal, because it does not report one that comes back unchanged.
    */
   foundGone(serviceId: string): void {
     const { view } = this.#options.state;
-    if ((view.byId(serviceId)?.natives.size ?? 0) > 0) this.#gone.add(serviceId);
+    const local = view.byId(serviceId);
+    const isNative = local !== undefined && (local.madeBy === undefined || local.natives.size > 0);
+    if (isNative) this.#gone.add(serviceId);
     else view.removeService(serviceId);
   }
 
