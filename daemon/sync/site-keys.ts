@@ -60,8 +60,14 @@ export class SiteKeys {
         (name) => granted.has(name) && (this.#accepted.get(name) ?? firstKey) !== firstKey,
       );
       if (site === cluster || (!hasNewKey && renamedFrom.length === 0)) continue;
-      const known = all.get(site) ?? { predecessors: renamedFrom, isProven: true };
-      all.set(site, { ...known, renamedFrom, hasNewKey });
+      const { predecessors = [], isProven = true } = all.get(site) ?? {};
+      const names = renamedFrom.filter((name) => !predecessors.includes(name));
+      all.set(site, {
+        predecessors: [...names, ...predecessors],
+        isProven,
+        renamedFrom,
+        hasNewKey,
+      });
     }
     return all;
   }

@@ -33,12 +33,25 @@ export function identitiesOf(
   ]);
   const traced = new Map([...holders].map(([site, root]) => [site, trace(site, root)]));
   const inUse = new Set(present.values());
-  const identities = [...traced].map(([site, identity]) => {
-    // A former name counts until another key has it.
-    const renamedFrom = identity.renamedFrom.filter(
-      (name) => !inUse.has(name) && traced.get(name)?.firstKey === identity.firstKey,
-    );
-    return [site, { ...identity, renamedFrom }] as const;
+  const renames = new Map(
+    admissions
+      .filter(({ isRename }) => isRename)
+      .map(({ site, admits }) => [site, admits?.id ?? '']),
+  );
+  const identities = [...traced].map(([site, { firstKey, firstName }]) => {
+    const identity = { firstKey, firstName, renamedFrom: [] as string[] };
+    // Former names stay with the name, so that rules still apply to a site that has lost its key and joined again.
+    const open = new Map(renames);
+    for (let name = site; open.has(name); name = identity.firstName) {
+      const earlier = trace(name, open.get(name) ?? '');
+      open.delete(name);
+      // A former name counts until another key has it.
+      const isFree = (one: string): boolean =>
+        !inUse.has(one) && traced.get(one)?.firstKey === earlier.firstKey;
+      identity.renamedFrom.push(...earlier.renamedFrom.filter(isFree));
+      identity.firstName = earlier.firstName;
+    }
+    return [site, identity] as const;
   });
   const former = new Set(identities.flatMap(([, { renamedFrom }]) => renamedFrom));
   return new Map(identities.filter(([site]) => !former.has(site)));

@@ -77,6 +77,26 @@ it('a site keeps its identity through replicas and renames, and another key unde
   expect(roster.identities.get('d')).toEqual(identity);
 });
 
+it('a renamed site keeps its former names when it joins again with a new key', () => {
+  const roster = new Roster(a.id, texts([admit(a, a, 'a'), admit(a, b, 'b')]));
+  const renamed = renameStatements(roster, { old: b, next: d }, { site: 'd', node: 'b', atMs: 1 });
+  roster.merge(renamed);
+  const known = [...roster.signedBy(d.id)];
+  const expulsion = signStatement<'expel'>(a, {
+    kind: 'expel',
+    atMs: 2,
+    root: d.id,
+    removesCopies: false,
+    known,
+  });
+  roster.merge(texts([expulsion, admit(a, e, 'd')]));
+  expect(roster.identities.get('d')).toEqual({
+    firstKey: e.id,
+    firstName: 'b',
+    renamedFrom: ['b'],
+  });
+});
+
 it('a site does not escape its expulsion by a rename', () => {
   const about = { site: 'd', node: 'b', atMs: 1 };
   const roster = new Roster(a.id, texts(founding));

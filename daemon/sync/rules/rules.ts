@@ -215,11 +215,12 @@ function inheritedNames(
   const { successions, independent = [] } = moves;
   const fits = compilePattern(match.cluster ?? '*');
   const names = new Map<string, string>();
-  for (const [site, { predecessors, isProven }] of successions) {
+  for (const [site, { predecessors, isProven, renamedFrom = [] }] of successions) {
     const end = [site, ...predecessors].findIndex((one) => independent.includes(one));
     const heeded = end === -1 ? predecessors : predecessors.slice(0, end);
     const name = heeded.findLast((predecessor) => fits(predecessor) !== undefined);
-    if (name !== undefined && (isProven || action === 'exclude')) names.set(site, name);
+    if (name !== undefined && (isProven || renamedFrom.includes(name) || action === 'exclude'))
+      names.set(site, name);
   }
   return names;
 }
