@@ -2,8 +2,9 @@
 
 import { randomInt } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { InvalidArgumentError, program } from 'commander';
 import { errorMessage } from '../../proto/error-message.ts';
 import { setup as buildProgram } from '../support/build-program.ts';
@@ -36,7 +37,12 @@ const options = program
   )
   .option('--steps <number>', 'of each history', between(1), 80)
   .option('--sites <number>', 'of each pool; by default the seed chooses', between(2, 6))
-  .option('--jobs <number>', 'histories at once', between(1), 2 * availableParallelism())
+  .option(
+    '--jobs <number>',
+    'the most histories at once; beyond one for each core, random ones wait for idle cores',
+    between(1),
+    2 * availableParallelism(),
+  )
   .option(
     '--shrink <runs>',
     'the most runs for shrinking a failure; 0 also saves nothing',
@@ -58,6 +64,16 @@ const progress = (line: string): void => console.error(line);
 
 async function inParallel(work: () => Promise<void>): Promise<void> {
   await Promise.all(Array.from({ length: options.jobs }, work));
+}
+
+/** Watches for long enough to see the load of a history that has just begun. */
+async function areCoresIdle(): Promise<boolean> {
+  const watchedMs = 20_000;
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const beforeMs = idleMs();
+  await wait(watchedMs);
+  // A history needs about half a core.
+  return idleMs() - beforeMs > watchedMs / 2;
 }
 
 async function run(history: History, name: string, limits?: Limits): Promise<Result> {
@@ -92,7 +108,13 @@ async function explore(): Promise<Report> {
   let nextSeed = options.seed;
   await inParallel(async () => {
     while (performance.now() < endMs) {
-      const seed = nextSeed++;
+      const seed = nextSeed;
+      if (running.size >= availableParallelism()) {
+        // Another job may have taken the idle time meanwhile.
+        const hasRoom = (await areCoresIdle()) && seed === nextSeed;
+        if (!hasRoom || performance.now() > endMs) continue;
+      }
+      nextSeed += 1;
       if (results.has(`seed-${seed}`)) continue;
       const { uncovered } = reportOf(results, possible, []);
       const wanted = new Set(

@@ -29,6 +29,7 @@ export interface Daemon {
 
 const gossipPort = 30190;
 const rpcPort = 30191;
+const burstConnections = 8;
 
 export class Pool {
   readonly model: Model;
@@ -126,7 +127,11 @@ export class Pool {
       const deploy = (one: Instance): Promise<void> => this.registry(one.registry).deploy(one);
       for (const instance of instances.filter(({ isExtra }) => isExtra !== true))
         await deploy(instance);
-      await Promise.all(instances.filter(({ isExtra }) => isExtra).map(deploy));
+      const extras = instances.filter(({ isExtra }) => isExtra).values();
+      const deployExtras = async (): Promise<void> => {
+        for (const instance of extras) await deploy(instance);
+      };
+      await Promise.all(Array.from({ length: burstConnections }, deployExtras));
     });
     return this.#deployment;
   }
