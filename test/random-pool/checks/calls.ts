@@ -19,6 +19,7 @@ import {
 import { callPorts, greetingOf, portOf } from '../pool/callers.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import type { Pool } from '../pool/pool.ts';
+import type { Found } from '../pool/registry.ts';
 import { findingAt, type View } from './view.ts';
 import { describe } from './writes.ts';
 
@@ -30,14 +31,15 @@ export async function callKnownPorts(
   { model, knownPorts, recorder }: Pool,
   site: Site,
   machine: RealMachine,
+  listed: readonly Found[] = [],
 ): Promise<ReadonlyMap<number, string>> {
-  const answers = await callPorts(
-    machine,
-    knownPorts
-      .at(site)
-      .filter(({ endpoint }) => instanceAt(model, endpoint).isExtra !== true)
-      .map(({ port }) => port),
-  );
+  const copies = listed
+    .filter(({ address, endpoint }) => address !== endpoint)
+    .map(({ address, endpoint }) => ({ endpoint, port: portOf(address) }));
+  const ports = [...knownPorts.at(site), ...copies]
+    .filter(({ endpoint }) => instanceAt(model, endpoint).isExtra !== true)
+    .map(({ port }) => port);
+  const answers = await callPorts(machine, [...new Set(ports)]);
   const known = knownPorts.at(site);
   for (const { registry, port, endpoint } of known) {
     const instance = instanceAt(model, endpoint);
@@ -55,7 +57,7 @@ export async function callKnownPorts(
 
 /** Returns what may only be so until the syncers have noticed a change. */
 export async function wrongCalls(pool: Pool, view: View): Promise<readonly Finding[]> {
-  const answers = await callKnownPorts(pool, view.site, view.machine);
+  const answers = await callKnownPorts(pool, view.site, view.machine, view.found);
   return [...unpermitted(pool, view, answers), ...unanswered(pool, view, answers)];
 }
 

@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os';
 import { testAuthority } from '../../support/certificates.ts';
 import { policies } from '../history.ts';
-import { isMember } from '../model/model.ts';
+import { hasReplicas, isHealthy, isMember } from '../model/model.ts';
 import {
   others,
   outage,
@@ -46,7 +46,10 @@ const set = ({ syncer }: RealTarget, assignments: string): Promise<Outcome> =>
   outcomeOf(syncer.run(`config set --yes ${assignments}`));
 
 async function setAndRestart(target: RealTarget, assignments: string): Promise<void> {
-  await set(target, assignments);
+  const { pool, site } = target;
+  // Replicas need their etcd for some keys.
+  if ((await set(target, assignments)) !== 'done' && isHealthy(site) && !hasReplicas(site))
+    pool.recorder.fail({ kind: 'refused:setting', sites: [site.id], detail: assignments });
   await target.syncer.restart();
 }
 
@@ -79,10 +82,7 @@ export const settings: Operations = {
         ['IP:127.0.0.1'],
         90,
       );
-      return setAndRestart(
-        target,
-        `ui.bind=127.0.0.1:30180 ${group}.cert=${certFile} ${group}.key=${keyFile}`,
-      );
+      return setAndRestart(target, `${group}.cert=${certFile} ${group}.key=${keyFile}`);
     },
     apply: changed,
   },

@@ -14,6 +14,8 @@ export interface KnownPort {
   readonly endpoint: string;
   /** Whether the registry has listed it without a break. */
   isListed: boolean;
+  /** The ids of the copies that have it. There are two while one replaces the other. */
+  readonly ids: Set<string | undefined>;
 }
 
 export const portOf = (endpoint: string): number => Number(new URL(endpoint).port);
@@ -62,9 +64,15 @@ export class KnownPorts {
     const affected = this.#all.filter(
       (one) => one.registry === registry && (isWiped || one.endpoint === endpoint),
     );
-    for (const one of affected) one.isListed &&= isCalled;
+    const id = instance?.instanceId;
+    for (const one of affected) {
+      if (isWiped) one.ids.clear();
+      else if (isCalled) one.ids.add(id);
+      else one.ids.delete(id);
+      one.isListed &&= one.ids.size > 0;
+    }
     if (port !== undefined && !affected.some((one) => one.port === port))
-      this.#all.push({ registry, port, endpoint: endpoint!, isListed: true });
+      this.#all.push({ registry, port, endpoint: endpoint!, isListed: true, ids: new Set([id]) });
   }
 
   /**
