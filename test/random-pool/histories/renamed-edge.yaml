@@ -1,6 +1,5 @@
 about: Only syncer rename changes who a member is, and that keeps its copies and what is granted to it. So does a reboot.
 isClosed: true
-hasFastClock: true
 sites:
   - { id: oslo, exports: [{ match: { service: pay }, action: include, to: [lima] }] }
   - { id: lima, network: nat }

@@ -1,6 +1,5 @@
 about: What is withheld from a site stays so after it was renamed, and has joined again with a new key.
 isClosed: true
-hasFastClock: true
 sites:
   - { id: oslo, exports: [{ match: { service: pay }, action: include, except: [lima] }] }
   - { id: lima }
