@@ -52,6 +52,11 @@ function end(rest: Pick<Result, 'inconclusive'> = {}): never {
       log.map((line) => JSON.stringify(line)),
     );
   }
+  for (const { name, lab } of pool.registries.values())
+    write(
+      `registry-${name}.log`,
+      lab.history().entries.map((entry) => JSON.stringify(entry)),
+    );
   write('transcript.txt', transcript);
   const result: Result = {
     failures,
