@@ -20,6 +20,8 @@ const copy: Instance = {
 
 /** Changes the host of the copy, while the registry ignores so many registrations of it. */
 async function replace(ignored: number, tries = 1, ofRemoval = ok(), removesStandIn = false) {
+  const ref = { domain: 'default', project: 'default', serviceId: 's', instanceId: 'next-copy' };
+  const removeStandIn = () => driver.removeInstance(ref, 'south', new AbortController().signal);
   let removal: Promise<unknown> | undefined;
   const stored = new Map([['copy', copy]]);
   let [left, fewest] = [ignored, 1];
@@ -28,15 +30,7 @@ async function replace(ignored: number, tries = 1, ofRemoval = ok(), removesStan
     if (method === 'GET') {
       return stored.has(id) ? ok({ instance: stored.get(id) }) : refused(400, codes.instanceGone);
     }
-    if (method === 'DELETE' && id === 'copy' && removesStandIn) {
-      const ref = {
-        domain: 'default',
-        project: 'default',
-        serviceId: 's',
-        instanceId: 'next-copy',
-      };
-      removal = driver.removeInstance(ref, 'south', new AbortController().signal);
-    }
+    if (method === 'DELETE' && id === 'copy' && removesStandIn) removal = removeStandIn();
     if (method === 'DELETE') stored.delete(id);
     else {
       const instance = decodeInstance({ ...JSON.parse(String(body)).instance, serviceId: 's' });
@@ -51,6 +45,8 @@ async function replace(ignored: number, tries = 1, ofRemoval = ok(), removesStan
   let result = await put();
   for (let count = 1; count < tries; count += 1) result = await put();
   await removal;
+  // The write queue repeats what has failed.
+  if (removesStandIn) await removeStandIn();
   return { result, fewest, hosts: [...stored].map(([id, { hostName }]) => `${id} ${hostName}`) };
 }
 
@@ -87,6 +83,13 @@ it('keeps the stand-in until the copy is back, although the engine wants to remo
     result: { ok: true },
     fewest: 1,
     hosts: ['copy moved'],
+  });
+});
+
+it('also keeps the stand-in if the replacement fails after the removal of the copy', async () => {
+  expect(await replace(Infinity, 1, ok(), true)).toMatchObject({
+    fewest: 1,
+    hosts: ['next-copy moved'],
   });
 });
 

@@ -5,6 +5,7 @@ import { readInstanceStamp, stampService } from '../../../model/stamp.ts';
 import { inBatches } from '../../../support/batches.ts';
 import { sleep } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
+import { createKeyedLock } from '../../../support/keyed-lock.ts';
 import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { untilError } from '../../each-limited.ts';
@@ -43,6 +44,10 @@ const registrations = 3;
 /** The pauses before reads of a new copy at a MongoDB. The server stores its queue every 100 ms, and after errors every 5 s. */
 const storedAfterMs = [0, 150, 300, 600, 1_200, 2_400, 2_400];
 
+/** A prefix, because the registry finds instances by the beginning of their id. */
+const standInPrefix = 'next-';
+const standInIdOf = ({ instanceId }: Instance): string => (standInPrefix + instanceId).slice(0, 64);
+
 export interface SinkOptions extends ServiceSinkOptions {
   readonly defaults: ServerDefaults;
   readonly mongodb: MongoDb;
@@ -74,6 +79,12 @@ export function createSink(options: SinkOptions): Sink<Instance> {
   const spacing = createWriteSpacing(options.clock, replication);
 
   const justRemoved = expiringMap<string, true>(options.clock, {
+    ttlMs: cachedLeaseMs,
+    max: maxCachedLeases,
+  });
+
+  /** The stand-ins of failed replacements, until the copy is back or the engine has had time to miss it. */
+  const lastStandIns = expiringMap<string, true>(options.clock, {
     ttlMs: cachedLeaseMs,
     max: maxCachedLeases,
   });
@@ -165,6 +176,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
         if (!stored.ok) return stored;
         if (!stored.value) continue;
       }
+      lastStandIns.delete(standInIdOf(copy));
       await learnOnce(key, copy, signal);
       return done;
     }
@@ -212,8 +224,7 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     return status.kind === 'ok' ? done : failedBy(status, `change ${copy.instanceId}`);
   };
 
-  /** The running replacements, by the id of their stand-in. */
-  const replacements = new Map<string, Promise<WriteResult<void>>>();
+  const standInLock = createKeyedLock();
 
   /**
    * Removes our own copy and registers it again, because no call can change endpoints, health check
@@ -225,12 +236,17 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     copy: Instance,
     signal: AbortSignal,
   ): Promise<WriteResult<void>> => {
-    // The prefix is necessary, because the registry finds instances by the beginning of their id.
-    const standIn = { ...copy, instanceId: `next-${copy.instanceId}`.slice(0, 64) };
-    const running = swap(key, copy, standIn, signal);
-    replacements.set(standIn.instanceId, running);
-    return running.finally(() => replacements.delete(standIn.instanceId));
+    const standIn = { ...copy, instanceId: standInIdOf(copy) };
+    return standInLock.run(standIn.instanceId, () => swap(key, copy, standIn, signal));
   };
+
+  /** The engine takes a stand-in for a duplicate, even while it is all that consumers find. */
+  const removeStandIn = (ref: InstanceRef, signal: AbortSignal): Promise<WriteResult<void>> =>
+    standInLock.run(ref.instanceId, async () =>
+      lastStandIns.has(ref.instanceId)
+        ? failedAs('server-error', `remove ${ref.instanceId}: its copy is not back yet`)
+        : unregister(ref, signal),
+    );
 
   const swap = async (
     key: ServiceKey,
@@ -248,9 +264,14 @@ export function createSink(options: SinkOptions): Sink<Instance> {
       if (removed.ok) informer.deleted(ref);
       return removed;
     };
-    const removed = await remove(copy);
-    const registered = removed.ok ? await register(key, copy, signal) : removed;
-    if (!registered.ok) return registered;
+    let result: WriteResult<void> | undefined;
+    try {
+      const removed = await remove(copy);
+      result = removed.ok ? await register(key, copy, signal) : removed;
+    } finally {
+      if (result?.ok !== true) lastStandIns.set(standIn.instanceId, true);
+    }
+    if (!result.ok) return result;
     informer.wrote(key, copy);
     return remove(standIn);
   };
@@ -342,8 +363,8 @@ export function createSink(options: SinkOptions): Sink<Instance> {
       return isChanged ? change(key, copy, difference, signal) : 'unchanged';
     },
 
-    // The engine takes a stand-in for a duplicate. A running replacement removes it once the copy is back.
-    delete: (_instance, ref, signal) => replacements.get(ref.instanceId) ?? unregister(ref, signal),
+    delete: (_instance, ref, signal) =>
+      (ref.instanceId.startsWith(standInPrefix) ? removeStandIn : unregister)(ref, signal),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
