@@ -131,7 +131,7 @@ export const commands: readonly CommandEntry[] = [
     entry(
       'rename',
       '[options] <name>',
-      async () => (await import('./commands/rename.ts')).renameCommand,
+      async () => (await import('./commands/pool.ts')).renameCommand,
     ),
     entry(
       'expel',
