@@ -152,7 +152,10 @@ export class MoveRun {
     const { directory, security } = this.parts.site;
     const second = secondDirectory(config.dataDir);
     try {
-      if (hasPool(second)) security.pool?.appointSuccessor(readPool(second).key);
+      const key = hasPool(second) ? readPool(second).key : undefined;
+      if (key !== undefined) security.pool?.appointSuccessor(key);
+      // A cancelled move may have used the name with another key, but we hold this one ourselves.
+      if (key && security.pool?.roster.siteOf(key.id) === site) this.parts.engine.acceptKey(site);
     } catch (error) {
       this.logger.warn({ err: error }, `${site} could not sign that it succeeds this site`);
     }
