@@ -45,7 +45,8 @@ const ids = ['oslo', 'lima', 'rome', 'baku', 'doha', 'suva'];
 const sizes = [2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 6];
 /** The longest is enough for a site to become silent. */
 const pausesMs = [undefined, undefined, undefined, 0, 0, 300, 300, 1_000, 2_000, 7_000];
-const drafts = 30;
+/** Over all drafts of a history. A short one reaches a rare pair less often, and so needs more drafts. */
+const draftedSteps = 2_400;
 
 const pick = <Item>(random: Random, items: readonly Item[]): Item =>
   items[randomInt(random, items.length)]!;
@@ -56,6 +57,7 @@ export function generate(seed: number, wishes: Wishes): Plan {
   const fresh = (): History => ({ ...layoutOf(random, sites, withReleased), steps: [] });
   const worth = ({ pairs, machines }: Plan): number =>
     [...pairs].filter((pair) => wanted.has(pair)).length / Math.sqrt(machines);
+  const drafts = draftedSteps / wishes.steps;
   let best = continued(random, fresh(), wishes);
   // A rare pair needs several steps in the right order. So it tries many histories, and then other endings for the best.
   for (let count = 0; wanted.size > 0 && count < 2 * drafts; count += 1) {
