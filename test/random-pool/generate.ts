@@ -161,7 +161,7 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
     const network = isClosed && index > 0 ? pick(random, networks) : 'direct';
     const named = pick(random, present.toSpliced(index, 1));
     const isReleased = withReleased && !hasFastClock && chance(0.3);
-    const olderLevels = levelsOf({ isReleased }, isClosed).slice(0, -1);
+    const olderLevels = levelsOf({ isReleased }).slice(0, -1);
     return {
       id,
       ...(chance(0.25) && { level: pick(random, olderLevels) }),

@@ -84,6 +84,8 @@ export const membership: Operations = {
       for (const { site, node, code } of json.invitations) {
         const ofSite = daemons.filter(({ registry }) => registry === site);
         const guest = ofSite.find(({ machine }) => machine.name === node) ?? ofSite[0]!;
+        // The second daemon of a move restarts when the first one joins.
+        await guest.syncer.untilRunning();
         await required(guest.syncer.run(`join ${code}`));
       }
       return 'done';

@@ -95,7 +95,7 @@ export const rules: Operations = {
     },
   },
   compatibility: {
-    choices: ({ model, site }) => values(levelsOf(site, model.isClosed)),
+    choices: ({ site }) => values(levelsOf(site)),
     run: ({ syncer, value }) => outcomeOf(syncer.run(`compatibility ${value} --yes`)),
     apply(target) {
       outage(target);

@@ -17,12 +17,9 @@ export class Inconclusive extends Error {}
 
 export const gossipKey = (filling: number): string => Buffer.alloc(32, filling).toString('base64');
 
-/** Returns the levels that a site can use, the oldest first. A closed pool needs relays, which 0.1.0 turns off. */
-export function levelsOf(
-  { isReleased }: Pick<Site, 'isReleased'>,
-  isClosed: boolean,
-): readonly Level[] {
-  return levels.slice(isClosed ? 1 : 0, isReleased ? levels.indexOf('0.3.0') + 1 : undefined);
+/** Returns the levels that a site can use, the oldest first. Any pool may be closed, and 0.1.0 has no relays or calls. */
+export function levelsOf({ isReleased }: Pick<Site, 'isReleased'>): readonly Level[] {
+  return levels.slice(1, isReleased ? levels.indexOf('0.3.0') + 1 : undefined);
 }
 
 export async function setUp(pool: Pool): Promise<void> {
@@ -56,7 +53,7 @@ function settingsOf(pool: Pool, site: Site): object {
   const join = pool.joinAddresses(site);
   return {
     clusterName: site.name,
-    compatibility: site.firstLevel ?? levelsOf(site, isClosed).at(-1),
+    compatibility: site.firstLevel ?? levelsOf(site).at(-1),
     // Fewer polls leave the processor to more pools.
     registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
     rules: { absence: site.absence, ...rulesOf(site) },
