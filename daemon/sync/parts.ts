@@ -41,6 +41,7 @@ import type { PeerObserver } from './peers/peer-state.ts';
 import { Prober, type ProbeOptions } from './peers/prober.ts';
 import { AbsenceWatch } from './plan/absence-watch.ts';
 import { DirtySet } from './plan/dirty-set.ts';
+import { judgeAbsences } from './plan/guard.ts';
 import { Merges } from './plan/merges.ts';
 import { isOrphanedCopy } from './plan/orphaned-copies.ts';
 import { Plans } from './plan/plans.ts';
@@ -243,7 +244,11 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const log = new OfferingLog(state.cluster, store);
   log.pauses = state.peers.pauses;
   const markers = new ContinuityMarkers(driver, store);
-  const startGap = new StartGap(clock, driver.ownersWaitMs ?? ownersWaitMs.default);
+  const startGap = new StartGap(clock, driver.ownersWaitMs ?? ownersWaitMs.default, () => {
+    const lost = log.unconfirmedKeys().filter((key) => key.startsWith('i/')).length;
+    const counts = { lost, copies: lost + log.size - log.serviceCount, limits: state.limits };
+    return state.leads && !log.isPartial && judgeAbsences(counts) !== undefined;
+  });
   const exporter = new Exporter(log, state.view, state.rules, startGap);
   startGap.onEnd = () => exporter.review(clock.nowMs());
   const followerLog = new FollowerLog(log, () => !state.leads, clock);

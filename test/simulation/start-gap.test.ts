@@ -96,6 +96,20 @@ it('does not remove the service of missing instances when only copies are in it'
   expect(engine.exportSource.since({ epoch, revision }, 10)).toEqual([]);
 });
 
+it.each([
+  [8, 'unknown'],
+  [7, 'healthy'],
+])(
+  'leaves only a mass loss to the guard after half the time: %i of 10 back',
+  async (back, health) => {
+    const site = await startReading(await diskWithTen());
+    await readAnew(site, range(1, back), ownersWaitMs / 2 - 1);
+    expect(healthOf(site)).toBe('unknown');
+    await site.clock.advanceAsync(1);
+    expect([healthOf(site), site.proven()]).toEqual([health, []]);
+  },
+);
+
 it('waits at a registry that has no markers', async () => {
   const site = await startReading(await diskWithTen());
   site.feed.seen({ services: [service], instances: range(2, 10) });

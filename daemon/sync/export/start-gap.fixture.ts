@@ -4,7 +4,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 import { StartGap } from './start-gap.ts';
 
 export function endedGap(): StartGap {
-  const gap = new StartGap(new VirtualClock(), 0);
+  const gap = new StartGap(new VirtualClock(), 0, () => false);
   gap.end();
   return gap;
 }

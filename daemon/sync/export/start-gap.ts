@@ -11,6 +11,7 @@ export class StartGap {
   onEnd: (() => void) | undefined;
   readonly #clock: Clock;
   readonly #waitMs: number;
+  readonly #isMassLoss: () => boolean;
   /** Whether the registry has provably kept its content since the last run. */
   #kept = false;
   #hadOutage = false;
@@ -19,10 +20,12 @@ export class StartGap {
   /** Records whose removal our own driver has proven, but the leader may not have exported. */
   readonly #left = new Set<string>();
   /** Runs only while the registry responds, because nobody can register otherwise. */
-  #countdown: { readonly timer: Timer; readonly endMs: number } | undefined;
+  #countdown: { readonly timers: readonly Timer[]; readonly endMs: number } | undefined;
   #isOver = false;
 
-  constructor(clock: Clock, waitMs: number) {
+  /** `isMassLoss` tells whether the guard would hold the removal of what is still missing. */
+  constructor(clock: Clock, waitMs: number, isMassLoss: () => boolean) {
+    this.#isMassLoss = isMassLoss;
     this.#clock = clock;
     this.#waitMs = waitMs;
   }
@@ -52,7 +55,10 @@ export class StartGap {
     if (isAway(condition)) this.stop();
     else if (!this.#isOver) {
       this.#countdown ??= {
-        timer: this.#clock.after(this.#waitMs, () => this.end()),
+        timers: [
+          this.#clock.after(this.#waitMs / 2, () => this.#endIfMassLoss()),
+          this.#clock.after(this.#waitMs, () => this.end()),
+        ],
         endMs: this.#clock.monotonicMs() + this.#waitMs,
       };
     }
@@ -94,7 +100,12 @@ export class StartGap {
   }
 
   stop(): void {
-    this.#countdown?.timer.cancel();
+    for (const timer of this.#countdown?.timers ?? []) timer.cancel();
     this.#countdown = undefined;
+  }
+
+  /** The guard keeps those copies anyway, and operators and their scripts expect it to ask soon after a plain restart. */
+  #endIfMassLoss(): void {
+    if (!this.#hadOutage && this.#isMassLoss()) this.end();
   }
 }
