@@ -14,6 +14,8 @@ export type Level = (typeof levels)[number];
 
 /** For new configurations. */
 export const newestLevel: Level = '0.4.0';
+/** What `import` and `move start` write for a new site. Scripts rely on their result, so it never changes. */
+export const generatedLevel: Level = '0.3.0';
 /** The level of a site without the setting, unless 0.1.0 was the last to use its data. It never changes. */
 export const defaultLevel: Level = '0.2.0';
 

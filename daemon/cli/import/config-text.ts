@@ -1,6 +1,6 @@
 // Writes the configuration of one site, with comments in the reader's language. Pure.
 
-import { newestLevel } from '../../../proto/compatibility.ts';
+import { generatedLevel } from '../../../proto/compatibility.ts';
 import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
 import type { Rule } from '../../model/rules.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
@@ -31,7 +31,7 @@ export function configText(site: Site, setup: Setup, language: Language): string
     ...[...new Set(todos)].flatMap((text) => comment(text)),
     '',
     ...say('cli.import.comment.compatibility'),
-    `compatibility: ${newestLevel}`,
+    `compatibility: ${generatedLevel}`,
     `clusterName: ${flow(site.name)}`,
     '',
     'registry:',

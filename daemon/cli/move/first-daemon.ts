@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { levelKey, newestLevel } from '../../../proto/compatibility.ts';
+import { levelKey, generatedLevel } from '../../../proto/compatibility.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -52,7 +52,7 @@ export async function planFirstDaemon(
     input,
     file.edited(before, [
       // Settings that somebody has prepared keep their meaning.
-      ...(isUsed || before !== '' ? [] : [{ key: levelKey, value: newestLevel }]),
+      ...(isUsed || before !== '' ? [] : [{ key: levelKey, value: generatedLevel }]),
       ...(isUsed
         ? []
         : [
