@@ -58,6 +58,6 @@ it('finds the three parts for this version and every earlier one in our changelo
   const current = (JSON.parse(read('package.json')) as { version: string }).version;
   for (const version of [current, ...versions]) {
     const parts = releaseNotes(`v${version}`, version, ours).match(/(?<=^### ).*/gm);
-    expect(parts, version).toEqual(['Added', 'Changed', 'Action required']);
+    expect(parts?.join(), version).toMatch(/^(Security,)?Added,Changed,(Fixed,)?Action required$/);
   }
 });

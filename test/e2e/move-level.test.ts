@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { secondDirectory } from '../../daemon/app/move/record.ts';
 import { isHeld } from '../../daemon/config/data-dir-lock.ts';
-import { newestLevel } from '../../proto/compatibility.ts';
+import { generatedLevel } from '../../proto/compatibility.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { askSyncer, runSyncer } from '../support/run-syncer.ts';
 
-it('is the newest where no syncer has run', async () => {
+it('is 0.3.0 where no syncer has run', async () => {
   const [old, next] = await Promise.all([startRegistry('lab'), startRegistry('lab')]);
   const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
   const both = [dataDir, secondDirectory(dataDir)];
@@ -26,6 +26,6 @@ it('is the newest where no syncer has run', async () => {
   expect(await runSyncer(dataDir, words)).toMatchObject({ code: 0, error: '' });
   for (const one of both) {
     const { out } = await askSyncer(one, ['compatibility', '--json']);
-    expect(JSON.parse(out)).toMatchObject({ level: newestLevel });
+    expect(JSON.parse(out)).toMatchObject({ level: generatedLevel });
   }
 });
