@@ -243,7 +243,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         } else void updater.take(action.step);
         return;
       case 'copy':
-        clipboard.writeText(summaryOf(bundle, wholeSentence(known(), t, Date.now())));
+        void clipboard.writeText(summaryOf(bundle, wholeSentence(known(), t, Date.now())));
         return;
       case 'help':
         showManual(

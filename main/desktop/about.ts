@@ -31,7 +31,7 @@ export async function showAbout(parts: AboutOptions, t: Translate): Promise<void
     defaultId: 0,
     cancelId: 0,
   });
-  if (response === 2) clipboard.writeText(`${message}\n${detail}`);
+  if (response === 2) await clipboard.writeText(`${message}\n${detail}`);
   if (response !== 1) return;
   // Electron brings the licences of what it is made of beside its program.
   const others = path.join(path.dirname(process.execPath), 'LICENSES.chromium.html');
