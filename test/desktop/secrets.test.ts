@@ -2,7 +2,7 @@
 // the shell starts and to nobody else; and the way out when the keychain is gone.
 
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright';
@@ -14,6 +14,12 @@ import { startShell, waitForProcess, type Shell } from './shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 
 const gossipKey = Buffer.alloc(32, 'g').toString('base64');
+
+/** The calls that versions up to 0.3.0 use. */
+interface SynchronousStorage {
+  encryptString(text: string): Buffer;
+  decryptString(hidden: Buffer): string;
+}
 
 describeShell(
   'secrets of the configuration',
@@ -39,6 +45,13 @@ describeShell(
     });
 
     const configText = () => readFile(path.join(shell.folder, 'syncer.yaml'), 'utf8');
+    const keyFile = async () =>
+      path.join(await shell.app.evaluate(({ app }) => app.getPath('userData')), 'secrets.key');
+    const restart = async (store: string): Promise<void> => {
+      const { folder } = shell;
+      await shell.close({ keep: true });
+      shell = await startShell(stage.screen, { folder, flags: [`--password-store=${store}`] });
+    };
     const enterKey = async (page: Page): Promise<void> => {
       await goTo(page, 'settings?section=security', 'Settings');
       const keys = page
@@ -88,10 +101,33 @@ describeShell(
       });
     });
 
+    it('open with a key that an earlier version has sealed with the synchronous call', async () => {
+      const file = await keyFile();
+      const sealed = await shell.app.evaluate(
+        ({ safeStorage }, hidden) => {
+          const earlier: SynchronousStorage = safeStorage;
+          const key = earlier.decryptString(Buffer.from(hidden, 'base64'));
+          return earlier.encryptString(key).toString('base64');
+        },
+        await readFile(file, 'base64'),
+      );
+      await writeFile(file, sealed, 'base64');
+      await restart('gnome-libsecret');
+      await waitForProcess(shell, ({ state }) => state === 'running');
+      expect(await readFile(file, 'base64')).toBe(sealed);
+    });
+
+    it('keep their key while the keychain does not run', async () => {
+      const file = await keyFile();
+      const before = await readFile(file);
+      await keyring?.close();
+      await restart('gnome-libsecret');
+      await waitForProcess(shell, ({ state }) => state === 'failed');
+      expect(await readFile(file)).toEqual(before);
+    });
+
     it('have to be entered again if the keychain is gone, and are then stored in the file', async () => {
-      const { folder } = shell;
-      await shell.close({ keep: true });
-      shell = await startShell(stage.screen, { folder, flags: ['--password-store=basic'] });
+      await restart('basic');
       await waitForProcess(shell, ({ state }) => state === 'failed');
       const page = await shell.window();
       await goTo(page, 'settings?section=security', 'Settings');
