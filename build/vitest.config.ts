@@ -4,6 +4,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
+import { ProgressReporter } from './progress-reporter.ts';
 import { SkipReporter } from './skip-reporter.ts';
 import { quickFiles } from './suites/quick.ts';
 import { find, suiteOf } from './suites/select.ts';
@@ -22,6 +23,14 @@ const defaultsOfScripts: Readonly<Record<string, Readonly<Record<string, string>
 };
 const defaults = { TEST_SEEDS: '15', ...defaultsOfScripts[process.env.npm_lifecycle_event ?? ''] };
 for (const [name, value] of Object.entries(defaults)) process.env[name] ??= value;
+
+const isNpmTest = process.env.npm_lifecycle_event === 'test';
+
+// These tests only talk to their own servers. Some of the others download programs, and need the machine's proxy.
+if (isNpmTest) {
+  const proxyVariables = Object.keys(process.env).filter((name) => /_proxy$/i.test(name));
+  for (const name of proxyVariables) Reflect.deleteProperty(process.env, name);
+}
 
 const { TEST_NIGHTLY: nightly, TEST_SUITE: suite } = process.env;
 
@@ -141,7 +150,8 @@ export default defineConfig({
       }),
     ],
     sequence: { sequencer: LongestFirst },
-    reporters: ['default', new SkipReporter()],
+    reporters: [isNpmTest ? new ProgressReporter() : 'default', new SkipReporter()],
+    silent: isNpmTest && 'passed-only',
     coverage: { provider: 'v8', include: ['daemon/**/*.ts'] },
     maxWorkers: 4,
   },
