@@ -7,18 +7,32 @@ export const quickSets = [
   'test/interop/*/contract.test.ts',
   'test/interop/{monitoring,zookeeper/access,serf/membership,serf/keys,serf/events-and-queries}.test.ts',
   'test/ui/{catalogue,daemon-away,move,overview,pages,removals,replicas,settings,stop-waiting}.test.ts',
-  'test/desktop/{first-run,lifecycle,packaged,sandbox,security,tray}.test.ts',
+  'test/desktop/{first-run,lifecycle,sandbox,secrets,security,tray}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',
 ];
 
-/** The system tests that start the most processes. */
+/** The system tests that start the most processes, or take the most processor time. */
 export const heavy = [
-  'test/cluster/{bad-input,etcd-tls,rules-at-three}.test.ts',
-  'test/driver-{kit/faults,zoo/zoo}.test.ts',
-  'test/e2e/{capacity,clone,figures,impact,machine-faults,moved,notify}.test.ts',
+  'test/cluster/{bad-input,etcd-tls,rules-at-three,simulation}.test.ts',
+  'test/driver-{kit/conformance,kit/faults,zoo/zoo}.test.ts',
+  'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
+  'test/fail-closed/settings.test.ts',
   'test/interface/breaks.test.ts',
   'test/network/{first-sites,laptop,two-adapters}.test.ts',
-  'test/{package/sbom,pool/away,pool/secure,replication/quiet-sites}.test.ts',
+  'test/{package/sbom,pool/away,pool/names,pool/secure,replication/quiet-sites}.test.ts',
+  'test/web/{flood,start}.test.ts',
+];
+
+/** Saved histories of the pool test: one for each subject, and no more than run at once. */
+export const quickHistories = [
+  'calls-after-withdrawal',
+  'follower-matrix',
+  'hub-loses-data',
+  'longer-leases',
+  'missed-absence',
+  'move-at-edge',
+  'renamed-edge',
+  'withheld-from-successor',
 ];
 
 export function quickFiles(): readonly string[] {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { heavy, quickFiles, quickSets } from './quick.ts';
+import { heavy, quickFiles, quickHistories, quickSets } from './quick.ts';
 import { covers, find, suiteOf, suitesFor } from './select.ts';
 import { suites } from './table.ts';
 
@@ -14,7 +14,8 @@ it('names only paths that exist', () => {
 });
 
 it('names only files that exist for the quick sets', () => {
-  const expanded = [...quickSets, ...heavy].flatMap((glob) => {
+  const histories = quickHistories.map((name) => `test/random-pool/histories/${name}.yaml`);
+  const expanded = [...quickSets, ...heavy, ...histories].flatMap((glob) => {
     const [, start, names, end] = /^(.*)\{(.*)\}(.*)$/.exec(glob) ?? [];
     return names?.split(',').map((name) => `${start}${name}${end}`) ?? [glob];
   });

@@ -1,17 +1,21 @@
 // Replays the saved histories, and runs those of some fixed seeds.
 
 import { describe, it, type TestContext } from 'vitest';
+import { quickHistories } from '../../build/suites/quick.ts';
 import { skipNote } from '../support/missing.ts';
 import { generate } from './generate.ts';
 import type { Result } from './history.ts';
 import { runHistory, sandboxUnavailable } from './sandbox.ts';
 import { explanationOf, savedHistories } from './saved.ts';
 
+const isQuick = process.env.TEST_SUITE === 'quick';
+
 /** Each takes about two minutes. A change of the operations gives them other histories. */
-const seeds = [21, 54];
+const seeds = isQuick ? [] : [21, 54];
 const steps = 20;
 
 const saved = savedHistories();
+const replayed = saved.filter(({ name }) => !isQuick || quickHistories.includes(name));
 const reason = sandboxUnavailable();
 
 function expectNothingNew({ expect, onTestFailed }: TestContext, result: Result): void {
@@ -27,7 +31,7 @@ describe.skipIf(reason !== undefined).concurrent(`a pool${skipNote(reason)}`, ()
     expectNothingNew(context, await runHistory(generate(seed, { steps }).history, `fixed-${seed}`));
   });
 
-  for (const { name, expected, ...history } of saved) {
+  for (const { name, expected, ...history } of replayed) {
     it(`${name} ${expected ? 'fails as expected' : 'passes'}`, async (context) => {
       const [kind] = expected?.failures ?? [];
       const result = await runHistory(history, name, { awaitedKind: kind });
