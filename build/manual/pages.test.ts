@@ -55,6 +55,11 @@ it('lists every page of the five parts once in the sidebar', () => {
   );
 });
 
+it('makes a group of each part in the table of the README', () => {
+  const names = sidebarOf(site, 'en').map(({ text }) => text);
+  expect(names.slice(0, -1)).toEqual(['Start', 'Guides', 'Registries', 'Concepts', 'Reference']);
+});
+
 it('links to source files only if they are published', () => {
   expect(site.get('index.md')).toContain('\nApache-2.0. ');
   expect(readPages(root, 'https://source.example').get('index.md')).toContain(

@@ -1,4 +1,4 @@
-// The site's navigation. Its only source is the README, where each table of pages is a group.
+// The site's navigation. Its only source is the README's table of pages, where a name in the first column begins a group.
 
 import { createTranslator, type Locale } from '../../proto/text/translate.ts';
 import { folderOf, type Pages } from './pages.ts';
@@ -12,7 +12,7 @@ interface Group {
 /** The reference pages that the README leaves out form the last group. */
 export function sidebarOf(pages: Pages, locale: Locale): Group[] {
   const readme = pages.get(`${folderOf(locale)}index.md`) ?? '';
-  const groups = (readme.match(/(?:^\|.*\r?\n)+/gm) ?? [])
+  const groups = (readme.match(/^\| [^ |].*(?:\r?\n\| +\|.*)*/gm) ?? [])
     .map(groupOf)
     .filter(({ items }) => items.length > 0);
   const listed = new Set(groups.flatMap(({ items }) => items.map(({ link }) => link)));
@@ -24,9 +24,9 @@ export function sidebarOf(pages: Pages, locale: Locale): Group[] {
   return [...groups, { text: t('desktop.manual.more'), collapsed: true, items }];
 }
 
-function groupOf(table: string): Group {
-  const [heading = '', ...cells] = table.match(/(?<=^\|)[^|]*/gm) ?? [];
-  const links = cells.join().matchAll(/\[([^\]]+)\]\((\/[^)]+)\)/g);
+function groupOf(rows: string): Group {
+  const [, heading = ''] = rows.split('|');
+  const links = rows.matchAll(/\[([^\]]+)\]\((\/[^)]+)\)/g);
   return {
     text: heading.trim(),
     items: Array.from(links, ([, text = '', link = '']) => ({ text, link })),

@@ -41,7 +41,9 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
       'systemctl stop',
       'tar czf',
       'systemctl start',
-      'syncer system-service start',
     ],
+  },
+  'guides/pause-or-remove.md': {
+    'It needs systemd, and the installed service.': ['syncer system-service start'],
   },
 };

@@ -207,7 +207,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(await shanghai.run(page.take('stop-waiting'))).toContain('The wait has ended');
   },
 
-  async 'guides/upgrade-and-backup.md'(page, add) {
+  async 'guides/pause-or-remove.md'(page, add) {
     const [beijing, shanghai] = await twoSites(add, 'beijing', 'shanghai');
     for (const paused of [/beijing/, /\b(?:all|every)\b/i]) {
       expect(await shanghai.run(page.take('pause'))).toMatch(paused);
