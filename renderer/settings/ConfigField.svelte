@@ -15,7 +15,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { draftsOf } from './drafts.svelte.ts';
-  import { isDefault, isPreset, kindOf, toText } from './keys.ts';
+  import { isDefault, kindOf, toText } from './keys.ts';
+  import { isPreset } from './presets.ts';
   import { helpOf, labelOf } from './layout.ts';
   import LevelControl from './LevelControl.svelte';
   import { otherPageOf } from './other-pages.ts';

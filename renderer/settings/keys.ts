@@ -6,6 +6,7 @@ import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { withPlainSigns } from '../../proto/text/typed-text.ts';
 import { withTypedDigits } from '../../proto/text/typed-yaml.ts';
+import { isPreset } from './presets.ts';
 
 /** The value of a secret that is set. */
 export const hiddenJson = '"(hidden)"';
@@ -27,11 +28,6 @@ function typeOf(value: unknown): string {
   if (Array.isArray(value)) return value.some(isGroup) ? 'structure' : 'list';
   if (isGroup(value)) return 'structure';
   return typeof value === 'boolean' || typeof value === 'number' ? typeof value : 'text';
-}
-
-/** Returns whether nobody has set a key. Some defaults depend on the machine or on other keys. */
-export function isPreset({ source }: Pick<ConfigEntry, 'source'>): boolean {
-  return source === 'default' || source === 'derived';
 }
 
 /** A key may also be set to its default. */

@@ -11,16 +11,19 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { processState } from '../lib/process-state.svelte.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
+  import { isSetUp } from '../settings/presets.ts';
+  import NotSetUp from './NotSetUp.svelte';
   import ServiceNotice from './ServiceNotice.svelte';
 
   /** A daemon that restarts is away for two to four seconds, which is no reason for an alarm. */
   const briefMs = 5_000;
 
   const { t } = language;
-  const { desktop } = getHost();
+  const { daemon, desktop } = getHost();
   const connection = $derived(daemonState.connection);
   const lostSinceMs = $derived(
     connection.state === 'lost' && daemonState.state !== undefined ? connection.sinceMs : undefined,
@@ -44,6 +47,18 @@
   /** A start here would be that of a second syncer, with a configuration of its own. */
   const isOfOthers = $derived(process?.reason === 'attached-ended');
 
+  const config = new Resource(() => daemon.config({}));
+  /** Settings is where the answer changes, and it has its own button for the wizard. */
+  const mayBeNew = $derived(
+    process?.state === 'stopped' &&
+      !isOfOthers &&
+      daemonState.state === undefined &&
+      router.route.page !== 'settings',
+  );
+  $effect(() => {
+    if (mayBeNew) void config.refresh();
+  });
+
   function remedyOf(failure: Failure | undefined): string {
     return failure === undefined || failure.remedy === ''
       ? t('ui.connection.retrying')
@@ -58,6 +73,8 @@
 
 {#if desktop !== undefined && process?.service !== undefined && (process.state === 'stopped' || process.reason === 'service-refused')}
   <ServiceNotice {desktop} {process} service={process.service} />
+{:else if mayBeNew && config.value !== undefined && !isSetUp(config.value.entries)}
+  <NotSetUp onstart={start} />
 {:else if process !== undefined && isDown}
   <Notice
     tone={process.state === 'failed' ? 'bad' : 'unknown'}

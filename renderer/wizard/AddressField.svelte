@@ -18,6 +18,9 @@
   const defaultPort = 30_190;
   const probe = new Probe((address) => (desktop ?? daemon).probeJoin({ address }));
   $effect(() => probe.check(draft.joinAddresses));
+  $effect(() => {
+    draft.checks.pool = probe.judge(({ result }) => result.ok);
+  });
   const results = $derived(probe.now.state === 'answered' ? probe.now.results : []);
 
   const suggested = ({ address }: Probed): string =>

@@ -9,6 +9,8 @@
   import Checked from './Checked.svelte';
   import CodeField from './CodeField.svelte';
   import { flags } from './command-line.ts';
+  import { continuation } from './continuation.svelte.ts';
+  import ContinueButton from './ContinueButton.svelte';
   import { draft } from './draft.svelte.ts';
   import { isAddressInvitation } from './invitation.ts';
   import Option from './Option.svelte';
@@ -32,10 +34,16 @@
     draft.pool = 'address';
   });
 
-  function next(): void {
+  $effect(() => {
+    if (draft.pool !== 'code') return;
+    if (draft.invitation === undefined) draft.checks.pool = 'unchecked';
+    else draft.checks.pool = hasSameName ? 'failed' : 'passed';
+  });
+
+  const next = continuation('pool', () => {
     if (draft.isReplica) start.begin(host);
     else router.go('wizard', { step: isRegistrySkipped ? 'registry' : 'syncers' });
-  }
+  });
 
   const option = (pool: typeof draft.pool) => ({
     group: 'pool',
@@ -74,11 +82,7 @@
   <Ports />
   {#snippet footer()}
     <Button onclick={() => router.go('wizard', { step: 'registry' })}>{t('ui.wizard.back')}</Button>
-    <span class="end">
-      <Button kind="main" disabled={!draft.isAnswered('pool')} onclick={next}>
-        {t(draft.isReplica ? 'ui.wizard.start' : 'ui.wizard.continue')}
-      </Button>
-    </span>
+    <ContinueButton step="pool" verb={draft.isReplica ? 'start' : 'continue'} onclick={next} />
   {/snippet}
 </StepForm>
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { MessageKey } from '../../proto/text/translate.ts';
   import { getHost } from '../lib/context.ts';
+  import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
@@ -34,10 +35,14 @@
       ? probe.now.results.filter(({ result }) => !result.ok && result.found !== 'nothing')
       : [],
   );
+  $effect(() => {
+    draft.checks.ports =
+      probe.now.state === 'idle' ? 'passed' : probe.judge((one) => !refused.includes(one));
+  });
 
   let open = $state(router.get('open') === 'ports');
   $effect(() => {
-    if (refused.length > 0) open = true;
+    if (draft.checks.ports === 'failed') open = true;
   });
 </script>
 
@@ -76,6 +81,10 @@
       bind:value={draft.advertise}
     />
   </div>
+  {#if probe.now.state === 'failed'}<Checked
+      tone="bad"
+      {...describeFailure(probe.now.error, t)}
+    />{/if}
 </details>
 
 <style>

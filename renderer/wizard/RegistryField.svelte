@@ -14,7 +14,7 @@
   import Checked from './Checked.svelte';
   import Field from './Field.svelte';
   import LoginFields from './LoginFields.svelte';
-  import { Probe } from './probe.svelte.ts';
+  import { Probe, type Check, type Probed } from './probe.svelte.ts';
   import { probeAddress, withAddress } from './registry-text.ts';
   import RegistryCard from './RegistryCard.svelte';
 
@@ -27,9 +27,9 @@
     password: string;
     /** The registry of this syncer, whose flags may fix the fields. */
     isOwn?: boolean;
-    /** The address is a default. Until somebody types, it is no error if no registry is there. */
+    /** The address is a default. Until somebody types or continues, it is no error if no registry is there. */
     isProposed?: boolean;
-    onasking?: (isAsking: boolean) => void;
+    oncheck?: (check: Check) => void;
     /** Receives the kind of the registry that has answered, or that the address names. */
     onkind: (kind: string | undefined) => void;
     /** Receives where registries have answered, by the addresses that were typed without a port. */
@@ -43,7 +43,7 @@
     password = $bindable(),
     isOwn = false,
     isProposed = false,
-    onasking,
+    oncheck,
     onkind,
     onports,
   }: Props = $props();
@@ -52,7 +52,7 @@
   /** Each is tried at every pause in typing. */
   const maxProbed = 16;
   const hasPort = (address: string): boolean => /:\d+(?:\/|$)/.test(address);
-  let isEdited = $state(false);
+  let isChosen = $state(false);
   const parsed = $derived(parseRegistryAddress(typed));
   const probe = new Probe((address) =>
     (desktop ?? daemon).probeRegistry({
@@ -74,8 +74,7 @@
     );
     if (results.length > 0) onports?.(Object.fromEntries(found));
   });
-  $effect(() => onasking?.(probe.now.state === 'asking'));
-  const isQuiet = $derived(isProposed && !isEdited && first === undefined && !isLocked);
+  const isQuiet = $derived(isProposed && !isChosen && first === undefined && !isLocked);
   const meant = $derived(parseRegistryAddress(typed, kind));
   const taken = $derived(
     Object.entries(meant.settings).map(([key, value]) =>
@@ -90,9 +89,30 @@
   });
   const unused = $derived(unusedParameters(meant));
 
+  $effect(() => oncheck?.(isQuiet ? 'unchecked' : probe.judge(isUsable)));
+
+  function isUsable({ address, result: { ok, detail } }: Probed): boolean {
+    const isElsewhere =
+      detail.address !== undefined && parsed.kind === undefined && hasPort(address);
+    const lacksLogin =
+      detail.login === 'needed' &&
+      account === '' &&
+      password === '' &&
+      !('registry.credentials.token' in meant.settings);
+    return ok && !isElsewhere && !lacksLogin;
+  }
+
+  /** Tries a proposed address again, and this time says what is wrong with it. */
+  export function acceptProposal(): void {
+    if (!isQuiet) return;
+    isChosen = true;
+    check();
+    oncheck?.('asking');
+  }
+
   function edit(text: string): void {
     typed = text;
-    isEdited = true;
+    isChosen = true;
   }
 </script>
 

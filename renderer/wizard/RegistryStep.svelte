@@ -1,11 +1,12 @@
 <!-- The registry, whose address is tried while it is typed, and the name of the site. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
-  import Button from '../components/Button.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
+  import { continuation } from './continuation.svelte.ts';
+  import ContinueButton from './ContinueButton.svelte';
   import { draft } from './draft.svelte.ts';
   import Field from './Field.svelte';
+  import type { Check } from './probe.svelte.ts';
   import RegistryField from './RegistryField.svelte';
   import StepForm from './StepForm.svelte';
 
@@ -16,14 +17,15 @@
       draft.registryKind = kind;
   }
 
-  let isAsking = $state(false);
-  /** The address with which somebody has chosen to continue. Its check still has to find kind and port. */
-  let submitted = $state<string>();
-  const next = (): void => void (submitted = draft.registryAddress);
-  $effect(() => {
-    if (submitted !== draft.registryAddress) submitted = undefined;
-    else if (!isAsking) untrack(() => router.go('wizard', { step: 'pool' }));
-  });
+  /** Whoever comes back to a failed check sees its reason. */
+  const hasFailedBefore = draft.checks.registry === 'failed';
+  let field = $state<{ acceptProposal(): void }>();
+  const submit = continuation('registry', () => router.go('wizard', { step: 'pool' }));
+
+  function next(): void {
+    field?.acceptProposal();
+    submit();
+  }
 
   const replicaRoute = formatRoute({
     page: 'wizard',
@@ -38,9 +40,10 @@
   onsubmit={next}
 >
   <RegistryField
+    bind:this={field}
     isOwn
-    isProposed={draft.isAddressProposed}
-    onasking={(is: boolean) => (isAsking = is)}
+    isProposed={draft.isAddressProposed && !hasFailedBefore}
+    oncheck={(check: Check) => (draft.checks.registry = check)}
     label={t('ui.wizard.registry.address')}
     placeholder="http://127.0.0.1:30100"
     bind:typed={draft.registryAddress}
@@ -68,15 +71,7 @@
   </a>
   {#snippet footer()}
     <span class="small quiet">{t('ui.wizard.registry.kinds')}</span>
-    <span class="end">
-      <Button
-        kind="main"
-        disabled={!draft.isAnswered('registry') || submitted !== undefined}
-        onclick={next}
-      >
-        {t('ui.wizard.continue')}
-      </Button>
-    </span>
+    <ContinueButton step="registry" onclick={next} />
   {/snippet}
 </StepForm>
 

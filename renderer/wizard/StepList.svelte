@@ -39,7 +39,9 @@
   <nav aria-label={t('ui.wizard.steps')}>
     <ol>
       {#each shown as name, index (name)}
-        {@const isDone = index < shown.indexOf(step) && draft.isAnswered(name)}
+        {@const isPast = index < shown.indexOf(step) && draft.isAnswered(name)}
+        {@const check = draft.checkOf(name)}
+        {@const isDone = isPast && check === 'passed'}
         <li class:done={isDone}>
           <a
             href={formatRoute({ page: 'wizard', query: { step: name } })}
@@ -50,7 +52,13 @@
             </span>
             <span class="words">
               {t(`ui.wizard.name.${name}`)}
-              {#if isDone}<span class="small quiet truncate">{answerTo(name)}</span>{/if}
+              {#if isDone}
+                <span class="small quiet truncate">{answerTo(name)}</span>
+              {:else if isPast && check === 'failed'}
+                <span class="small toned" data-tone="warn">{t('ui.wizard.answer.failed')}</span>
+              {:else if isPast}
+                <span class="small quiet">{t('ui.wizard.answer.unchecked')}</span>
+              {/if}
             </span>
           </a>
         </li>

@@ -19,6 +19,11 @@
     { syncers: 'three', flag: '--mode cluster', places: [58, 106, 154] },
   ] as const;
   const isCluster = $derived(draft.inForce('mode') === 'cluster');
+  const registry = $derived(
+    draft.checks.registry === 'passed'
+      ? registryLabel(draft.registryKind)
+      : t('ui.wizard.name.registry'),
+  );
   const begin = (): void => start.begin(host);
 </script>
 
@@ -55,7 +60,7 @@
               </g>
             {/each}
             <rect x="41" y="66.5" width="130" height="26" rx="6" />
-            <text x="106" y="83.5">{registryLabel(draft.registryKind)}</text>
+            <text x="106" y="83.5">{registry}</text>
           </svg>
         {/snippet}
       </Option>

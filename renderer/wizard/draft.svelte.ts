@@ -9,16 +9,15 @@ import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { safeOptions } from './safe-options.ts';
-import { isPreset } from '../settings/keys.ts';
+import { isPreset, isSetUp } from '../settings/presets.ts';
 import { problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
+import type { Check } from './probe.svelte.ts';
 
 export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
 const optionsKey = 'registry.options';
-/** A site with one of these has been set up before. */
-const siteKey = /^(?:clusterName|gossip\.join|(?:registry|rules|peers)\..*)$/;
 
 /** Where each key is asked for: what is wrong with it is said there. */
 const placeOf: readonly (readonly [string, Step])[] = [
@@ -76,6 +75,12 @@ class Draft {
   syncers = $state<'one' | 'three'>('one');
   /** What the daemon finds wrong with the answers so far. */
   problems = $state.raw<readonly ConfigProblem[]>([]);
+  /** What trying the answers has shown: in their fields, and later in the syncer that runs with them. */
+  readonly checks = $state<Record<'registry' | 'pool' | 'ports', Check>>({
+    registry: 'unchecked',
+    pool: 'unchecked',
+    ports: 'unchecked',
+  });
   /** By key; empty until it is known what is in force. */
   #entries = $state.raw<ReadonlyMap<string, ConfigEntry>>(new Map());
 
@@ -152,8 +157,7 @@ class Draft {
   get #isNew(): boolean {
     const entries = [...this.#entries.values()];
     const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
-    const isSetUp = entries.some((entry) => !isPreset(entry) && siteKey.test(entry.key));
-    return this.#entries.get(levelKey)?.source === 'default' && !isSetUp && !hasPeers;
+    return this.#entries.get(levelKey)?.source === 'default' && !isSetUp(entries) && !hasPeers;
   }
 
   get #addressAnswers(): readonly (readonly [string, unknown])[] {
@@ -237,6 +241,13 @@ class Draft {
       const key = problemKeyOf(problem);
       return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? step) === step;
     });
+  }
+
+  /** Passes if all that can be tried in a step has. */
+  checkOf(step: Step): Check {
+    if (step !== 'pool') return step === 'registry' ? this.checks.registry : 'passed';
+    const all = new Set([this.checks.ports, this.pool === 'new' ? 'passed' : this.checks.pool]);
+    return (['asking', 'failed', 'unchecked'] as const).find((one) => all.has(one)) ?? 'passed';
   }
 
   /** Whether a step has all that the start needs from it. */

@@ -13,6 +13,9 @@ export interface Probed {
   readonly result: ProbeResult;
 }
 
+/** `failed` only while the reason is shown. */
+export type Check = 'unchecked' | 'asking' | 'passed' | 'failed';
+
 /** Pause in typing before anybody is asked. */
 const askAfterMs = 350;
 
@@ -36,6 +39,13 @@ export class Probe {
     }
     this.now = { state: 'asking' };
     this.#timer = setTimeout(() => void this.#run(addresses, asked), askAfterMs);
+  }
+
+  /** Passes if each address does. */
+  judge(passes: (probed: Probed) => boolean): Check {
+    const { now } = this;
+    if (now.state === 'answered') return now.results.every(passes) ? 'passed' : 'failed';
+    return now.state === 'idle' ? 'unchecked' : now.state;
   }
 
   async #run(addresses: readonly string[], asked: number): Promise<void> {

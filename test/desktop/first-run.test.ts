@@ -122,6 +122,7 @@ describeShell('the first run', () => {
     if (await field('RPC address').isHidden()) await page.getByText('Ports of this syncer').click();
     await field('RPC address').fill('127.0.0.1:0');
     await field('Gossip address').fill(busyAddress);
+    await page.getByText(`${busyAddress} is in use by another program`).waitFor();
     await next('How many syncers at this site?');
     await page.getByRole('button', { name: 'Start', exact: true }).click();
     await waitForProcess(shell, ({ state }) => state === 'failed');

@@ -135,6 +135,33 @@ it('can be set up by keyboard alone, and says what is wrong with each address', 
   expect(complaints).toEqual([]);
 });
 
+it('checks each step at Continue, also the proposed address, and ticks only what has passed', async ({
+  open,
+}) => {
+  const detail = { reason: 'connect ECONNREFUSED' };
+  const { page, visit } = await open('calm', undefined, {
+    answers: { probeRegistry: async () => ({ ok: false, found: 'nothing', detail }) },
+  });
+  await page.route('**/api/config', (route) => route.fulfill({ json: { entries: [] } }));
+  const steps = page.getByRole('navigation', { name: 'Steps' });
+  await visit('wizard?step=syncers');
+  expect(await steps.getByText('Not checked').count()).toBe(2);
+  await visit('wizard');
+  await page.getByText('A host name is enough').waitFor();
+  await button(page, 'Continue').click();
+  await page.getByText('Nothing answers at http://127.0.0.1:30100').waitFor();
+  await button(page, 'Continue anyway').click();
+  await page.getByRole('radio', { name: 'Join by address' }).check();
+  await page.getByLabel('Address of a syncer').fill('127.0.0.1:9');
+  await button(page, 'Continue anyway').click();
+  await eventually(() => steps.getByText('Check failed').count()).toBe(2);
+  expect(await steps.locator('.done').count()).toBe(0);
+  await button(page, 'Back').click();
+  await page.getByLabel('Address of a syncer').fill('127.0.0.1:30190');
+  await button(page, 'Continue').click();
+  await eventually(() => steps.locator('.done').count()).toBe(1);
+});
+
 it('names a copy even if none was in sync when the first was counted', async ({ open }) => {
   const { page } = await open('calm', 'wizard?step=start');
   await page.route('**/api/instances', (route) => route.fulfill({ json: { rows: [] } }), {
