@@ -1,7 +1,7 @@
 // Flags for the keys of the configuration, generated from its schema.
 
 import { closeSync, existsSync, openSync } from 'node:fs';
-import { goSyncerFlags } from '../config/go-syncer/keys.ts';
+import { goSyncerFlags } from '../../proto/flags.ts';
 import type { ConfigInput } from '../config/input.ts';
 import { aboutKey, configKeys } from '../config/keys.ts';
 import { configFileOf, type LoadedConfig } from '../config/load.ts';

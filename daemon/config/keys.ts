@@ -1,6 +1,7 @@
 // The keys of the schema as a list: path, flag, environment variable, kind, default.
 
 import * as z from 'zod';
+import { flagsByKey } from '../../proto/flags.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import { configSchema, keyFacts } from './schema.ts';
 
@@ -66,13 +67,14 @@ function* walkKeys(group: z.ZodObject, names: readonly string[]): Generator<Conf
     const { inner, defaultValue } = unwrap(schema);
     const kind = kindOf(inner);
     const upper = (text: string): string => text.replaceAll('-', '_').toUpperCase();
-    const written = facts.flag ?? path.join('-').replaceAll(/[A-Z](?![A-Z])/g, '-$&');
+    const flags = flagsByKey[path.join('.')] ?? [];
+    const written = flags[0] ?? path.join('-').replaceAll(/[A-Z](?![A-Z])/g, '-$&');
     yield {
       path: path.join('.'),
       schema,
       kind,
-      flag: facts.flag,
-      flags: [facts.generalFlag, facts.flag].filter((name) => name !== undefined),
+      flag: flags[0],
+      flags: flags.toReversed(),
       argument: facts.argument ?? kind,
       variable: kind === 'structure' ? undefined : `SYNCER_${upper(written)}`,
       secret: facts.secret ?? false,

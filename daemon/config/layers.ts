@@ -1,11 +1,12 @@
 // The three layers that people write: flags, environment, YAML. Each provides raw values with their
 // sources, and reports unknown keys.
 
+import { goSyncerFlags } from '../../proto/flags.ts';
 import { isAlias, isMap, isScalar } from 'yaml';
 import { isSecretName } from '../../proto/text/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { nearest } from '../support/nearest.ts';
-import { goSyncerFlags, originalKeyReplacement, translated } from './go-syncer/keys.ts';
+import { originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';

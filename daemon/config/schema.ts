@@ -1,4 +1,4 @@
-// The schema of the configuration: every key with its check, its default and its flag. The
+// The schema of the configuration: every key with its check and its default. The
 // typed `Config`, `--help`, the variables and the table in docs/reference/configuration.md all come from it.
 
 import * as z from 'zod';
@@ -36,11 +36,7 @@ import {
 
 /** What a key has in addition to its schema. */
 export interface KeyFacts {
-  /** The flag that sets it, without dashes. */
-  readonly flag?: string;
-  /** A name that suits every kind of registry, where `flag` is that of the Go syncer. */
-  readonly generalFlag?: string;
-  /** The argument of the flag in `--help`. */
+  /** The argument of its flag (proto/flags.ts) in `--help`. */
   readonly argument?: string;
   /** A secret: `config show`, errors and logs only say `<redacted>`. */
   readonly secret?: boolean;
@@ -82,33 +78,25 @@ const receiver = z.strictObject({
 });
 
 export const configSchema = z.strictObject({
-  compatibility: z
-    .enum(levels)
-    .prefault(defaultLevel)
-    .register(keyFacts, { flag: 'compatibility', argument: 'version' }),
+  compatibility: z.enum(levels).prefault(defaultLevel).register(keyFacts, { argument: 'version' }),
   initialCompatibility: z.enum(levels).exactOptional().register(keyFacts, {}),
   mode: z
     .enum(['single', 'cluster'])
     .prefault('single')
-    .register(keyFacts, { flag: 'mode', argument: 'single|cluster' }),
-  node: poolName.clone().register(keyFacts, { flag: 'node', argument: 'name' }),
-  clusterName: poolName.clone().register(keyFacts, { flag: 'cluster-name', argument: 'name' }),
-  dataDir: filePath
-    .clone()
-    .register(keyFacts, { flag: 'data-dir', argument: 'directory', input: 'directory' }),
+    .register(keyFacts, { argument: 'single|cluster' }),
+  node: poolName.clone().register(keyFacts, { argument: 'name' }),
+  clusterName: poolName.clone().register(keyFacts, { argument: 'name' }),
+  dataDir: filePath.clone().register(keyFacts, { argument: 'directory', input: 'directory' }),
   registry: z.strictObject({
-    kind: text.prefault('servicecenter').register(keyFacts, {
-      flag: 'sc-plugin',
-      generalFlag: 'registry-kind',
-      argument: 'name|path|package',
-      choices: driverNames,
-    }),
+    kind: text
+      .prefault('servicecenter')
+      .register(keyFacts, { argument: 'name|path|package', choices: driverNames }),
     addresses: z
       .array(baseUrl)
       .min(1)
       .max(64)
       .prefault(['http://127.0.0.1:30100'])
-      .register(keyFacts, { flag: 'sc-addr', generalFlag: 'registry-addr', argument: 'url,url' }),
+      .register(keyFacts, { argument: 'url,url' }),
     options: z.record(z.string(), z.unknown()).prefault({}).register(keyFacts, {}),
     tenants: z.array(tenant).min(1).max(1000).prefault(['default/default']).register(keyFacts, {}),
     pollMinMs: z.int().min(20).max(600_000).prefault(40).register(keyFacts, {}),
@@ -127,57 +115,45 @@ export const configSchema = z.strictObject({
     }),
   }),
   gossip: z.strictObject({
-    bind: listenAddress(30_190).prefault('0.0.0.0:30190').register(keyFacts, {
-      flag: 'bind-addr',
-      argument: 'host:port',
-    }),
-    advertise: peerAddress(30_190).exactOptional().register(keyFacts, {
-      flag: 'advertise-addr',
-      argument: 'host:port',
-    }),
-    join: z.array(joinAddress).max(1000).prefault([]).register(keyFacts, {
-      flag: 'join-addr',
-      argument: 'host:port,host:port',
-    }),
+    bind: listenAddress(30_190)
+      .prefault('0.0.0.0:30190')
+      .register(keyFacts, { argument: 'host:port' }),
+    advertise: peerAddress(30_190).exactOptional().register(keyFacts, { argument: 'host:port' }),
+    join: z
+      .array(joinAddress)
+      .max(1000)
+      .prefault([])
+      .register(keyFacts, { argument: 'host:port,host:port' }),
     profile: z
       .enum(['lan', 'wan', 'local'])
       .prefault('lan')
-      .register(keyFacts, { flag: 'profile', argument: 'lan|wan|local' }),
-    keys: z.array(gossipKey).max(16).prefault([]).register(keyFacts, {
-      flag: 'encrypt',
-      argument: 'key,key',
-      secret: true,
-    }),
+      .register(keyFacts, { argument: 'lan|wan|local' }),
+    keys: z
+      .array(gossipKey)
+      .max(16)
+      .prefault([])
+      .register(keyFacts, { argument: 'key,key', secret: true }),
     rejoinAfterLeave: z.boolean().prefault(false).register(keyFacts, {}),
   }),
   rpc: z.strictObject({
-    bind: listenAddress(30_191).prefault('0.0.0.0:30191').register(keyFacts, {
-      flag: 'rpc-addr',
-      argument: 'host:port',
-    }),
-    advertise: peerAddress(30_191).exactOptional().register(keyFacts, {
-      flag: 'rpc-advertise-addr',
-      argument: 'host:port',
-    }),
+    bind: listenAddress(30_191)
+      .prefault('0.0.0.0:30191')
+      .register(keyFacts, { argument: 'host:port' }),
+    advertise: peerAddress(30_191).exactOptional().register(keyFacts, { argument: 'host:port' }),
   }),
   pool: z.strictObject({
     closed: z.boolean().prefault(false).register(keyFacts, {}),
   }),
   tls: z.strictObject({
-    ca: filePath.exactOptional().register(keyFacts, { flag: 'tls-ca', argument: 'file' }),
-    cert: filePath.exactOptional().register(keyFacts, { flag: 'tls-cert', argument: 'file' }),
-    key: filePath.exactOptional().register(keyFacts, { flag: 'tls-key', argument: 'file' }),
+    ca: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
+    cert: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
+    key: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
     verify: z.enum(['both', 'server', 'none']).prefault('both').register(keyFacts, {}),
   }),
   cluster: z.strictObject({
-    port: port.prefault(30_192).register(keyFacts, { flag: 'cluster-port', argument: 'port' }),
-    etcd: z.array(baseUrl).max(64).prefault([]).register(keyFacts, {
-      flag: 'etcd-addr',
-      argument: 'url,url',
-    }),
-    etcdBinary: filePath
-      .prefault('etcd')
-      .register(keyFacts, { flag: 'etcd-bin', argument: 'file' }),
+    port: port.prefault(30_192).register(keyFacts, { argument: 'port' }),
+    etcd: z.array(baseUrl).max(64).prefault([]).register(keyFacts, { argument: 'url,url' }),
+    etcdBinary: filePath.prefault('etcd').register(keyFacts, { argument: 'file' }),
     etcdTls: z.strictObject({
       ca: filePath.exactOptional().register(keyFacts, {}),
       cert: filePath.exactOptional().register(keyFacts, {}),
@@ -189,11 +165,9 @@ export const configSchema = z.strictObject({
     }),
   }),
   goSyncer: z.strictObject({
-    dataDir: filePath.exactOptional().register(keyFacts, {
-      flag: 'go-syncer-data',
-      argument: 'directory|none',
-      input: 'directory',
-    }),
+    dataDir: filePath
+      .exactOptional()
+      .register(keyFacts, { argument: 'directory|none', input: 'directory' }),
     version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, {}),
   }),
   rules: rulesSchema,
@@ -231,14 +205,10 @@ export const configSchema = z.strictObject({
     everySeconds: z.int().min(0).max(86_400).prefault(600).register(keyFacts, {}),
   }),
   metrics: z.strictObject({
-    bind: listenAddress().exactOptional().register(keyFacts, {
-      flag: 'metrics-addr',
-      argument: 'host:port',
-    }),
+    bind: listenAddress().exactOptional().register(keyFacts, { argument: 'host:port' }),
   }),
   notify: z.strictObject({
     urls: z.array(webhookUrl).max(16).prefault([]).register(keyFacts, {
-      flag: 'notify-url',
       argument: 'url,url',
       // The address of a chat tool's webhook is enough to write there, so it is a secret.
       secret: true,
@@ -251,10 +221,7 @@ export const configSchema = z.strictObject({
     strict: z.boolean().prefault(true).register(keyFacts, {}),
   }),
   ui: z.strictObject({
-    bind: listenAddress(30_180).exactOptional().register(keyFacts, {
-      flag: 'ui-addr',
-      argument: 'host:port',
-    }),
+    bind: listenAddress(30_180).exactOptional().register(keyFacts, { argument: 'host:port' }),
     url: pageUrl.exactOptional().register(keyFacts, {}),
     tls: z.strictObject({
       cert: filePath.exactOptional().register(keyFacts, {}),
@@ -279,11 +246,11 @@ export const configSchema = z.strictObject({
     level: z
       .enum(['debug', 'info', 'warn', 'error'])
       .prefault('info')
-      .register(keyFacts, { flag: 'log-level', argument: 'debug|info|warn|error' }),
+      .register(keyFacts, { argument: 'debug|info|warn|error' }),
     format: z
       .enum(['auto', 'pretty', 'json'])
       .prefault('auto')
-      .register(keyFacts, { flag: 'log-format', argument: 'auto|pretty|json' }),
+      .register(keyFacts, { argument: 'auto|pretty|json' }),
     file: z.boolean().prefault(false).register(keyFacts, {}),
     fileMaxMb: z.int().min(1).max(1024).prefault(16).register(keyFacts, {}),
     filesKept: z.int().min(1).max(100).prefault(4).register(keyFacts, {}),

@@ -1,6 +1,7 @@
 <!-- One row of a card of settings: the label with its help below, and the control beside it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { flagsOf } from '../../proto/flags.ts';
 
   interface Props {
     label: string;
@@ -31,7 +32,7 @@
   <div class="words">
     <label class="medium" for={id}>{label}</label>
     <p class="small quiet" id="{id}-help">{help}</p>
-    {#if key !== undefined}<code class="quiet">{key}</code>{/if}
+    {#if key !== undefined}<code class="quiet">{[key, ...flagsOf(key)].join(' · ')}</code>{/if}
   </div>
   <div class="control">
     {@render children({ id, 'aria-describedby': `${id}-help ${id}-notes` })}

@@ -4,7 +4,6 @@ import { pauseChoices } from '../../proto/control/pause-choices.ts';
 import type { ControlMethod } from '../../proto/control/requests.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
-import { englishCatalogue, translatorOf } from '../../proto/text/translator.ts';
 import { callDialogs } from '../calls/dialogs.svelte.ts';
 import { callsActions } from '../calls/view.ts';
 import { access } from '../lib/access.svelte.ts';
@@ -14,10 +13,8 @@ import { language } from '../lib/language.svelte.ts';
 import { pauseAsChosen, resume } from '../lib/pause.ts';
 import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
+import { english } from '../settings/search.ts';
 import type { Result } from './ranking.ts';
-
-/** Commands and keys are English, so English words are found in every language. */
-export const english = translatorOf('en', englishCatalogue);
 
 /** Actions that begin on a page, each with the request that it needs. */
 const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Route['query']?])[] = [

@@ -1,11 +1,12 @@
 // Everything that the search offers for a text: sites, pages, services, actions, settings, and the question about it.
 
+import { flagsOf } from '../../proto/flags.ts';
 import type { State, Subject } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { pages, router } from '../lib/router.svelte.ts';
-import { findSettings } from '../settings/search.ts';
-import { actionsOf, english } from './actions.ts';
+import { english, findSettings } from '../settings/search.ts';
+import { actionsOf } from './actions.ts';
 import { bestFirst, ranks, type Result } from './ranking.ts';
 
 interface Known {
@@ -45,11 +46,11 @@ export function findResults(
     choose: () => (kind === 'service' ? router.go('service', { name }) : ask(name)),
   }));
   const settings = findSettings(text, t, { isDesktop: host.desktop !== undefined }).map(
-    ({ label, section, route: { page, query } }): Result => ({
+    ({ label, names, section, route: { page, query } }): Result => ({
       kind: 'setting',
       label,
-      hint: section,
-      names: [query.key ?? '', section],
+      hint: [section, ...flagsOf(query.key ?? '')].join(' · '),
+      names: [query.key ?? '', section, ...names],
       fallback: ranks.mention,
       choose: () => router.go(page, query),
     }),

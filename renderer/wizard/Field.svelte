@@ -1,8 +1,8 @@
 <!-- A field of the wizard, with the flag that sets the same key. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { flagsOf } from '../../proto/flags.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { flags } from './command-line.ts';
   import { draft } from './draft.svelte.ts';
 
   interface Props {
@@ -37,7 +37,7 @@
 <div class="field">
   <div class="row" class:spoken={bare}>
     <label class="medium" for={id}>{label}</label>
-    <code class="quiet end">{flags[key]}</code>
+    <code class="quiet end">{flagsOf(key)[0]}</code>
   </div>
   <input
     {id}

@@ -1,5 +1,6 @@
 <!-- A new pool, or an existing one: by the code of an invitation, or by an address. -->
 <script lang="ts">
+  import { flagsOf } from '../../proto/flags.ts';
   import type { ProbeResult } from '../../proto/probes/result.ts';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
@@ -8,7 +9,6 @@
   import AddressField from './AddressField.svelte';
   import Checked from './Checked.svelte';
   import CodeField from './CodeField.svelte';
-  import { flags } from './command-line.ts';
   import { continuation } from './continuation.svelte.ts';
   import ContinueButton from './ContinueButton.svelte';
   import { draft } from './draft.svelte.ts';
@@ -77,7 +77,7 @@
         />
       {/if}
     </Option>
-    <Option {...option('address')} flag={flags['gossip.join']}><AddressField /></Option>
+    <Option {...option('address')} flag={flagsOf('gossip.join')[0]}><AddressField /></Option>
   </div>
   <Ports />
   {#snippet footer()}

@@ -1,20 +1,9 @@
 // The answers of the wizard as the commands that do the same.
 
+import { flagsOf } from '../../proto/flags.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { shellWord } from '../../proto/text/typed-text.ts';
-
-/** Flags of the keys that the wizard asks for (daemon/config/schema.ts). */
-export const flags: Readonly<Record<string, string>> = {
-  compatibility: '--compatibility',
-  clusterName: '--cluster-name',
-  'registry.kind': '--sc-plugin',
-  'registry.addresses': '--sc-addr',
-  'gossip.bind': '--bind-addr',
-  'gossip.advertise': '--advertise-addr',
-  'gossip.join': '--join-addr',
-  'rpc.bind': '--rpc-addr',
-};
 
 /** Options of the driver have no flags. */
 const optionPrefix = 'registry.options.';
@@ -35,7 +24,7 @@ export function toCommands(
   t: Translate,
 ): string {
   const parts = [...values].flatMap(([key, value]) => {
-    const flag = flags[key];
+    const [flag] = flagsOf(key);
     const text = Array.isArray(value) ? value.join(',') : String(value);
     const shown = key === 'registry.addresses' ? parseRegistryAddress(text).shown : text;
     return flag === undefined ? [] : [`${flag} ${shellWord(shown)}`];

@@ -8,6 +8,7 @@ import { viewConfig, viewValidation } from '../../daemon/api/control/config-view
 import { builtInOptions, fieldOfKey } from '../../daemon/config/fields.ts';
 import { configKeys } from '../../daemon/config/keys.ts';
 import { driverNames } from '../../daemon/registry/driver-names.ts';
+import { flagsByKey } from '../../proto/flags.ts';
 import { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments } from '../../proto/status/health.ts';
 import { createTranslator, locales } from '../../proto/text/translate.ts';
@@ -158,6 +159,27 @@ it('finds settings by label, key or help, the best first', () => {
     ['desktop'],
     [],
     [],
+  ]);
+});
+
+it.each(locales)('finds each setting first by its flag, however that is typed, in %s', (locale) => {
+  const t = createTranslator(locale);
+  const first = (text: string) => findSettings(text, t, { isDesktop: true })[0]?.route.query.key;
+  for (const [key, flags] of Object.entries(flagsByKey)) {
+    const texts = flags.flatMap((flag) => [
+      flag,
+      flag.replaceAll('-', ' '),
+      `--${flag}`,
+      `--${flag}=1`,
+      `--${flag} a`,
+    ]);
+    for (const text of texts) expect(first(text), text).toBe(key);
+  }
+  expect(['cluster mode', 'SYNCER_SC_ADDR', '--join', '--sc-ad'].map(first)).toEqual([
+    'mode',
+    'registry.addresses',
+    'gossip.join',
+    'registry.addresses',
   ]);
 });
 

@@ -182,3 +182,12 @@ it('tests webhooks before they are applied, and shows each result without its se
   await field.fill('');
   await refusal.waitFor({ state: 'detached' });
 });
+
+it('leads from a flag in the search to its field, which shows the flag', async ({ open }) => {
+  const { page } = await open('calm', 'overview');
+  await page.keyboard.press('Control+k');
+  await page.getByRole('combobox').fill('sc-addr');
+  await eventually(() => page.getByRole('option').first().innerText()).toContain('--sc-addr');
+  await page.keyboard.press('Enter');
+  await page.locator('.sought').getByText('registry.addresses · --sc-addr').waitFor();
+});

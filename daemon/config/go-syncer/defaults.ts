@@ -8,7 +8,7 @@ import { sourceName, type ConfigProblem, type Message, type ValueSource } from '
 import { originalName } from '../site-name.ts';
 import { parseHostPort } from '../values.ts';
 import { defaultFile, type GoSyncerFile, type GoFileContext } from './file.ts';
-import { goSyncerFlags } from './keys.ts';
+import { goSyncerFlags } from '../../../proto/flags.ts';
 import type { GoSyncerFinding, GoVersion, ReplacedSyncer } from './types.ts';
 
 type Values = Map<string, RawValue>;

@@ -1,13 +1,6 @@
 // The flags and YAML keys of the Go syncer, and ours for the same purpose (go-syncer.md §1).
 
-/** The flags of 1.4. Those of 1.3 are ours. */
-export const goSyncerFlags = [
-  { flag: 'registry', argument: 'url,url', key: 'registry.addresses' },
-  { flag: 'plugin', argument: 'name', key: 'registry.kind' },
-  { flag: 'cluster', argument: 'name', key: 'clusterName' },
-  { flag: 'join', argument: 'host:port,host:port', key: 'gossip.join' },
-  { flag: 'peer-addr', argument: 'host:port', key: 'cluster.port' },
-] as const;
+import { goSyncerFlags } from '../../../proto/flags.ts';
 
 const flagsOf13 =
   'mode node bind-addr rpc-addr join-addr sc-addr sc-plugin cluster-name cluster-port config';
