@@ -121,9 +121,19 @@
 {/snippet}
 
 {#snippet homes(names: readonly string[])}
-  <span class={['small num', names.length === 1 ? 'medium' : 'quiet']} title={names.join(', ')}>
-    {names.length === 1 ? t('ui.services.only-one') : formatCount(names.length, language.locale)}
-  </span>
+  {#if widths.namesHomes && names.length > 0}
+    <span
+      class={['small truncate', names.length === 1 ? 'medium' : 'quiet']}
+      title={names.join(', ')}
+    >
+      {names[0]}
+    </span>
+    {#if names.length > 1}<span class="small num quiet">+{names.length - 1}</span>{/if}
+  {:else}
+    <span class={['small num', names.length === 1 ? 'medium' : 'quiet']} title={names.join(', ')}>
+      {names.length === 1 ? t('ui.services.only-one') : formatCount(names.length, language.locale)}
+    </span>
+  {/if}
 {/snippet}
 
 <div

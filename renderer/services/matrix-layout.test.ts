@@ -77,3 +77,7 @@ it('moves within the grid and its head', () => {
     undefined,
   ]);
 });
+
+it('names the homes in each row once the sites no longer fit', () => {
+  expect([3, 10].map((sites) => widthsOf(1_000, sites).namesHomes)).toEqual([false, true]);
+});

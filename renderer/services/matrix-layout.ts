@@ -10,6 +10,7 @@ export const headHeight = 48;
 export const fixedColumns = 3;
 
 const [minNameWidth, foundWidth, homesWidth] = [184, 116, 58];
+const namedHomesWidth = 124;
 /** Sites only get more than their minimum once names have this much. */
 const goodNameWidth = 260;
 const [minSiteWidth, maxSiteWidth] = [108, 168];
@@ -53,6 +54,8 @@ export function rowsInView(scrollTop: number, height: number, total: number): Ra
 export interface Widths {
   readonly name: number;
   readonly site: number;
+  /** The column of a home may be out of sight, so each row names it. */
+  readonly namesHomes: boolean;
   readonly total: number;
   /** For `grid-template-columns`. */
   readonly template: string;
@@ -64,18 +67,21 @@ export function widthsOf(width: number, sites: number): Widths {
   const share = Math.floor((free - goodNameWidth) / sites);
   const site = Math.max(minSiteWidth, Math.min(maxSiteWidth, share));
   const rest = free - site * sites;
-  const name = rest < minNameWidth ? Math.min(goodNameWidth, Math.floor(width * 0.3)) : rest;
+  const namesHomes = rest < minNameWidth;
+  const homes = namesHomes ? namedHomesWidth : homesWidth;
+  const name = namesHomes ? Math.min(goodNameWidth, Math.floor(width * 0.3)) : rest;
   return {
     name,
     site,
-    total: name + foundWidth + homesWidth + site * sites,
-    template: `${name}px ${foundWidth}px ${homesWidth}px repeat(${sites}, ${site}px)`,
+    namesHomes,
+    total: name + foundWidth + homes + site * sites,
+    template: `${name}px ${foundWidth}px ${homes}px repeat(${sites}, ${site}px)`,
   };
 }
 
 /** Returns the sites in view, and one more on each side. */
 export function sitesInView(left: number, width: number, widths: Widths, sites: number): Range {
-  const start = left - foundWidth - homesWidth;
+  const start = left - foundWidth - (widths.namesHomes ? namedHomesWidth : homesWidth);
   const end = Math.min(sites, Math.ceil((start + width - widths.name) / widths.site) + 1);
   return { from: Math.max(0, Math.floor(start / widths.site) - 1), end };
 }

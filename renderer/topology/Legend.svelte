@@ -1,5 +1,6 @@
 <!-- Explains the marks that the picture has at the moment. -->
 <script lang="ts">
+  import ArrowUpFromDot from '@lucide/svelte/icons/arrow-up-from-dot';
   import type { SiteState, Syncer } from '../../proto/status/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
@@ -62,6 +63,9 @@
   {@render dot(false, false, t('ui.topology.legend.silent'))}
 {/if}
 {#if kind === 'lists'}
+  {#if sites.some(({ peer }) => peer?.dialsOut === true)}<span class="row tight">
+      <ArrowUpFromDot size={12} />{t('health.site.dials-out')}
+    </span>{/if}
   <span><span class="second">{t('ui.topology.in')}</span> {t('ui.topology.to', { own })}</span>
   <span><span class="second">{t('ui.topology.out')}</span> {t('ui.topology.from', { own })}</span>
 {:else if kind === 'groups'}

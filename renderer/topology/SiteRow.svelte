@@ -1,5 +1,6 @@
 <!-- Another site in a low box. A problem replaces its second line. -->
 <script lang="ts">
+  import ArrowUpFromDot from '@lucide/svelte/icons/arrow-up-from-dot';
   import { hasProblem, type SiteState } from '../../proto/status/site-state.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
@@ -17,9 +18,9 @@
   const about = $derived.by(() => {
     if (!hasDelays) return summaryText(site);
     const registry = registryText(site.peer?.registryKind);
-    if (site.relayFor === 0)
-      return dialsOut ? `${registry} · ${t('health.site.dials-out')}` : registry;
-    return `${registry} · ${t('ui.topology.relay-for', { count: site.relayFor })}`;
+    if (site.relayFor === 0) return registry;
+    // The end may be cut.
+    return `${t('ui.topology.relay-for', { count: site.relayFor })} · ${registry}`;
   });
   /** Two dashes would only take room from the reason for them. */
   const isIdle = $derived(
@@ -33,9 +34,17 @@
     <div class="title row tight">
       <span class="name" class:problem={hasProblem(site)}><SiteName name={site.name} /></span>
       <SyncerDots syncers={site.syncers} />
+      {#if dialsOut && hasDelays}
+        <span class="row quiet" title={t('ui.topology.dials-out')}>
+          <ArrowUpFromDot size={12} /><span class="spoken">{t('health.site.dials-out')}</span>
+        </span>
+      {/if}
     </div>
     {#if site.kind === 'in-sync'}
-      <div class="small quiet truncate"><span class="spoken">{text}</span> {about}</div>
+      <div class="small quiet truncate" title={about}>
+        <span class="spoken">{text}</span>
+        {about}
+      </div>
     {:else}
       <div class="small medium toned truncate" title={text}>{text}</div>
     {/if}
