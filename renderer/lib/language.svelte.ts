@@ -8,6 +8,7 @@ import {
   type Catalogue,
   type Locale,
 } from '../../proto/text/translator.ts';
+import { withRuleNumber } from '../rules/rule-number.ts';
 import { isolated } from './isolated.ts';
 import { loadPart } from './load-part.ts';
 import { noteFailure } from './order.ts';
@@ -42,7 +43,7 @@ class Language {
   }
 
   t = (key: MessageKey, parameters: MessageParameters = {}): string => {
-    const text = this.#translate(key, isolated(parameters));
+    const text = this.#translate(key, isolated(withRuleNumber(parameters, this.#translate)));
     // A line does not break between a number and its unit.
     return key.startsWith('health.duration.') ? text.replaceAll(/(?<=\d) /g, '\u00a0') : text;
   };

@@ -10,6 +10,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { resume } from '../lib/pause.ts';
+  import { router } from '../lib/router.svelte.ts';
   import StopWaitingDialog from '../removals/StopWaitingDialog.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
   import ExpelDialog from '../site/ExpelDialog.svelte';
@@ -28,6 +29,14 @@
   const { daemon } = getHost();
   const look = $derived(
     isMain ? ({ kind: 'main', size: 'high' } as const) : ({ size: 'low' } as const),
+  );
+
+  const own = $derived(daemonState.state?.identity?.cluster);
+  /** The page of a site needs no link to itself. */
+  const isOpen = $derived(
+    action.do === 'site' &&
+      router.route.page === 'site' &&
+      (router.get('name') || own) === (action.site || own),
   );
 
   /** The requests of the actions that ask first. */
@@ -78,7 +87,7 @@
   <RulesDue />
 {:else if action.do === 'retire' || action.do === 'expel' || action.do === 'accept' || action.do === 'dismiss'}
   <Button {...look} does={asked[action.do]} onclick={() => (isAsking = true)} children={label} />
-{:else}
+{:else if !isOpen}
   <Button
     {...look}
     href="#/{routeOfAction(action)}"

@@ -24,11 +24,21 @@ const forms: readonly (readonly [Direction, string, string])[] = [
     'action: include, calls: [a, lab-*]',
     'Offer everything to all sites and allow calls through the pool from a lab-*',
   ],
+  [
+    'export',
+    'match: { environment: "", app: bank, service: payments }, action: include',
+    'Offer service payments in app bank with no environment to all sites',
+  ],
+  [
+    'import',
+    'match: { service: s, version: 2.*, environment: test }, action: exclude',
+    'Leave out version 2.* of service s in environment test',
+  ],
   ['import', 'action: include, via: pool', 'Take everything and call them through the pool'],
   [
     'export',
     'name: bank, match: { tag: { tier: gold } }, action: include, to: "a, b"',
-    'Offer tag tier = gold only to a b rule name bank',
+    'Offer services with tag tier = gold only to a b rule name bank',
   ],
   [
     'export',
@@ -38,7 +48,7 @@ const forms: readonly (readonly [Direction, string, string])[] = [
   [
     'export',
     'action: include, rename: { environment: "" }, endpoints: [{ from: a, to: b, ports: { 80: 8080 } }]',
-    'Offer everything to all sites as environment none and publish a as b with ports 80 → 8080',
+    'Offer everything to all sites as services with no environment and publish a as b with ports 80 → 8080',
   ],
   [
     'export',

@@ -35,6 +35,37 @@ const knownKeys = [
   'via',
 ];
 
+/** From the narrowest, as a sentence names them. */
+const fieldOrder = [
+  'property',
+  'address',
+  'version',
+  'service',
+  'app',
+  'project',
+  'domain',
+  'environment',
+  'tag',
+];
+
+/** Joins the values that describe services: “service payments in app bank with no environment”. */
+function describe(slots: readonly Slot[], t: Translate): readonly Part[] {
+  return slots
+    .toSorted((a, b) => fieldOrder.indexOf(a.field) - fieldOrder.indexOf(b.field))
+    .flatMap((slot, index, all) => {
+      const link = linkBetween(all[index - 1], slot);
+      return link === undefined ? [slot] : [t('ui.rules.link', { link }), slot];
+    });
+}
+
+function linkBetween(previous: Slot | undefined, slot: Slot): string | undefined {
+  const isTrait = ({ field, label }: Slot): boolean => field === 'tag' || label === '';
+  if (previous === undefined) return isTrait(slot) ? 'services' : undefined;
+  if (isTrait(slot)) return isTrait(previous) ? 'and' : 'with';
+  if (['property', 'address'].includes(slot.field)) return 'among';
+  return ['version', 'service'].includes(slot.field) ? 'of' : 'in';
+}
+
 /** Whether the rule is about single instances. Such a rule can only include or exclude. */
 export function choosesInstances(rule: TypedRule): boolean {
   const match = recordOf(rule.match);
@@ -53,7 +84,11 @@ export function buildSentence(
     text: wordsFor(rule, path, field, t),
   });
   const labelled = (path: Path, field: string): Slot =>
-    slot(path, field, t('ui.rules.field', { field }));
+    slot(
+      path,
+      field,
+      field === 'environment' && typedText(rule, path) === '' ? '' : t('ui.rules.field', { field }),
+    );
   const say = (
     clause: Clause,
     values: Readonly<Record<string, readonly Part[]>> = {},
@@ -76,7 +111,7 @@ export function buildSentence(
     if (!isRecord(value)) return [labelled(['match', field], field)];
     return Object.keys(value).map((name) => labelled(['match', field, name], field));
   });
-  const what = conditions.length > 0 ? conditions : say('everything');
+  const what = conditions.length > 0 ? describe(conditions, t) : say('everything');
   const sites = (key: string) => listOf(rule[key]).map((_, index) => slot([key, index], 'site'));
   const [to, except] = [sites('to'), sites('except')];
   const callers = typeof rule.calls === 'boolean' ? [slot(['calls'], 'calls')] : sites('calls');
@@ -119,7 +154,7 @@ export function buildSentence(
   const effects = [
     ...(to.length > 0 ? say('only-to', { sites: to }) : []),
     ...(except.length > 0 ? say('except', { sites: except }) : []),
-    ...(names.length > 0 ? say('as', { names }) : []),
+    ...(names.length > 0 ? say('as', { names: describe(names, t) }) : []),
     ...setting('reserve'),
     ...rewrites.flatMap(({ ends, ports }) => [
       ...say(direction === 'export' ? 'publish' : 'reach', ends),
@@ -142,7 +177,7 @@ export function buildSentence(
 
 function wordsFor(rule: TypedRule, path: Path, field: string, t: Translate): string {
   const text = typedText(rule, path);
-  if (field === 'environment' && text === '') return t('ui.rules.none');
+  if (field === 'environment' && text === '') return t('ui.rules.no-environment');
   // An empty `to` takes the beginning of an address away.
   if (
     field === 'to' &&

@@ -4,6 +4,7 @@
   import Card from '../components/Card.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import { placeOfRule } from '../rules/rule-number.ts';
 
   const { decisions }: { decisions: readonly RuleDecision[] } = $props();
   const { t } = language;
@@ -42,8 +43,11 @@
         {#if rule === ''}
           <span class="quiet">{t('ui.service.rules.default')}</span>
         {:else}
+          {@const place = placeOfRule(rule)}
           <a href={formatRoute({ page: 'rules', query: { rule } })}>
-            {t('ui.services.rule', { rule })}
+            {place === undefined
+              ? t('ui.services.rule', { rule })
+              : t('ui.service.rules.numbered', place)}
           </a>
         {/if}
       </li>

@@ -31,7 +31,7 @@ it('guides from one syncer to three, with the switch last, and hands over the le
   expect(await axeFindings(page)).toEqual([]);
 
   Object.assign(others, { arrived: 2, hasFirewall: false });
-  await eventually(headline).toBe('Ready to switch to three syncers');
+  await eventually(headline).toBe('beijing has one syncer, and two machines stand by');
   await button('Switch to three syncers').click();
   await page.getByText('The last switch was undone').waitFor();
 
