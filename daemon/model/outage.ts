@@ -3,6 +3,15 @@
 import { serviceKeyText, withoutVersion, type ServiceKey } from './service.ts';
 import type { OriginCounts, Presence, ServicePresence } from './service-presence.ts';
 
+/** What one site had of a service shortly before its last instance went. */
+export interface FormerHome {
+  readonly site: string;
+  readonly instances: number;
+  /** Of the first few. */
+  readonly addresses: readonly string[];
+  readonly untilMs: number;
+}
+
 export interface Outage {
   /** `withoutVersion` of its key, because all versions count as one service. */
   readonly id: string;
@@ -11,6 +20,8 @@ export interface Outage {
   readonly instances: number;
   /** Where the last of them was registered, if it has lost them all. */
   readonly site: string;
+  /** Known if it has lost them all, and a syncer of this site saw them go. */
+  readonly formerHomes?: readonly FormerHome[] | undefined;
   readonly sinceMs: number;
   /** The registry no longer lists the service. */
   readonly isForgotten?: boolean;

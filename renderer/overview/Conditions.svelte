@@ -15,6 +15,7 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { distinctKeys } from '../lib/distinct-keys.ts';
   import { language } from '../lib/language.svelte.ts';
+  import KnownCallers from '../service/KnownCallers.svelte';
   import PauseEnd from '../shell/PauseEnd.svelte';
   import RestartDue from '../shell/RestartDue.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
@@ -59,7 +60,13 @@
         <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
         <b class="first"><SiteName name={site} /></b>
         <details>
-          <summary>{textOf(condition)} <ChevronDown size={12} /></summary>
+          <summary>
+            {textOf(condition)}
+            {#if code === 'service-down'}<KnownCallers
+                id={textArgument(condition.text, 'id') ?? ''}
+              />{/if}
+            <ChevronDown size={12} />
+          </summary>
           <!-- The first part of the story is in the text already. -->
           {#if incident.length > 1}
             <p class="second">{renderSentence(incident, t, clock.todayMs)}</p>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import Radar from '@lucide/svelte/icons/radar';
   import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { FormerHome } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import { isSettled, statusLabel, statusTone, syncState } from '../instances/status.ts';
   import { isRegistryRead } from '../lib/counted-here.ts';
   import Button from '../components/Button.svelte';
@@ -19,7 +20,7 @@
   import { Trial } from './trial.svelte.ts';
   import TrialNote from './TrialNote.svelte';
 
-  const { id }: { id: string } = $props();
+  const { id, former }: { id: string; former: readonly FormerHome[] } = $props();
   const { t } = language;
   const { daemon } = getHost();
   const firstRows = 6;
@@ -91,7 +92,13 @@
   {#if list.value === undefined}
     <p class="quiet"><Loading text={t('ui.loading.instances')} error={list.error} brief /></p>
   {:else if rows.length === 0}
-    <p class="quiet">{t('ui.service.no-address')}</p>
+    {#each former.filter(({ addresses }) => addresses.length > 0) as { site, instances, addresses } (site)}
+      <p class="quiet">{t('ui.service.last-addresses', { site })}</p>
+      {#each addresses as address, index (index)}<p class="second"><code>{address}</code></p>{/each}
+      {#if addresses.length < instances}<p class="quiet">
+          {t('ui.rules.plan.more', { count: instances - addresses.length })}
+        </p>{/if}
+    {:else}<p class="quiet">{t('ui.service.no-address')}</p>{/each}
   {:else}
     <div class="scroll-x">
       <table aria-label={t('ui.service.addresses')}>

@@ -81,6 +81,10 @@
         })}
       </p>
     {/if}
+    {#each row?.former?.homes ?? [] as { site, instances: count, untilMs } (site)}
+      {@const time = formatTime(untilMs, clock.todayMs, language.locale)}
+      <p class="second">{t('ui.service.had', { site, count, time })}</p>
+    {/each}
     {#each notes as note, index (index)}
       <p class="second">{renderText(note, t, clock.daemonMs)}</p>
     {/each}

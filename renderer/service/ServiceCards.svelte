@@ -32,7 +32,7 @@
 
 <Sites {row} names={known?.names ?? []} />
 <div class="two">
-  <Addresses id={row.id} />
+  <Addresses id={row.id} former={row.former?.homes ?? []} />
   <div class="beside">
     {#if row.rules !== undefined && row.rules.decisions.length > 0}
       <Decisions decisions={row.rules.decisions} />

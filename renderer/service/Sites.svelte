@@ -10,7 +10,8 @@
   import KindMark from '../components/KindMark.svelte';
   import Menu from '../components/Menu.svelte';
   import Sign from '../components/Sign.svelte';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { formatTime } from '../lib/format.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
@@ -32,7 +33,9 @@
     current === undefined ? [] : siteStates(current, daemonState.connection.state === 'lost'),
   );
   const marked = $derived(router.get('site'));
-  const rankOf = (site: string): number => (site === own ? 0 : row.homes.includes(site) ? 1 : 2);
+  const formerAt = (site: string) => row.former?.homes.find((home) => home.site === site);
+  const rankOf = (site: string): number =>
+    site === own ? 0 : row.homes.includes(site) || formerAt(site) !== undefined ? 1 : 2;
   const sites = $derived(
     Object.keys(row.cells).sort((a, b) => rankOf(a) - rankOf(b) || compareNames(a, b)),
   );
@@ -82,6 +85,7 @@
       <tbody>
         {#each shown as site (site)}
           {@const cell = cellAt(row, site)}
+          {@const former = formerAt(site)}
           {@const groups = sourceGroups(cell)}
           {@const peer = states.find(({ name }) => name === site)}
           {@const registry =
@@ -114,6 +118,11 @@
                 >
                   <Cell {cell} />
                 </a>
+              {:else if former !== undefined}
+                {@const time = formatTime(former.untilMs, clock.todayMs, language.locale)}
+                <span class="second">
+                  {t('ui.service.had-there', { count: former.instances, time })}
+                </span>
               {:else}
                 {@render dash(t('ui.service.no-home'))}
               {/if}

@@ -91,6 +91,27 @@ async function startPool() {
   return { clock, home, other, link, orders, run, after };
 }
 
+it('remembers what a lost service had, without the instances that were replaced or left long ago', async () => {
+  const { home, other, orders, run, after } = await startPool();
+  const [early, second] = [run('orders'), run('orders', '2.0.0')];
+  await after(10);
+  early.stop();
+  await after(400);
+  orders.stop();
+  await after(10);
+  const replacement = run('orders');
+  await after(10);
+  second.stop();
+  replacement.stop();
+  await after(45);
+  const addresses = ['rest://10.0.0.4:80', 'rest://10.0.0.5:80'];
+  for (const { engine } of [home, other]) {
+    expect(engine.outages()).toMatchObject([
+      { formerHomes: [{ site: 'home', instances: 2, addresses }] },
+    ]);
+  }
+});
+
 it('reports a lost service at both sites, over a restart, until it returns', async () => {
   const { home, other, orders, run, after } = await startPool();
   orders.stop();

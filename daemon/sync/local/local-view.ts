@@ -55,8 +55,10 @@ interface Entry {
 
 /** Finds services by their id, which is unique in a registry, and by their key. */
 export class LocalView {
-  /** Called when a version of a service loses its last instance, with that instance if it was a copy. */
-  onEmptied: ((local: LocalService, last: LocalCopy | undefined) => void) | undefined;
+  /** Called when a service has lost an instance; with `copy` if it was one. */
+  onRemoved:
+    | ((local: LocalService, instance: Instance, copy: LocalCopy | undefined) => void)
+    | undefined;
   readonly #byId = new Map<string, Entry>();
   readonly #byKey = new Map<string, Entry>();
   /** `withoutVersion` → the service in each of its versions. */
@@ -271,8 +273,9 @@ export class LocalView {
 
   #remove(entry: Entry, instanceId: string): boolean {
     const copy = entry.copies.get(instanceId);
+    const instance = copy?.instance ?? entry.natives.get(instanceId);
     if (!this.#drop(entry, instanceId)) return false;
-    if (entry.natives.size + entry.copies.size === 0) this.onEmptied?.(entry, copy);
+    if (instance !== undefined) this.onRemoved?.(entry, instance, copy);
     return true;
   }
 

@@ -1,6 +1,7 @@
 // Stores the services with nothing up. Those that are reported are overrides, so each replica knows them and their
 // dismissal. A checkpoint of this syncer has the rest, and the native services, which may end while it does not run.
 
+import type { FormerHome } from '../../model/outage.ts';
 import { withoutVersion } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
@@ -18,6 +19,7 @@ const maxShared = 200;
 export interface DownRecord {
   readonly sinceMs: number;
   origin?: LastOrigin | undefined;
+  formerHomes?: readonly FormerHome[] | undefined;
   /** It has no instances, and nothing explains that. */
   isLost?: boolean | undefined;
   dismissedMs?: number | undefined;
@@ -106,8 +108,8 @@ export class DownStore {
   }
 }
 
-function stored({ sinceMs, origin, isLost, dismissedMs }: DownRecord): DownRecord {
-  return { sinceMs, origin, isLost, dismissedMs };
+function stored({ sinceMs, origin, formerHomes, isLost, dismissedMs }: DownRecord): DownRecord {
+  return { sinceMs, origin, formerHomes, isLost, dismissedMs };
 }
 
 /** An unreadable value costs a warning about a service, and must not stop the synchronisation. */

@@ -5,11 +5,17 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { titleOf, type Outage } from '../../model/outage.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
-import { parseServiceKey, withoutVersion, type ServiceKey } from '../../model/service.ts';
+import {
+  parseServiceKey,
+  withoutVersion,
+  type Instance,
+  type ServiceKey,
+} from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { lookupName, namingOf } from '../plan/lookup-names.ts';
+import { Departures } from './departures.ts';
 import { DownStore, type DownRecord, type DownStoreDependencies } from './down-store.ts';
 import { isExplained, judgeLoss, providedNames } from './loss-cause.ts';
 
@@ -41,6 +47,7 @@ interface Dependencies extends DownStoreDependencies {
 export class DownWatch {
   readonly #deps: Dependencies;
   readonly #store: DownStore;
+  readonly #departures = new Departures();
   /** By `withoutVersion`. */
   readonly #down = new Map<string, Down>();
   /** The native services of the last run, until they are compared with the registry. */
@@ -49,7 +56,7 @@ export class DownWatch {
   constructor(deps: Dependencies) {
     this.#deps = deps;
     this.#store = new DownStore(deps);
-    deps.state.view.onEmptied = (local, last) => this.#emptied(local, last);
+    deps.state.view.onRemoved = (local, instance, copy) => this.#removed(local, instance, copy);
   }
 
   load(saved: ReadonlyMap<string, string>): void {
@@ -75,10 +82,12 @@ export class DownWatch {
     const { isAnswering, cluster, view } = this.#deps.state;
     if (!isAnswering) return undefined;
     const outages: Outage[] = [];
-    for (const [id, { key, instances, sinceMs, origin, isReported, dismissedMs }] of this.#down) {
+    for (const [id, down] of this.#down) {
+      const { key, instances, sinceMs, origin, formerHomes, isReported, dismissedMs } = down;
       if (!isReported || dismissedMs !== undefined) continue;
       const isForgotten = instances === 0 && [...view.versionsOf(`${id}|`)].length === 0;
-      outages.push({ id, key, instances, sinceMs, isForgotten, site: origin?.site ?? cluster });
+      const site = origin?.site ?? cluster;
+      outages.push({ id, key, instances, sinceMs, isForgotten, site, formerHomes });
     }
     return outages.sort((a, b) => a.sinceMs - b.sinceMs || (a.id < b.id ? -1 : 1));
   }
@@ -91,7 +100,13 @@ export class DownWatch {
     if (instances === undefined) this.#down.delete(id);
     else if (instances > 0) {
       const down = this.#down.get(id) ?? this.#begin(id);
-      Object.assign(down, { instances, origin: undefined, isLost: undefined, isRecalled: false });
+      Object.assign(down, {
+        instances,
+        origin: undefined,
+        formerHomes: undefined,
+        isLost: undefined,
+        isRecalled: false,
+      });
     }
   }
 
@@ -103,6 +118,7 @@ export class DownWatch {
         this.#begin(id).isRecalled = true;
     }
     this.#formerNatives = undefined;
+    this.#departures.forgetOld(clock.nowMs());
     let names: ReadonlySet<string> | undefined;
     const isProvided = (name: string): boolean => (names ??= providedNames(state)).has(name);
     for (const [id, down] of this.#down) {
@@ -166,9 +182,19 @@ export class DownWatch {
     return down;
   }
 
+  #removed(local: LocalService, { endpoints }: Instance, copy: LocalCopy | undefined): void {
+    const { state, clock } = this.#deps;
+    let remaining = 0;
+    for (const { natives, copies } of state.view.versionsOf(local.keyText))
+      remaining += natives.size + copies.size;
+    const site = copy?.stamp.originCluster ?? state.cluster;
+    const departure = { site, endpoint: endpoints[0], atMs: clock.nowMs() };
+    this.#departures.add(withoutVersion(local.keyText), remaining, departure);
+    if (remaining + local.natives.size + local.copies.size === 0) this.#emptied(local, copy);
+  }
+
   #emptied({ keyText, service }: LocalService, last: LocalCopy | undefined): void {
     const { state, clock } = this.#deps;
-    if (this.#countUnlessUp(keyText) !== 0) return;
     const id = withoutVersion(keyText);
     // These only repeat another service.
     if (
@@ -180,6 +206,7 @@ export class DownWatch {
     }
     const down = this.#down.get(id) ?? this.#begin(id);
     down.instances = 0;
+    down.formerHomes = this.#departures.take(id);
     down.dueMs = Math.max(down.dueMs, clock.monotonicMs() + settleMs);
     down.name = lookupName(service, namingOf(state.driver.kind));
     down.origin = last && {

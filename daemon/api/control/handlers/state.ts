@@ -45,8 +45,15 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       const outages = isStrict ? (engine.outages() ?? []) : [];
       const presence = withLostServices(engine.presence(isStrict), outages);
       const matrix = serviceMatrix(presence, backend.exportStatuses(), request);
-      const since = new Map(outages.map(({ id, sinceMs }) => [id, sinceMs]));
-      for (const row of matrix.rows) row.downSinceMs = since.get(row.id);
+      const byId = new Map(outages.map((outage) => [outage.id, outage]));
+      for (const row of matrix.rows) {
+        const { sinceMs, formerHomes } = byId.get(row.id) ?? {};
+        row.downSinceMs = sinceMs;
+        if (formerHomes === undefined || request.id === '') continue;
+        row.former = {
+          homes: formerHomes.map((home) => ({ ...home, addresses: [...home.addresses] })),
+        };
+      }
       return matrix;
     }),
     listInstances: serve.unary((request) => {

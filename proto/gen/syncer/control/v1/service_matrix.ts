@@ -117,12 +117,29 @@ export interface MatrixRow {
     | MatrixCell
     | undefined;
   /** Since when nothing is up. Present while that is reported, so the service can be dismissed. */
-  downSinceMs?: number | undefined;
+  downSinceMs?:
+    | number
+    | undefined;
+  /** Only if the request has an `id`, and a syncer of this site saw the service lose all its instances. */
+  former?: FormerHomes | undefined;
 }
 
 export interface MatrixRow_CellsEntry {
   key: string;
   value: MatrixCell | undefined;
+}
+
+export interface FormerHomes {
+  homes: FormerHome[];
+}
+
+/** What a site had of a service in the five minutes before its last instance went. */
+export interface FormerHome {
+  site: string;
+  instances: number;
+  /** Of the first few, as consumers here found them. */
+  addresses: string[];
+  untilMs: number;
 }
 
 export interface MatrixVersion {
@@ -796,6 +813,7 @@ function createBaseMatrixRow(): MatrixRow {
     cells: {},
     usual: undefined,
     downSinceMs: undefined,
+    former: undefined,
   };
 }
 
@@ -848,6 +866,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
     }
     if (message.downSinceMs !== undefined) {
       writer.uint32(161).double(message.downSinceMs);
+    }
+    if (message.former !== undefined) {
+      FormerHomes.encode(message.former, writer.uint32(170).fork()).join();
     }
     return writer;
   },
@@ -996,6 +1017,14 @@ export const MatrixRow: MessageFns<MatrixRow> = {
             message.downSinceMs = reader.double();
             continue;
           }
+          case 21: {
+            if (tag !== 170) {
+              break;
+            }
+
+            message.former = FormerHomes.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1041,6 +1070,9 @@ export const MatrixRow: MessageFns<MatrixRow> = {
       ? MatrixCell.fromPartial(object.usual)
       : undefined;
     message.downSinceMs = object.downSinceMs ?? undefined;
+    message.former = (object.former !== undefined && object.former !== null)
+      ? FormerHomes.fromPartial(object.former)
+      : undefined;
     return message;
   },
 };
@@ -1110,6 +1142,152 @@ export const MatrixRow_CellsEntry: MessageFns<MatrixRow_CellsEntry> = {
     message.value = (object.value !== undefined && object.value !== null)
       ? MatrixCell.fromPartial(object.value)
       : undefined;
+    return message;
+  },
+};
+
+function createBaseFormerHomes(): FormerHomes {
+  return { homes: [] };
+}
+
+export const FormerHomes: MessageFns<FormerHomes> = {
+  encode(message: FormerHomes, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.homes) {
+      FormerHome.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerHomes {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerHomes();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.homes.push(FormerHome.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FormerHomes>): FormerHomes {
+    return FormerHomes.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FormerHomes>): FormerHomes {
+    const message = createBaseFormerHomes();
+    message.homes = object.homes?.map((e) => FormerHome.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseFormerHome(): FormerHome {
+  return { site: "", instances: 0, addresses: [], untilMs: 0 };
+}
+
+export const FormerHome: MessageFns<FormerHome> = {
+  encode(message: FormerHome, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(16).uint32(message.instances);
+    }
+    for (const v of message.addresses) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.untilMs !== 0) {
+      writer.uint32(33).double(message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerHome {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerHome();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instances = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.addresses.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.untilMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FormerHome>): FormerHome {
+    return FormerHome.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FormerHome>): FormerHome {
+    const message = createBaseFormerHome();
+    message.site = object.site ?? "";
+    message.instances = object.instances ?? 0;
+    message.addresses = object.addresses?.map((e) => e) || [];
+    message.untilMs = object.untilMs ?? 0;
     return message;
   },
 };

@@ -1,0 +1,48 @@
+// The instances that services have just lost, to tell what a service had once nothing is left of it.
+
+import type { FormerHome } from '../../model/outage.ts';
+
+/** Leases of instances that stop together end within this time. */
+const rememberMs = 300_000;
+/** They are stored with each outage. */
+const maxAddresses = 6;
+
+interface Departure {
+  readonly site: string;
+  readonly endpoint: string | undefined;
+  readonly atMs: number;
+}
+
+export class Departures {
+  /** By service, then by how many instances remained, so that an instance which was replaced does not count twice. */
+  readonly #recent = new Map<string, Map<number, Departure>>();
+
+  add(id: string, remaining: number, departure: Departure): void {
+    const ofService = this.#recent.get(id) ?? new Map<number, Departure>();
+    this.#recent.set(id, ofService.set(remaining, departure));
+  }
+
+  /** Returns what a service had, and forgets it. */
+  take(id: string): readonly FormerHome[] {
+    const bySite = Map.groupBy(this.#recent.get(id)?.values() ?? [], ({ site }) => site);
+    this.#recent.delete(id);
+    return Array.from(bySite, ([site, all]) => ({
+      site,
+      instances: all.length,
+      addresses: all
+        .slice(0, maxAddresses)
+        .flatMap(({ endpoint }) => endpoint?.split('?')[0] ?? [])
+        .sort(),
+      untilMs: all.reduce((last, { atMs }) => Math.max(last, atMs), 0),
+    }));
+  }
+
+  forgetOld(nowMs: number): void {
+    for (const [id, ofService] of this.#recent) {
+      for (const [remaining, { atMs }] of ofService) {
+        if (nowMs - atMs > rememberMs) ofService.delete(remaining);
+      }
+      if (ofService.size === 0) this.#recent.delete(id);
+    }
+  }
+}
