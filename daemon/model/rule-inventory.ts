@@ -28,6 +28,8 @@ export interface CopyComparison {
   readonly service: ServiceKey;
   /** Instances that applications have registered in it. */
   readonly natives: number;
+  /** No application here can see its present copies. */
+  readonly isInvisible?: boolean;
   readonly before: ReadonlyMap<string, Copy>;
   readonly after: ReadonlyMap<string, Copy>;
 }

@@ -81,7 +81,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     },
     allowsCalls: () => state.rules.hasCalls,
     callRequests: () => parts.grants?.requests() ?? [],
-    ruleInventory: () => ruleInventory(state),
+    ruleInventory: () => ruleInventory(state, parts.visibility),
     stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),
     withheldRules: () => withheldRules(state, log),
     peer(site) {

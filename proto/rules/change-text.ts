@@ -4,6 +4,7 @@ import type { RecordedChange } from '../gen/syncer/control/v1/changes.ts';
 import type { Text } from '../gen/syncer/control/v1/control.ts';
 import type { RuleEffects, SiteEffect } from '../gen/syncer/control/v1/rules.ts';
 import { textOf } from '../status/health.ts';
+import { renamedServices, withoutRenames } from './renames.ts';
 
 /** More services, sites or keys are counted instead of named. */
 const maxNamed = 3;
@@ -48,7 +49,7 @@ function buildClauses(effect: SiteEffect): readonly Text[] {
   const { sites, here, addressCount, marked, unmarked } = effect;
   const where = { sites: sitesOf(sites), here: String(here) };
   const services = (kind: 'losses' | 'gains'): readonly Text[] => {
-    const changed = effect[kind];
+    const changed = withoutRenames(effect, kind);
     if (changed === undefined || changed.serviceCount === 0) return [];
     // A rule may change only the app or the version.
     const others = new Set(
@@ -76,9 +77,17 @@ function buildClauses(effect: SiteEffect): readonly Text[] {
     called === undefined
       ? []
       : [textOf('ui.rules.plan.calls', { who: where.sites, allowed, count: called.count })];
+  const renames = (): readonly Text[] => {
+    const count = effect.renames?.serviceCount ?? 0;
+    const named = renamedServices(effect);
+    if (count > maxNamed || count > named.length)
+      return [textOf('ui.rules.plan.renames', { who: where.sites, count })];
+    return named.map(({ before, after }) => textOf('change.renamed', { ...where, before, after }));
+  };
   return [
     ...services('losses'),
     ...services('gains'),
+    ...renames(),
     ...calls(effect.callsRevoked, 'false'),
     ...calls(effect.callsAllowed, 'true'),
     ...(addressCount > 0 ? [textOf('change.addresses', { ...where, count: addressCount })] : []),

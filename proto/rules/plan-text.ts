@@ -7,6 +7,7 @@ import type {
   SiteEffect,
 } from '../gen/syncer/control/v1/rules.ts';
 import type { Translate } from '../text/translate.ts';
+import { renamedServices, withoutRenames } from './renames.ts';
 
 export interface PlanLine {
   readonly name: string;
@@ -85,6 +86,27 @@ export function planParts({ changes }: RuleEffects, t: Translate): readonly Plan
       },
     ];
   };
+  const renames = (effect: SiteEffect): PlanPart[] => {
+    if (effect.renames === undefined) return [];
+    const { serviceCount: count, instanceCount, visibleCount } = effect.renames;
+    const { who, note } = common(effect);
+    return [
+      {
+        kind: 'change',
+        title: t('ui.rules.plan.renames', { who, count }),
+        aside: t('ui.rules.plan.instances', { count: instanceCount, sites: effect.sites.length }),
+        note: `${t('ui.rules.plan.old-names', { visible: visibleCount > 0 })} ${note}`.trim(),
+        total: count,
+        lines: renamedServices(effect).map(({ name, before, after }) => ({
+          name,
+          title: name,
+          before,
+          after,
+          isBad: false,
+        })),
+      },
+    ];
+  };
   const addresses = (effect: SiteEffect): PlanPart[] => {
     const { here, addressCount: count } = effect;
     if (count === 0) return [];
@@ -134,8 +156,9 @@ export function planParts({ changes }: RuleEffects, t: Translate): readonly Plan
       ? []
       : [{ kind: 'change', title: t(key, { count }), aside: '', note: '', lines: [], total: 0 }];
   return [
-    ...changes.flatMap((effect) => services('loss', effect, effect.losses)),
-    ...changes.flatMap((effect) => services('gain', effect, effect.gains)),
+    ...changes.flatMap((effect) => services('loss', effect, withoutRenames(effect, 'losses'))),
+    ...changes.flatMap((effect) => services('gain', effect, withoutRenames(effect, 'gains'))),
+    ...changes.flatMap(renames),
     ...changes.flatMap(calls),
     ...changes.flatMap(addresses),
     ...changes.flatMap(({ marked, unmarked }) => [
@@ -153,26 +176,18 @@ function hostsOf(endpoints: readonly string[], others: readonly string[]): strin
     .join(', ');
 }
 
-/**
- * Returns what has to be typed before the change is applied: the site that loses copies or, for several sites, the number
- * of copies. `undefined` if nothing can be removed.
- */
+/** Asks for the name of this site, whose rules change. `undefined` if no caller can lose anything. */
 export function confirmationOf(
   { changes, unknownSites }: RuleEffects,
   { site, changesImport }: { readonly site: string; readonly changesImport: boolean },
   t: Translate,
 ): { readonly word: string; readonly label: string } | undefined {
-  const losing = changes.flatMap(({ sites, losses }) =>
-    losses === undefined || losses.instanceCount === 0
-      ? []
-      : sites.map((name) => ({ name, count: losses.instanceCount })),
-  );
-  const count = losing.reduce((sum, each) => sum + each.count, 0);
-  const [first] = losing;
-  if (first !== undefined) {
-    const word = losing.length === 1 ? first.name : String(count);
-    return { word, label: t('ui.rules.plan.confirm', { count, word }) };
-  }
+  const total = (countOf: (effect: SiteEffect) => number | undefined): number =>
+    changes.reduce((sum, effect) => sum + (countOf(effect) ?? 0) * effect.sites.length, 0);
+  const count = total((effect) => withoutRenames(effect, 'losses')?.instanceCount);
+  if (count > 0) return { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) };
+  if (total(({ renames }) => renames?.visibleCount) > 0)
+    return { word: site, label: t('ui.rules.plan.confirm-rename', { word: site }) };
   const isUnknown = unknownSites.some((each) => each === site || changesImport);
   return isUnknown
     ? { word: site, label: t('ui.rules.plan.confirm-unknown', { word: site }) }

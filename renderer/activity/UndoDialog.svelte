@@ -59,11 +59,13 @@
     if (plan === undefined) return undefined;
     const { effects, changes, losses } = plan;
     const changesImport = changes.some(({ key }) => key !== 'rules.export');
-    const ofRules =
-      effects && confirmationOf(effects, { site: identity?.cluster ?? '', changesImport }, t);
+    const word = identity?.cluster ?? '';
+    const ofRules = effects && confirmationOf(effects, { site: word, changesImport }, t);
     const count = losses.reduce((sum, loss) => sum + loss.count, 0);
-    if (ofRules !== undefined || count === 0) return ofRules;
-    return { word: String(count), label: t('ui.settings.loses-type', { count }) };
+    // `losses` also counts copies that are only renamed.
+    const isPlanned = effects !== undefined && changes.every(({ key }) => key.startsWith('rules.'));
+    if (ofRules !== undefined || isPlanned || count === 0) return ofRules;
+    return { word, label: t('ui.rules.plan.confirm', { count, word }) };
   });
   /** A rule that comes back may stand behind a later one. */
   const warnings = $derived(

@@ -5,6 +5,7 @@
   import Counts from '../components/Counts.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { draftsOf } from './drafts.svelte.ts';
   import { labelOf, placeOf } from './layout.ts';
@@ -21,6 +22,7 @@
   const { t } = language;
   const drafts = draftsOf(getHost().daemon);
 
+  const word = $derived(daemonState.state?.identity?.cluster ?? '');
   const going = $derived(drafts.losses.reduce((sum, { count }) => sum + count, 0));
   const rows = $derived(
     drafts.changes.flatMap(({ key, valueJson }) => {
@@ -39,8 +41,8 @@
   title={t('ui.settings.apply-title', { count: rows.length })}
   verb={t('ui.settings.apply')}
   danger={going > 0}
-  typed={going > 0 ? String(going) : ''}
-  typedLabel={t('ui.settings.loses-type', { count: going })}
+  typed={going > 0 ? word : ''}
+  typedLabel={t('ui.rules.plan.confirm', { count: going, word })}
   {busy}
   {onconfirm}
   {oncancel}

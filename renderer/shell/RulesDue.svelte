@@ -6,6 +6,7 @@
   import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
@@ -23,6 +24,7 @@
   });
   const losses = $derived(verdict.value?.losses ?? []);
   const problems = $derived(verdict.value?.problems ?? []);
+  const word = $derived(daemonState.state?.identity?.cluster ?? '');
   const going = $derived(losses.reduce((sum, { count }) => sum + count, 0));
 
   function look(): void {
@@ -45,8 +47,8 @@
     title={t('ui.settings.loses-title')}
     verb={t('ui.settings.apply')}
     danger
-    typed={going > 0 ? String(going) : ''}
-    typedLabel={t('ui.settings.loses-type', { count: going })}
+    typed={going > 0 ? word : ''}
+    typedLabel={t('ui.rules.plan.confirm', { count: going, word })}
     blocked={verdict.value === undefined || problems.length > 0}
     onconfirm={() => void apply(verdict.value?.version ?? '')}
     oncancel={() => (asking = false)}

@@ -68,7 +68,7 @@ it.skipIf(missing !== undefined)(
     await page.getByRole('link', { name: 'Add the rule' }).press('Enter');
     const plan = page.getByRole('region', { name: 'Plan' });
     await plan.getByText('work-orders').first().waitFor();
-    await plan.getByRole('textbox').fill('beijing');
+    await plan.getByText('1 service is renamed at beijing').waitFor();
     await page.getByRole('button', { name: 'Apply 1 change' }).click();
     const find = `${url}/v4/default/registry/instances?appId=shop&serviceName=work-orders&version=0%2B`;
     const headers = { 'x-consumerid': serviceId };

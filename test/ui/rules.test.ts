@@ -50,9 +50,9 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   await visit('logs');
   await page.getByRole('link', { name: 'Rules Draft' }).click();
   await page.getByRole('heading', { name: '2 changes, not applied yet' }).waitFor();
-  await plan.getByLabel('This removes 12 copies. Type lab-1 to confirm.').waitFor();
+  await plan.getByLabel('This removes 12 copies. Type beijing to confirm.').waitFor();
   expect(await button(page, 'Apply 2 changes').isDisabled()).toBe(true);
-  await plan.getByRole('textbox').fill('lab-1');
+  await plan.getByRole('textbox').fill('beijing');
   await button(page, 'Apply 2 changes').click();
   await page.getByRole('heading', { name: '5 rules are in force' }).waitFor();
   await button(page, 'Undo').waitFor();
@@ -122,7 +122,7 @@ it('keeps the sum of the plan in view in a narrow window, and undoes the change 
   await showTab(page, 'Sentences');
   expect(await scrolling()).toBe(0);
   await button(page, 'Show the plan').click();
-  await page.getByLabel('Type lab-1 to confirm.').fill('lab-1');
+  await page.getByLabel('Type beijing to confirm.').fill('beijing');
   await button(page, 'Apply 1 change').click();
   const effect = page.getByText('search is no longer shared with lab-1 (12 copies).');
   expect((await effect.boundingBox())?.y).toBeGreaterThan(0);

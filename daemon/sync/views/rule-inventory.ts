@@ -14,10 +14,11 @@ import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import { computePlan, type ServicePlan } from '../plan/plan.ts';
 import { inAllSpellings } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
+import type { Visibility } from '../plan/visibility.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { nameUnder } from '../rules/rules.ts';
 
-export function ruleInventory(state: SyncState): RuleInventory {
+export function ruleInventory(state: SyncState, visibility: Visibility): RuleInventory {
   const subjects: RuleSubject[] = [];
   for (const { service, natives } of state.view.services()) {
     if (natives.size === 0) continue;
@@ -44,7 +45,8 @@ export function ruleInventory(state: SyncState): RuleInventory {
     sites: peers.map(({ cluster }) => cluster).sort(),
     unknownSites: [...(state.viewed && state.isAnswering ? [] : [state.cluster]), ...unheard],
     subjects,
-    compareCopies: (rules, changed) => compareCopies(state, rules, changed, new Set(unheard)),
+    compareCopies: (rules, changed) =>
+      compareCopies({ state, visibility }, rules, changed, new Set(unheard)),
   };
 }
 
@@ -53,7 +55,7 @@ export function ruleInventory(state: SyncState): RuleInventory {
  * have cached. Yields `undefined` where other work may run.
  */
 function* compareCopies(
-  state: SyncState,
+  { state, visibility }: { readonly state: SyncState; readonly visibility: Visibility },
   rules: Rules,
   changed: readonly RuleSubject[],
   unheard: ReadonlySet<string>,
@@ -102,6 +104,7 @@ function* compareCopies(
     yield {
       service,
       natives: local?.natives.size ?? 0,
+      isInvisible: visibility.hides(keyText),
       before: copiesAfter(computePlan(state, keyText)),
       after: copiesAfter(computePlan(state, keyText, desired)),
     };

@@ -46,7 +46,7 @@ it('says which site loses and which gains, and asks for the name of the one that
     'wuxi loses 2 services; payments 2 → none left; ledger 1 → none left',
     'frankfurt gains 2 services; payments 0 → 2; ledger 0 → 1',
   ]);
-  expect([effects.unchangedSites, typed]).toEqual([['shanghai'], 'wuxi']);
+  expect([effects.unchangedSites, typed]).toEqual([['shanghai'], 'beijing']);
   expect(effects.exportUses).toMatchObject({
     rules: [{ services: 2, instances: 3 }],
     rest: { services: 2, instances: 3 },
@@ -56,7 +56,7 @@ it('says which site loses and which gains, and asks for the name of the one that
 it('tells a mistyped site from the right one, and suggests the right one', () => {
   const { effects, said, typed } = review({}, bankTo('shangai'));
   expect(said[0]).toMatch(/^frankfurt, shanghai, wuxi lose 2 services/);
-  expect(typed).toBe('9');
+  expect(typed).toBe('beijing');
   expect(effects.warnings).toMatchObject([
     { kind: 'name', field: 'to', value: 'shangai', suggestion: 'shanghai' },
   ]);
@@ -114,14 +114,26 @@ it('says “none left” only if no version and no known site provides the servi
   ]);
 });
 
-it('shows a new name as a loss and a gain', () => {
-  const { said } = review(
+it('shows a new name as a rename, which callers of the old name notice', () => {
+  const { effects, said, typed } = review(
     {},
     { import: [{ match: { service: 'stock' }, action: 'include', rename: { app: 'shop' } }] },
   );
-  expect(said).toEqual([
-    'beijing loses 1 service; plant/stock 1 1 → none left',
-    'beijing gains 1 service; shop/stock 1 0 → 1',
+  expect(said).toEqual(['1 service is renamed at beijing; stock plant/stock 1 → shop/stock 1']);
+  expect(typed).toBe('beijing');
+  expect(effects.changes).toMatchObject([
+    { losses: { instanceCount: 1 }, gains: { instanceCount: 1 } },
+  ]);
+});
+
+it('keeps a loss apart from a rename in the same change', () => {
+  const rules: Rules['export'] = [
+    { match: { service: 'ledger' }, action: 'exclude' },
+    { match: { app: 'bank' }, action: 'include', rename: { app: 'pay' } },
+  ];
+  expect(review({}, { export: rules }, ['wuxi']).said).toEqual([
+    'wuxi loses 1 service; ledger 1 → none left',
+    '1 service is renamed at wuxi; payments bank/payments 1 → pay/payments 1',
   ]);
 });
 

@@ -2,6 +2,7 @@
 
 import type {
   CalledServices,
+  Renames,
   RuleEffects,
   ServiceChanges,
   SiteEffect,
@@ -207,7 +208,7 @@ function* summarise(
   for (const comparison of comparisons) {
     yield;
     if (comparison === undefined) continue;
-    const { service, natives, before, after } = comparison;
+    const { service, natives, before, after, isInvisible = false } = comparison;
     let kept = 0;
     for (const [id, { origin, endpoints, isMarked }] of after) {
       const old = before.get(id);
@@ -228,11 +229,16 @@ function* summarise(
       before: natives + before.size,
       after: natives + after.size,
       kept: natives + kept,
+      isInvisible,
+      leaving: idsOnlyIn(before, after),
+      arriving: idsOnlyIn(after, before),
     });
   }
   const isLeft = (key: string): boolean => remaining.has(key) || provided.has(key);
+  const renames = pairRenames(counted);
   return {
     ...effect,
+    ...(renames.serviceCount > 0 && { renames }),
     losses: listAffected(counted, 'before', isLeft),
     gains: listAffected(counted, 'after', isLeft),
   };
@@ -244,9 +250,38 @@ interface Counted {
   readonly before: number;
   readonly after: number;
   readonly kept: number;
+  readonly isInvisible: boolean;
+  /** The ids of the other copies, as one text. */
+  readonly leaving: string;
+  readonly arriving: string;
+  renamedTo?: string;
+  renamedFrom?: string;
 }
 
-/** Lists the services with instances that exist only `when`: first those with none left, then the largest changes. */
+function idsOnlyIn(copies: ReadonlyMap<string, Copy>, others: ReadonlyMap<string, Copy>): string {
+  return [...copies.keys()]
+    .filter((id) => !others.has(id))
+    .sort()
+    .join();
+}
+
+/** Marks each two services of which one gains exactly the copies that the other loses. */
+function pairRenames(counted: readonly Counted[]): Renames {
+  const renames = { serviceCount: 0, instanceCount: 0, visibleCount: 0 };
+  const gaining = Map.groupBy(counted, ({ arriving }) => arriving);
+  for (const from of counted) {
+    const to = from.leaving === '' ? undefined : gaining.get(from.leaving)?.shift();
+    if (to === undefined) continue;
+    from.renamedTo = serviceTitle(to.service);
+    to.renamedFrom = serviceTitle(from.service);
+    renames.serviceCount += 1;
+    renames.instanceCount += from.before - from.kept;
+    if (!from.isInvisible) renames.visibleCount += from.before - from.kept;
+  }
+  return renames;
+}
+
+/** Lists the services with instances that exist only `when`: first those with none left, then the largest changes, renames last. */
 function listAffected(
   counted: readonly Counted[],
   when: 'before' | 'after',
@@ -254,15 +289,17 @@ function listAffected(
 ): ServiceChanges {
   const changed = counted.filter((each) => each[when] > each.kept);
   const services = changed
-    .map(({ service, before, after }) => ({
+    .map(({ service, before, after, renamedTo, renamedFrom }) => ({
       name: service.name,
       title: serviceTitle(service),
       before,
       after,
       noneLeft: !isLeft(nameKey(service)),
+      otherTitle: when === 'before' ? renamedTo : renamedFrom,
     }))
     .sort(
       (a, b) =>
+        Number(a.otherTitle !== undefined) - Number(b.otherTitle !== undefined) ||
         Number(b.noneLeft) - Number(a.noneLeft) ||
         Math.abs(b.after - b.before) - Math.abs(a.after - a.before) ||
         (a.title < b.title ? -1 : 1),

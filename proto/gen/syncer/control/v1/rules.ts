@@ -79,7 +79,18 @@ export interface SiteEffect {
   unmarked: number;
   /** Services that these sites may newly call through the pool, or no longer. Absent: there are none. */
   callsAllowed?: CalledServices | undefined;
-  callsRevoked?: CalledServices | undefined;
+  callsRevoked?:
+    | CalledServices
+    | undefined;
+  /** The part of both `losses` and `gains` that only gets another name. Absent: there is none. */
+  renames?: Renames | undefined;
+}
+
+export interface Renames {
+  serviceCount: number;
+  instanceCount: number;
+  /** The instances that callers may find under their present name. */
+  visibleCount: number;
 }
 
 export interface CalledServices {
@@ -103,6 +114,8 @@ export interface ServiceChange {
   after: number;
   /** No instance of this name remains, of any version and from any known site. */
   noneLeft: boolean;
+  /** Of a rename: the title of the service that these instances go to, or come from. */
+  otherTitle?: string | undefined;
 }
 
 export interface AddressChange {
@@ -699,6 +712,7 @@ function createBaseSiteEffect(): SiteEffect {
     unmarked: 0,
     callsAllowed: undefined,
     callsRevoked: undefined,
+    renames: undefined,
   };
 }
 
@@ -736,6 +750,9 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     }
     if (message.callsRevoked !== undefined) {
       CalledServices.encode(message.callsRevoked, writer.uint32(90).fork()).join();
+    }
+    if (message.renames !== undefined) {
+      Renames.encode(message.renames, writer.uint32(98).fork()).join();
     }
     return writer;
   },
@@ -841,6 +858,14 @@ export const SiteEffect: MessageFns<SiteEffect> = {
             message.callsRevoked = CalledServices.decode(reader, reader.uint32());
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.renames = Renames.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -877,6 +902,88 @@ export const SiteEffect: MessageFns<SiteEffect> = {
     message.callsRevoked = (object.callsRevoked !== undefined && object.callsRevoked !== null)
       ? CalledServices.fromPartial(object.callsRevoked)
       : undefined;
+    message.renames = (object.renames !== undefined && object.renames !== null)
+      ? Renames.fromPartial(object.renames)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseRenames(): Renames {
+  return { serviceCount: 0, instanceCount: 0, visibleCount: 0 };
+}
+
+export const Renames: MessageFns<Renames> = {
+  encode(message: Renames, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.serviceCount !== 0) {
+      writer.uint32(8).uint32(message.serviceCount);
+    }
+    if (message.instanceCount !== 0) {
+      writer.uint32(16).uint32(message.instanceCount);
+    }
+    if (message.visibleCount !== 0) {
+      writer.uint32(24).uint32(message.visibleCount);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Renames {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenames();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.serviceCount = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instanceCount = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.visibleCount = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Renames>): Renames {
+    return Renames.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Renames>): Renames {
+    const message = createBaseRenames();
+    message.serviceCount = object.serviceCount ?? 0;
+    message.instanceCount = object.instanceCount ?? 0;
+    message.visibleCount = object.visibleCount ?? 0;
     return message;
   },
 };
@@ -1028,7 +1135,7 @@ export const ServiceChanges: MessageFns<ServiceChanges> = {
 };
 
 function createBaseServiceChange(): ServiceChange {
-  return { name: "", title: "", before: 0, after: 0, noneLeft: false };
+  return { name: "", title: "", before: 0, after: 0, noneLeft: false, otherTitle: undefined };
 }
 
 export const ServiceChange: MessageFns<ServiceChange> = {
@@ -1047,6 +1154,9 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     }
     if (message.noneLeft !== false) {
       writer.uint32(40).bool(message.noneLeft);
+    }
+    if (message.otherTitle !== undefined) {
+      writer.uint32(50).string(message.otherTitle);
     }
     return writer;
   },
@@ -1104,6 +1214,14 @@ export const ServiceChange: MessageFns<ServiceChange> = {
             message.noneLeft = reader.bool();
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.otherTitle = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1126,6 +1244,7 @@ export const ServiceChange: MessageFns<ServiceChange> = {
     message.before = object.before ?? 0;
     message.after = object.after ?? 0;
     message.noneLeft = object.noneLeft ?? false;
+    message.otherTitle = object.otherTitle ?? undefined;
     return message;
   },
 };
