@@ -50,10 +50,7 @@
   const config = new Resource(() => daemon.config({}));
   /** Settings is where the answer changes, and it has its own button for the wizard. */
   const mayBeNew = $derived(
-    process?.state === 'stopped' &&
-      !isOfOthers &&
-      daemonState.state === undefined &&
-      router.route.page !== 'settings',
+    process?.state === 'stopped' && !isOfOthers && router.route.page !== 'settings',
   );
   $effect(() => {
     if (mayBeNew) void config.refresh();

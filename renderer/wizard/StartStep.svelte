@@ -115,7 +115,7 @@
 
   $effect(() => {
     for (const { id, tone } of ticks) {
-      if (id !== 'copy' && (tone === 'good' || tone === 'bad'))
+      if (id !== 'copy' && id !== 'replica' && (tone === 'good' || tone === 'bad'))
         draft.checks[id] = tone === 'good' ? 'passed' : 'failed';
       // The first copy of a new pool waits for people, not for the start.
       if (tone !== 'good' || (id === 'copy' && facts.role === 'founder')) continue;

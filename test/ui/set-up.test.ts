@@ -146,7 +146,7 @@ it('checks each step at Continue, also the proposed address, and ticks only what
   const steps = page.getByRole('navigation', { name: 'Steps' });
   await visit('wizard?step=syncers');
   expect(await steps.getByText('Not checked').count()).toBe(2);
-  await visit('wizard');
+  await visit('wizard?step=registry');
   await page.getByText('A host name is enough').waitFor();
   await button(page, 'Continue').click();
   await page.getByText('Nothing answers at http://127.0.0.1:30100').waitFor();
@@ -239,7 +239,7 @@ it('begins quietly, needs no click to enter a field, and proposes starting at lo
     },
   });
   await page.route('**/api/config', (route) => route.abort());
-  await visit('wizard');
+  await visit('wizard?step=registry');
   await page.getByText('A host name is enough').waitFor();
   await page.unroute('**/api/config');
   await recordStart(page, 1);
@@ -259,4 +259,21 @@ it('begins quietly, needs no click to enter a field, and proposes starting at lo
       value: { settings: { startAtLogin: true } },
     },
   );
+});
+
+it('leads back to the wizard after Skip', async ({ open }) => {
+  const process = {
+    state: 'stopped',
+    pid: undefined,
+    sinceMs: 0,
+    restarts: 0,
+    reason: '',
+    lastLines: [],
+  } as const;
+  const { page, visit } = await open('calm', undefined, { process });
+  await page.route('**/api/config', (route) => route.fulfill({ json: { entries: [] } }));
+  await visit('wizard?step=registry');
+  await button(page, 'Skip').click();
+  await page.getByRole('link', { name: 'Set up this site' }).click();
+  await eventually(() => page.url()).toContain('#/wizard');
 });
