@@ -12,9 +12,15 @@ import { updateSentence } from '../proto/ipc/update.ts';
 import { registeredService } from '../proto/service/service.ts';
 import { summaryOf, type BundleSources } from './bundle/desktop-bundle.ts';
 import { restartArguments, type CommandLine } from './command-line.ts';
-import { openLocalDaemon } from './daemon/local-daemon.ts';
-import { ownLauncher } from './daemon/own-program.ts';
+import { isRunning, openLocalDaemon } from './daemon/local-daemon.ts';
+import { ownLauncher, samplesLauncher } from './daemon/own-program.ts';
 import { daemonPaths, ensureConfigFile } from './daemon/paths.ts';
+import {
+  createSampleSites,
+  handlersOf,
+  type SampleSites,
+  type ShownDaemon,
+} from './daemon/sample-sites.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
@@ -105,6 +111,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     hasTray: hasTrayHost,
     quit: () => void leave(),
     isFirstStart: () => !request().wizardDone,
+    showsSamples: () => samples.shown !== undefined,
   });
   const tray = createTray(layout.trayIcons, (action) => act(action));
   const notifier = createNotifier({
@@ -119,6 +126,19 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     const { text, remedy } = describeError(asSyncerError(error), t);
     notifier.alert(text, remedy);
   };
+
+  const samplesFolder = path.join(profile, 'sample-sites');
+  const samples: SampleSites = createSampleSites({
+    version,
+    folder: samplesFolder,
+    launcher: samplesLauncher(layout, samplesFolder),
+    onSwitch(failure) {
+      if (failure !== undefined) reportFailure(failure);
+      if (!ending) window.replace(samples.shown === undefined && !runs() ? 'wizard' : 'overview');
+    },
+  });
+  /** Notifications and the way to quit only ever concern this machine's own daemon. */
+  const shown = (): ShownDaemon => samples.shown ?? daemon;
 
   // Only the installed program may start at login, not a checkout.
   const login = app.isPackaged
@@ -139,8 +159,8 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   };
 
   const openLogs = async (): Promise<void> => {
-    // The folder of a service is closed to users.
-    if (daemon.process.service !== undefined) {
+    // The folder of a service is closed to users, and sample sites write no log files.
+    if (daemon.process.service !== undefined || samples.shown !== undefined) {
       window.show('logs');
       return;
     }
@@ -151,14 +171,15 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
 
   const bundle: BundleSources = {
     version,
-    process: () => daemon.process,
+    process: () => shown().process,
     settingsText: () => settings.exportText(),
-    control: link.control,
+    control: () => shown().link.control,
   };
   serveContract(
-    daemon.handlers,
+    handlersOf(shown),
     desktopHandlers({
       daemon,
+      samples,
       settings,
       updater,
       systemSupport: () => ({
@@ -182,13 +203,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   /** Somebody has started the program again before it had ended. */
   let relaunch = false;
 
-  const runs = (): boolean => !['stopped', 'failed'].includes(daemon.process.state);
+  const runs = (): boolean => isRunning(daemon.process);
   const isForeign = (): boolean =>
     daemon.process.service !== undefined || daemon.process.state === 'attached';
   let lastState = link.state;
   const known = () => ({
-    process: daemon.process,
-    state: link.state,
+    process: shown().process,
+    state: shown().link.state,
     lastState,
     goesOn: runs() && (isForeign() || request().keepDaemonOnQuit),
     update: updater.state,
@@ -220,20 +241,20 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         return;
       case 'pause': {
         const request = { cluster: '', direction: action.direction, untilMs: action.untilMs() };
-        link.handlers.pause(request).catch(reportFailure);
+        shown().handlers.pause(request).catch(reportFailure);
         return;
       }
       case 'resume':
-        link.handlers.resume({ cluster: action.site }).catch(reportFailure);
+        shown().handlers.resume({ cluster: action.site }).catch(reportFailure);
         return;
       case 'start':
-        daemon.command('start').catch(reportFailure);
+        shown().command('start').catch(reportFailure);
         return;
       case 'stop':
-        askFirst(t('desktop.stop.stop'), () => daemon.command('stop'));
+        askFirst(t('desktop.stop.stop'), () => shown().command('stop'));
         return;
       case 'restart':
-        askFirst(t('desktop.tray.restart'), () => daemon.command('restart'));
+        askFirst(t('desktop.tray.restart'), () => shown().command('restart'));
         return;
       case 'update':
         // The menu closes, so the result has to appear somewhere else.
@@ -300,7 +321,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const quit = async (): Promise<void> => {
     if (ending) return;
     ending = true;
-    await daemon.close();
+    await Promise.all([daemon.close(), samples.end()]);
     notifier.close();
     tray.destroy();
     window.release();
@@ -324,7 +345,10 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   nativeTheme.on('updated', () => tray.redraw());
   settings.onChange(applySettings);
   updater.onChange(showUpdate);
+  samples.onChange(show);
   daemon.onChange(() => {
+    // Samples must not hide the problems of a real daemon.
+    if (runs()) void samples.end();
     // In the background, the supervisor has nothing left to do once the daemon has ended.
     if (inBackground && !runs() && updater.state.state !== 'installing') void quit();
     else show();
@@ -346,7 +370,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin;
   const hasWizard = isFirstRun && daemon.process.service === undefined;
   if (!commandLine.hidden && !atLogin && !request().startHidden)
-    window.show(hasWizard ? 'wizard' : '');
+    window.show(hasWizard ? 'wizard?step=welcome' : '');
   // Start no daemon before the wizard has been answered.
   if (isFirstRun) supervisor.probeForDaemon();
   else if (request().startDaemon) supervisor.start();

@@ -221,6 +221,11 @@ export const errorTable = {
   'notify.no-receiver': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
   // The page that the daemon serves (daemon/api/web).
+  'demo.refused': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'demo.not-running': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'demo.folder': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'demo.ended': { grpc: 'UNAVAILABLE', exit: 'failure' },
+  'demo.own-running': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'ui.not-served': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'ui.not-built': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'ui.no-session': { grpc: 'UNAUTHENTICATED', exit: 'permission' },

@@ -18,6 +18,7 @@
   import { updates } from './lib/update-state.svelte.ts';
   import { stateLabel } from './lib/labels.ts';
   import PageView from './PageView.svelte';
+  import SamplesBar from './samples/SamplesBar.svelte';
   import Sidebar from './shell/Sidebar.svelte';
   import TopBar from './shell/TopBar.svelte';
   import WhyBox from './why/WhyBox.svelte';
@@ -28,6 +29,7 @@
 
   /** The wizard has a frame of its own. */
   const isAlone = $derived(router.route.page === 'wizard');
+  const demo = $derived(daemonState.state?.demo);
   let main = $state<HTMLElement>();
 
   onMount(() => {
@@ -54,7 +56,8 @@
     dependOn(serviceAnswers);
     void host.desktop?.needsSetup({}).then(
       (isNeeded) => {
-        if (isNeeded && router.route.page !== 'wizard') router.go('wizard');
+        if (isNeeded && router.route.page !== 'wizard')
+          router.go('wizard', processState.process?.state === 'stopped' ? { step: 'welcome' } : {});
       },
       () => undefined,
     );
@@ -101,6 +104,7 @@
 <div class="app" class:alone={isAlone}>
   {#if !isAlone}<Sidebar />{/if}
   <div class="frame">
+    {#if demo !== undefined}<SamplesBar {demo} />{/if}
     {#if !isAlone}<TopBar /><WhyBox />{/if}
     <main id="main" tabindex="-1" bind:this={main}>
       <!-- An error on one page must not take the others away. -->

@@ -224,6 +224,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Reports whether a pool member answers at an address.',
     'zh-CN': '检测某个地址上是否有集群池成员。',
   },
+  changeDemo: {
+    en: 'Makes something happen at a sample site. Only `syncer demo` takes it.',
+    'zh-CN': '在示例站点上触发一个操作。仅 `syncer demo` 接受。',
+  },
   testWebhooks: {
     en: 'Sends a test message to every webhook. `changes` are used for it, and not written.',
     'zh-CN': '向每个 webhook 发送测试消息。`changes` 仅用于本次测试，不会写入。',

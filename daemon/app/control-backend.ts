@@ -72,6 +72,7 @@ export function controlBackend(
     replicas: parts.replicas,
     replicaCalls: parts.coordinator.replicaCalls,
     guide: parts.guide,
+    demo: context.demo,
     logger: context.loggerOf('control'),
     joinState: () => onePerAddress(membership.join),
     poolView: () => ({ ...membership.view, goSites: parts.goSites.sites() }),

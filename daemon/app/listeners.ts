@@ -13,7 +13,7 @@ import { startWebServer, type WebServer } from '../api/web/web-server.ts';
 /** Serves the page at `ui.bind`. */
 export async function servePage(
   { ui, tls, dataDir, compatibility }: Config,
-  { identity, auth, audit, clock }: ControlBackend,
+  { identity, auth, audit, clock, demo }: ControlBackend,
   control: ControlAddress,
   logger: Logger,
 ): Promise<WebServer | undefined> {
@@ -34,6 +34,7 @@ export async function servePage(
     version: identity.version,
     tls: cert === undefined || key === undefined ? undefined : { certFile: cert, keyFile: key },
     dataDir,
+    reusesLinks: demo !== undefined,
     onSignIn(by) {
       const entry = { action: 'signed-in', cluster: '', service: '', instance: '', by };
       const reason = because('signed-in', { role: by.role });

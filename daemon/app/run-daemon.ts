@@ -8,11 +8,12 @@ import { rememberNode } from '../config/node-name.ts';
 import { differingKeys, rulesOf, withRules } from '../config/rule-values.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
 import type { Config } from '../config/schema.ts';
-import { createLogger } from '../monitor/observability/logger.ts';
+import { createLogger, type LogSettings } from '../monitor/observability/logger.ts';
 import { LogRing } from '../../proto/log/log-ring.ts';
 import { RotatingFile } from '../../proto/log/rotating-file.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { createSyncer, type Syncer } from './syncer.ts';
+import type { SyncerDependencies } from './start-context.ts';
+import { createSyncer, type Syncer, type SyncerAddresses } from './syncer.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
@@ -32,6 +33,10 @@ export interface DaemonRun {
   readonly clock: Clock;
   /** Aborted by SIGINT and SIGTERM. */
   readonly interrupt: AbortSignal;
+  readonly logOutput: LogSettings['output'];
+  /** Called after each start. */
+  readonly onReady?: (addresses: SyncerAddresses) => void;
+  readonly demo?: SyncerDependencies['demo'];
 }
 
 /**
@@ -81,7 +86,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   const logger = createLogger({
     level: config.log.level,
     format: config.log.format,
-    output: process.stdout,
+    output: run.logOutput,
     ring,
     ...(config.log.file ? { file: logFile(config) } : {}),
     secrets: secretsOf(config),
@@ -124,12 +129,13 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     configAccess,
     input: run.input,
     rules: inForce,
+    demo: run.demo,
   });
   const starting = syncer.start();
   const addresses = await Promise.race([starting, aborted(interrupt)]);
   if (typeof addresses === 'string') {
     starting.catch((error: unknown) => logger.debug({ error: String(error) }, 'start interrupted'));
-    await endSoon(syncer, logger);
+    await stop(syncer, logger);
     return exitCodes.ok;
   }
   keepNodeName(config.dataDir, run.loaded, logger);
@@ -144,6 +150,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     'ready',
   );
   inForce.started();
+  run.onReady?.(addresses);
   if (inForce.isUnjudged) {
     const text =
       'the rules have changed since the last run: the old ones apply until all sites are heard';
@@ -164,7 +171,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     logger.info({}, 'stopped, and restarting');
     return 'restart';
   }
-  await endSoon(syncer, logger);
+  await stop(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
   return reason === 'evicted' || reason === 'refused' ? exitCodes.config : exitCodes.ok;
 }
@@ -209,14 +216,9 @@ function keepNodeName(dataDir: string, { nodeRecord }: LoadedConfig, logger: Log
   }
 }
 
-/** The process ends at the latest this long after everything was stopped. */
-const lingerMs = 5_000;
-
-/** Stops the syncer, and ends the process even if something still keeps it alive. */
-async function endSoon(syncer: Syncer, logger: Logger): Promise<void> {
+async function stop(syncer: Syncer, logger: Logger): Promise<void> {
   await syncer.stop();
   logger.info({}, 'stopped');
-  setTimeout(() => process.exit(), lingerMs).unref();
 }
 
 function aborted(signal: AbortSignal): Promise<string> {

@@ -1,6 +1,7 @@
 // What every step of a syncer's start is given.
 
 import type { LogSource } from '../../proto/log/log-ring.ts';
+import type { DemoAccess } from '../api/control/demo.ts';
 import type { ConfigInput } from '../config/input.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
@@ -20,8 +21,8 @@ export interface SyncerDependencies {
   readonly input?: ConfigInput;
   /** A replica shares them with the others. */
   readonly rules?: ActiveRules;
-  /** Announced to the pool instead of the RPC port. The demo forwards it, so that it can cut the link. */
-  readonly forwardedRpcPort?: number;
+  /** Set at a sample site. */
+  readonly demo?: DemoAccess | undefined;
 }
 
 /** Why a syncer ends by itself. `refused`: a replica cannot continue. */

@@ -126,7 +126,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const { config, clock, loggerOf } = context;
   const { site, coordinator, claim, engine, transport } = parts;
   const { security, directory, cluster, node, registry } = site;
-  const rpcPort = context.forwardedRpcPort ?? parts.rpc.port;
+  const rpcPort = parts.rpc.port;
   const { gossip, tags } = createOwnMember(config, security, {
     node,
     tags: {

@@ -9,11 +9,11 @@ export interface BundleSources {
   readonly version: string;
   readonly process: () => DaemonProcess;
   readonly settingsText: () => string;
-  readonly control: ControlLink;
+  readonly control: () => ControlLink;
 }
 
 export function collectDesktopBundle(sources: BundleSources): Promise<readonly BundleFile[]> {
-  return collectBundle(sources.version, () => sources.control.client(), {
+  return collectBundle(sources.version, () => sources.control().client(), {
     'process.json': sources.process,
     'desktop-settings.yaml': sources.settingsText,
   });

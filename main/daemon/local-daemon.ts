@@ -146,6 +146,10 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
   };
 }
 
+export function isRunning({ state }: DaemonProcess): boolean {
+  return state !== 'stopped' && state !== 'failed';
+}
+
 /** Whether our own daemon has a compatibility level at which the system service is ignored. */
 async function precedesService(file: Pick<DaemonHandlers, 'config'>): Promise<boolean> {
   // Settings that cannot be read start no daemon either.

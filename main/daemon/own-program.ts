@@ -23,10 +23,7 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
   };
   const launcherWith = async (environment: DaemonProgram['environment']): Promise<Launcher> => {
     const key = await openKey();
-    const program = { ...common, environment, sealingKey: () => key };
-    return app.isPackaged
-      ? utilityLauncher(program, layout.utilityHost)
-      : nodeLauncher(program, pathToFileURL(layout.followParent).href);
+    return launcherOf(layout, { ...common, environment, sealingKey: () => key });
   };
   let ofDaemon: Promise<DaemonProgram['environment']> | undefined;
   return {
@@ -37,4 +34,21 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
     // Commands log in to no registry, so they need not wait for the user's shell.
     run: async (args) => (await launcherWith(process.env)).run(args),
   };
+}
+
+/** The sample sites get neither the key nor a proxy. With `--json`, they serve no page to browsers. */
+export function samplesLauncher(layout: Layout, folder: string): Launcher {
+  return launcherOf(layout, {
+    entry: layout.daemonEntry,
+    args: ['demo', '--json', '--data-dir', folder],
+    environment: process.env,
+    sealingKey: () => undefined,
+    systemProxy: async () => [],
+  });
+}
+
+function launcherOf(layout: Layout, program: DaemonProgram): Launcher {
+  return app.isPackaged
+    ? utilityLauncher(program, layout.utilityHost)
+    : nodeLauncher(program, pathToFileURL(layout.followParent).href);
 }

@@ -13,7 +13,7 @@ process.parentPort.once('message', ({ data }: { readonly data: unknown }) => {
   process.argv.splice(1, 1);
   void import(pathToFileURL(process.argv[1] ?? '').href).then(() => {
     // A utility process does not end by itself when it has nothing more to do.
-    if (process.argv[2] === 'daemon') process.exit();
+    if (['daemon', 'demo'].includes(process.argv[2] ?? '')) process.exit();
     // A command is ended by the shell, once that has read all of its output.
     for (const stream of [process.stdout, process.stderr]) stream.write(endOfOutput);
   });

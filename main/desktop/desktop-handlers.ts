@@ -13,7 +13,8 @@ import { bundleFileName, zipBundle } from '../../proto/support-bundle/zip.ts';
 import type { BundleFile } from '../../proto/ipc/contract.ts';
 import { collectDesktopBundle, type BundleSources } from '../bundle/desktop-bundle.ts';
 import { setConfigAside } from '../daemon/config-file.ts';
-import type { LocalDaemon } from '../daemon/local-daemon.ts';
+import { isRunning, type LocalDaemon } from '../daemon/local-daemon.ts';
+import type { SampleSites, ShownDaemon } from '../daemon/sample-sites.ts';
 import { probeJoin } from '../../proto/probes/join-probe.ts';
 import { probeListen } from '../../proto/probes/listen-probe.ts';
 import { findRegistry } from '../../proto/probes/find-registry.ts';
@@ -23,6 +24,7 @@ import { pushed } from './pushed.ts';
 
 export interface DesktopOptions {
   readonly daemon: LocalDaemon;
+  readonly samples: SampleSites;
   readonly settings: SettingsStore;
   readonly updater: Updater;
   readonly systemSupport: () => SystemSupport;
@@ -41,22 +43,34 @@ export interface DesktopOptions {
 const largestImportBytes = 1024 * 1024;
 
 export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
-  const { daemon, settings, updater } = parts;
+  const { daemon, samples, settings, updater } = parts;
+  const shown = (): ShownDaemon => samples.shown ?? daemon;
   /** The bundle from the last preview, which is the one that is saved. */
   let previewed: readonly BundleFile[] | undefined;
   return {
     watchProcess: (_, signal) =>
       pushed(
-        () => daemon.process,
-        (listener) => daemon.onChange(listener),
+        () => shown().process,
+        (listener) => (samples.shown === undefined ? daemon : samples).onChange(listener),
         signal,
       ),
-    start: () => done(daemon.command('start')),
-    stop: () => done(daemon.command('stop')),
-    restart: () => done(daemon.command('restart')),
+    start: () => done(shown().command('start')),
+    stop: () => done(shown().command('stop')),
+    restart: () => done(shown().command('restart')),
     allowUser: () => daemon.allowUser(),
-    needsSetup: async () => !settings.state.settings.wizardDone && !(await isServiceSetUp(daemon)),
-    setConfigAside: async () => ({ path: setConfigAside(parts.configFile, Date.now()) }),
+    needsSetup: async () =>
+      samples.shown === undefined &&
+      !settings.state.settings.wizardDone &&
+      !(await isServiceSetUp(daemon)),
+    async startSamples() {
+      if (isRunning(daemon.process)) throw new SyncerError('demo.own-running');
+      return done(samples.start());
+    },
+    endSamples: () => done(samples.end()),
+    async setConfigAside() {
+      if (samples.shown !== undefined) throw new SyncerError('demo.refused');
+      return { path: setConfigAside(parts.configFile, Date.now()) };
+    },
 
     settings: async () => settings.state,
     async changeSettings({ changes }) {

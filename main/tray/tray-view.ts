@@ -104,7 +104,7 @@ function buildMenu(known: Known, t: Translate, nowMs: number) {
   const title =
     state === undefined || verdict === undefined
       ? processLine(known, t, nowMs)
-      : t('desktop.tray.verdict', {
+      : t(process.isSample === true ? 'desktop.tray.sample-verdict' : 'desktop.tray.verdict', {
           site: state.identity?.cluster ?? '',
           verdict: midSentence(verdict.headline, t, nowMs),
         });
@@ -162,7 +162,8 @@ function pauseEntries(state: State, first: Action | undefined, t: Translate): re
 }
 
 /** The submenu states the consequence before the click that causes it. */
-function stopMenu({ state, lastState }: Known, t: Translate): TrayEntry {
+function stopMenu({ process, state, lastState }: Known, t: Translate): TrayEntry {
+  if (process.isSample === true) return item(t('desktop.tray.end-samples'), { do: 'stop' });
   const count = state?.peers?.calls?.openHere ?? 0;
   return submenu(t('desktop.tray.stop'), [
     ...consequencesOfStop(lastState, t),

@@ -37,6 +37,7 @@ export interface WindowSettings {
   readonly quit: () => void;
   /** Whether the wizard has neither been finished nor skipped yet. */
   readonly isFirstStart: () => boolean;
+  readonly showsSamples: () => boolean;
 }
 
 export interface WindowControl {
@@ -46,6 +47,8 @@ export interface WindowControl {
   readonly page: string;
   /** Shows it, at a page of the fragment where one is named, or else where it was. */
   show(page: string): void;
+  /** Opens a new window at this page, which knows nothing of what the old one showed. */
+  replace(page: string): void;
   isLookedAt(): boolean;
   /** From now on, lets the window close. */
   release(): void;
@@ -54,13 +57,14 @@ export interface WindowControl {
 export function createWindow(settings: WindowSettings): WindowControl {
   let window: BrowserWindow | undefined;
   let isSetup = false;
+  let isOfSamples = false;
   let released = false;
   let present = '';
   let saving: NodeJS.Timeout | undefined;
 
   const save = (): void => {
     clearTimeout(saving);
-    if (window === undefined || window.isDestroyed() || isSetup) return;
+    if (window === undefined || window.isDestroyed() || isSetup || isOfSamples) return;
     // In any other state, systems disagree about its size.
     const isPlaced = window.isVisible() && !window.isMinimized() && !window.isFullScreen();
     const isMaximized = window.isMaximized();
@@ -77,6 +81,7 @@ export function createWindow(settings: WindowSettings): WindowControl {
 
   const make = (page: string): BrowserWindow => {
     isSetup = isWizard(page) && settings.isFirstStart();
+    isOfSamples = settings.showsSamples();
     present = page;
     const { bounds, isMaximized } = settings.saved.values;
     const screens = screen.getAllDisplays().map(({ workArea }) => workArea);
@@ -120,10 +125,7 @@ export function createWindow(settings: WindowSettings): WindowControl {
       saveSoon();
       // The wizard keeps its window after Start, until it is left.
       const needsSetup = isWizard(next) && (isSetup || settings.isFirstStart());
-      if (needsSetup === isSetup) return;
-      window = make(next);
-      // Electron still uses the page while it reports this event.
-      setImmediate(() => made.destroy());
+      if (needsSetup !== isSetup) replace(next);
     });
     // Where memory is short, Linux ends this process first. The window would stay white.
     made.webContents.on('render-process-gone', () => {
@@ -133,6 +135,13 @@ export function createWindow(settings: WindowSettings): WindowControl {
     });
     void made.loadURL(`${pageOrigin}/${fragment(page)}`);
     return made;
+  };
+
+  const replace = (page: string): void => {
+    const old = window;
+    window = make(page);
+    // Electron still uses the old page while it reports an event of it.
+    setImmediate(() => old?.destroy());
   };
 
   /** Hides the window, or minimises it if there is no tray to bring it back. */
@@ -164,6 +173,7 @@ export function createWindow(settings: WindowSettings): WindowControl {
       window.show();
       window.focus();
     },
+    replace,
     isLookedAt: () => window?.isVisible() === true && window.isFocused(),
     release() {
       save();

@@ -6,6 +6,7 @@ import type { ControlServiceService } from '../gen/syncer/control/v1/control.ts'
 import { parametersOf } from '../status/health.ts';
 import type { ProbeResult } from '../probes/result.ts';
 import { controlApi } from './api-version.ts';
+import { demoActions } from './demo.ts';
 import { pauseDirections } from './pause-choices.ts';
 import {
   body,
@@ -421,6 +422,7 @@ export const requests = {
   withdrawToken: { role: 'administrator', routes: { withdrawToken: body({ name }) } },
   makeUiLink: { role: 'viewer' },
 
+  changeDemo: { role: 'operator', routes: { changeDemo: body({ action: z.enum(demoActions) }) } },
   shutdown: { role: 'administrator' },
   restart: {
     role: 'administrator',

@@ -40,6 +40,7 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   cancelReplicas: slow,
   validateConfig: slow,
   testWebhooks: slow,
+  changeDemo: slow,
   applyConfig: slow,
   rollBackConfig: slow,
   restart: slow,

@@ -77,6 +77,8 @@ export interface DaemonProcess {
   readonly lastLines: readonly string[];
   /** Present if this machine's daemon is a system service. */
   readonly service?: ServiceFacts;
+  /** Set while the sample sites are shown in place of this machine's daemon. */
+  readonly isSample?: boolean;
 }
 
 export interface ServiceFacts {
@@ -97,6 +99,9 @@ export const desktopContract = {
   allowUser: call<{ readonly needsLogin: boolean }>()(nothing),
   /** Whether the window should open with the wizard. */
   needsSetup: call<boolean>()(nothing),
+  /** Both replace the window: with that of the sample sites, and with the wizard. */
+  startSamples: call<null>()(nothing),
+  endSamples: call<null>()(nothing),
   /** Renames a configuration file of the daemon that cannot be read, and begins a new one. */
   setConfigAside: call<{ readonly path: string }>()(nothing),
   settings: call<SettingsState>()(nothing),

@@ -4,6 +4,7 @@
   import Card from '../components/Card.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import TrySamples from '../samples/TrySamples.svelte';
 
   const { onstart }: { onstart: () => void } = $props();
   const { t } = language;
@@ -16,6 +17,7 @@
       <Button kind="main" href={formatRoute({ page: 'wizard', query: {} })}>
         {t('ui.process.set-up')}
       </Button>
+      <TrySamples />
       <Button href={formatRoute({ page: 'settings', query: {} })}>
         {t('ui.process.change-settings')}
       </Button>

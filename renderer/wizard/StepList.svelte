@@ -1,22 +1,20 @@
 <!-- The steps with what was answered, the other language, and the way out. -->
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import Globe from '@lucide/svelte/icons/globe';
   import mark from '../icon.svg';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { preferences } from '../lib/preferences.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { draft, steps, type Step } from './draft.svelte.ts';
   import { leave } from './leave.ts';
+  import OtherLanguage from './OtherLanguage.svelte';
   import { start } from './start.svelte.ts';
 
   const { step }: { step: Step } = $props();
   const { t } = language;
   const host = getHost();
-  const otherLocale = $derived(language.locale === 'en' ? 'zh-CN' : 'en');
   const shown = $derived(steps.filter((one) => one === step || draft.steps.includes(one)));
 
   function answerTo(question: Step): string {
@@ -66,16 +64,7 @@
     </ol>
   </nav>
   <div class="row bottom">
-    {#if preferences.locked.language === undefined}
-      <Button
-        kind="quiet"
-        size="low"
-        icon={Globe}
-        onclick={() => preferences.setLanguage(otherLocale)}
-      >
-        <span lang={otherLocale}>{t(`ui.language.${otherLocale}`)}</span>
-      </Button>
-    {/if}
+    <OtherLanguage />
     {#if start.phase !== 'done' || start.hasProcessFailed}
       <Button kind="quiet" size="low" onclick={() => void leave(host, 'overview')}>
         {t('ui.wizard.skip')}

@@ -11,6 +11,7 @@
   import StartStep from './StartStep.svelte';
   import StepList from './StepList.svelte';
   import SyncersStep from './SyncersStep.svelte';
+  import Welcome from './Welcome.svelte';
 
   const { daemon } = getHost();
   const views: Readonly<Record<Step, Component>> = {
@@ -43,8 +44,12 @@
 
 <div class="ground">
   <div class="wizard">
-    <View />
-    <StepList {step} />
+    {#if router.get('step') === 'welcome'}
+      <Welcome />
+    {:else}
+      <View />
+      <StepList {step} />
+    {/if}
   </div>
 </div>
 

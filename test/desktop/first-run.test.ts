@@ -78,6 +78,7 @@ describeShell('the first run', () => {
     );
 
   it('opens the wizard in a window of its own, and starts nothing unasked', async () => {
+    await page.getByRole('button', { name: 'Set up my own' }).click();
     await page.getByRole('heading', { level: 1, name: 'Where is your registry?' }).waitFor();
     expect(await windowSizes()).toEqual([[720, 560]]);
     const process = await shell.process();

@@ -22,6 +22,8 @@ export async function setUpByKeyboard(
 ): Promise<void> {
   const page = await shell.window();
   const { type, reach, press, next } = keyboardOf(page);
+  await page.getByRole('heading', { level: 1, name: 'ServiceCenter Syncer' }).waitFor();
+  await press('Set up my own');
   await page.getByRole('heading', { level: 1, name: 'Where is your registry?' }).waitFor();
   await type('Address of the registry', registry.url);
   await page.getByText('Recognised').waitFor();

@@ -18,7 +18,7 @@ import { missingCommand, skipNote } from '../support/missing.ts';
 import { killOnce, setUpByKeyboard, stopAndStart } from './flows.ts';
 import { startKeyring } from './keyring.ts';
 import { startScreen } from './screen.ts';
-import { waitUntilGone } from './shell.ts';
+import { nextWindow, waitUntilGone } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
 import { setStage, startSite } from './stage.ts';
 
@@ -113,6 +113,21 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
       }
     },
   );
+
+  it('runs the sample sites, and removes them when it quits', { tags: 'linux' }, async () => {
+    const screen = await startScreen();
+    const shell = await spawnShell(screen, { command: [placesIn(application, target).executable] });
+    try {
+      const button = (await shell.window()).getByRole('button', { name: 'sample sites' });
+      const page = await nextWindow(shell, () => button.click());
+      await page.getByRole('heading', { name: 'In sync with both sites' }).waitFor();
+      await shell.close({ keep: true });
+      expect(existsSync(path.join(shell.folder, 'sample-sites'))).toBe(false);
+    } finally {
+      await shell.close();
+      await screen.close();
+    }
+  });
 
   it("offers cluster mode with the package's own etcd", { tags: 'linux' }, async () => {
     const screen = await startScreen();

@@ -55,6 +55,7 @@ describeShell('the shell of an ordinary user', () => {
     const shell = await start('first');
     try {
       const page = await shell.window();
+      await page.getByRole('button', { name: 'Set up my own' }).click();
       await page.getByRole('heading', { level: 1, name: 'Where is your registry?' }).waitFor();
       const renderer = await statusOf('--type=renderer', shell.folder);
       expect(renderer).toMatch(new RegExp(`^Uid:\\t${user}\\t`, 'm'));

@@ -45,7 +45,7 @@ it(
     await poll(() => printed.out.includes('orders') || undefined, 120_000);
     const demoFolders = async (): Promise<string[]> =>
       (await readdir(temporary)).filter((name) => name.startsWith('syncer-demo-'));
-    expect(await demoFolders()).toHaveLength(2);
+    expect(await demoFolders()).toHaveLength(1);
 
     demo.kill('SIGINT');
     // Signals that are pending at the same time would merge into one.

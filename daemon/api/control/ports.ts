@@ -39,6 +39,7 @@ import type {
   MoveFacts,
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import type { DemoAccess } from './demo.ts';
 
 export interface DaemonIdentity {
   readonly cluster: string;
@@ -159,6 +160,8 @@ export interface ControlBackend {
   lookup(site: string, request: LookupRequest, timeoutMs?: number): Promise<LookupResponse>;
   /** Reports changes of membership, links and configuration. The engine reports those of sync. */
   onChange(listener: () => void): () => void;
+  /** Set at a sample site. */
+  readonly demo?: DemoAccess | undefined;
   /** Returns a link that opens the page as this person. Throws `ui.not-served`. */
   uiLink(person: Person): UiLink;
   /**

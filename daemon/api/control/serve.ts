@@ -15,6 +15,7 @@ import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
 import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
+import { isAllowedInDemo } from './demo.ts';
 import type { ControlBackend } from './ports.ts';
 import type { RequestScheduler } from './scheduler.ts';
 
@@ -46,7 +47,10 @@ export interface Serve {
 
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. */
 export function createServe(
-  backend: Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls'>,
+  backend: Pick<
+    ControlBackend,
+    'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls' | 'demo'
+  >,
   scheduler: RequestScheduler,
   closing: AbortSignal,
 ): Serve {
@@ -69,6 +73,9 @@ export function createServe(
     const access = auth.accessOf(callerOf(call.metadata) ?? thisAccount());
     const needed = requests[methodOf(call)].role;
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
+    if (backend.demo !== undefined && !isAllowedInDemo(methodOf(call), call.request)) {
+      throw new SyncerError('demo.refused');
+    }
     if (isReadOnly(call)) checkSize(call.request);
     engine.asked();
     return access;

@@ -62,6 +62,7 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
     links: { links: viewStreams(backend, sync) },
     members: viewMembers(backend),
     pool: backend.poolAdmin.view(),
+    demo: backend.demo?.view(),
   };
 }
 

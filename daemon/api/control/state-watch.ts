@@ -30,6 +30,7 @@ const sections = [
   'links',
   'members',
   'pool',
+  'demo',
 ] as const satisfies readonly Section[];
 
 /** Yields states until `signal` aborts. Unchanged sections are `undefined`. */

@@ -49,3 +49,12 @@ it('does not bring a session back whose end could not be written', () => {
   restart().end(secret);
   expect(restart().find(secret)).toBeUndefined();
 });
+
+it('takes a link a second time only if it is reusable', () => {
+  const sessions = createSessions(new VirtualClock(), () => true);
+  const visitor = { person: { name: 'li', via: 'local', role: 'viewer' }, sinceMs: 0 };
+  const opens = ({ secret }: { secret: string }) =>
+    [1, 2].map(() => sessions.open(secret) !== undefined);
+  expect(opens(sessions.makeLink(visitor))).toEqual([true, false]);
+  expect(opens(sessions.makeLink(visitor, true))).toEqual([true, true]);
+});

@@ -27,8 +27,11 @@ export interface OpenedSession {
 }
 
 export interface Sessions {
-  /** Returns a secret that `open` accepts once, until `expiresMs`. */
-  makeLink(visitor: Visitor): { readonly secret: string; readonly expiresMs: number };
+  /** Returns a secret that `open` accepts once, until `expiresMs`. A reusable one lasts as long as a session. */
+  makeLink(
+    visitor: Visitor,
+    isReusable?: boolean,
+  ): { readonly secret: string; readonly expiresMs: number };
   /** Starts a session with the secret of a link. Returns undefined if it is used, expired or wrong. */
   open(linkSecret: string): OpenedSession | undefined;
   /** Starts a session for a person whose identity was checked. */
@@ -50,6 +53,7 @@ export function createSessions(
 ): Sessions {
   /** Maps the hash of each secret to its link. The oldest is first. */
   const links = new Map<string, Kept>();
+  const reusableLinks = new Map<string, Kept>();
   const sessions = new Map<string, Kept>(dataDir === undefined ? [] : readSessions(dataDir));
   const save = (): boolean => dataDir === undefined || writeSessions(dataDir, sessions);
 
@@ -82,10 +86,14 @@ export function createSessions(
   };
 
   return {
-    makeLink: (visitor) => issue(links, visitor, linkValidityMs),
+    makeLink(visitor, isReusable = false) {
+      return isReusable
+        ? issue(reusableLinks, visitor, sessionValidityMs)
+        : issue(links, visitor, linkValidityMs);
+    },
     open(linkSecret) {
       const hash = hashOf(linkSecret);
-      const visitor = findValid(links, hash);
+      const visitor = findValid(links, hash) ?? findValid(reusableLinks, hash);
       links.delete(hash);
       return visitor === undefined ? undefined : begin(visitor);
     },

@@ -58,6 +58,8 @@ export interface WebServerSettings {
   readonly publicUrl: URL | undefined;
   /** Stores sessions, so that they survive a restart. */
   readonly dataDir?: string;
+  /** Only for sample sites, whose link stays on the screen. */
+  readonly reusesLinks?: boolean;
   /** Directory of the built page. Default: the one next to the program. */
   readonly page?: string;
 }
@@ -134,7 +136,7 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
     port,
     link(person) {
       const visitor = { person: { ...person }, sinceMs: nowMs() };
-      const { secret, expiresMs } = sessions.makeLink(visitor);
+      const { secret, expiresMs } = sessions.makeLink(visitor, settings.reusesLinks);
       // On loopback, links use HTTP, because browsers warn about private certificates.
       const url = `${linkBase(listenAddress, isLoopback(bind.host) ? 'http' : 'https')}open/${secret}`;
       return isWildcard(bind.host) && publicUrl === undefined

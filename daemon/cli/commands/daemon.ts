@@ -7,6 +7,9 @@ import { outputClosed } from '../io.ts';
 import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
 import { serviceNotices } from '../service-notice.ts';
 
+/** The process ends at the latest this long after the daemon has stopped, even if something keeps it alive. */
+const lingerMs = 5_000;
+
 export const daemonCommand: CommandSpec = {
   name: 'daemon',
   about: 'cli.about.daemon',
@@ -36,7 +39,16 @@ export const daemonCommand: CommandSpec = {
     outliveOutput?.();
     const input = configInput(options, session.io);
     const { version } = session;
-    const ended = await runDaemon({ config, loaded, input, version, clock, interrupt });
+    const ended = await runDaemon({
+      config,
+      loaded,
+      input,
+      version,
+      clock,
+      interrupt,
+      logOutput: process.stdout,
+    });
+    setTimeout(() => process.exit(), lingerMs).unref();
     // systemd ends its journal like this, and only starts a service again that ended with an error.
     return interrupt.reason === outputClosed ? exitCodes.io : ended;
   },

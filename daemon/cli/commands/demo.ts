@@ -1,16 +1,12 @@
-// `syncer demo`: two registries and two syncers on this machine, and a live view of the changes
-// between them.
+// `syncer demo`: sample sites on this machine, and a live view of the changes between them.
 
+import { resolve } from 'node:path';
 import { systemClock, sleep } from '../../support/clock.ts';
-import { systemRandom } from '../../support/random.ts';
-import { errorMessage } from '../../../proto/error-message.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import type { CommandSpec } from '../command.ts';
-import { DemoLink } from '../demo/link.ts';
+import { textOption, type CommandSpec } from '../command.ts';
+import type { RunningDemo } from '../demo/demo.ts';
 import { demoPicture, stepText, summaryOf, summaryText } from '../demo/picture.ts';
-import { createRegistryClient } from '../demo/registry-client.ts';
-import type { DemoSite } from '../demo/site.ts';
-import { DemoApplications, type StepKind, type StepResult } from '../demo/steps.ts';
+import type { StepKind, StepResult } from '../demo/steps.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
 import { truncate, wrap } from '../width.ts';
@@ -32,47 +28,35 @@ export const demoCommand: CommandSpec = {
   name: 'demo',
   about: 'cli.about.demo',
   examples: ['syncer demo', 'syncer demo --once', 'syncer demo --once --json'],
-  options: [{ flags: '--once', about: 'cli.option.demo-once' }],
+  options: [
+    { flags: '--once', about: 'cli.option.demo-once' },
+    { flags: '--data-dir <directory>', about: 'cli.option.demo-data-dir' },
+  ],
   local: true,
   exits: ['failure'],
   async run(session, _args, options) {
-    if (!session.json) session.line(session.t('cli.demo.starting'));
+    const { json, version, t } = session;
+    const isInteractive = options.once !== true;
+    const named = textOption(options, 'dataDir');
+    const folder = named === undefined ? undefined : resolve(named);
+    if (!json) session.line(t('cli.demo.starting'));
     // Loaded here, so that the other commands start without the daemon's parts.
-    const { startDemoSite } = await import('../demo/site.ts');
-    const link = new DemoLink();
-    const sites: DemoSite[] = [];
+    const { withDemo } = await import('../demo/demo.ts');
     try {
-      const first = await startDemoSite('beijing', undefined, link);
-      sites.push(first);
-      const second = await startDemoSite('shanghai', first.gossip, link);
-      sites.push(second);
-      const ends = [first, second].map(({ cluster, url }) => ({
-        cluster,
-        client: createRegistryClient(url),
-      }));
-      const applications = new DemoApplications(
-        ends as [(typeof ends)[0], (typeof ends)[0]],
-        link,
-        systemClock,
-        systemRandom,
+      return await withDemo(
+        { version, folder, isInteractive, wantsPage: isInteractive && !json },
+        (demo) => (isInteractive ? endless(session, demo) : once(session, demo)),
       );
-      if (options.once === true) return await once(session, applications);
-      await endless(session, applications, [first, second], link);
-      return exitCodes.ok;
     } catch (error) {
       // An interrupted `--once` has not shown that every change arrives.
       if (session.io.interrupt.aborted) return exitCodes.failure;
       throw error;
-    } finally {
-      // One after the other: a site waits for seconds if nobody is left to hear that it leaves.
-      for (const site of sites.reverse()) await site.close();
-      link.close();
     }
   },
 };
 
 /** Measures every kind of change. The exit code says whether all of them arrived. */
-async function once(session: Session, applications: DemoApplications): Promise<number> {
+async function once(session: Session, { applications }: RunningDemo): Promise<number> {
   const steps: StepResult[] = [];
   // Not counted: it includes the time that the two syncers take to find each other.
   await applications.step('register', session.io.interrupt);
@@ -91,41 +75,33 @@ async function once(session: Session, applications: DemoApplications): Promise<n
 }
 
 /** Runs until Ctrl-C, with a live picture on a terminal and one line per step elsewhere. */
-async function endless(
-  session: Session,
-  applications: DemoApplications,
-  sites: readonly [DemoSite, DemoSite],
-  link: DemoLink,
-): Promise<void> {
+async function endless(session: Session, demo: RunningDemo): Promise<number> {
   const { io, t, style } = session;
+  const { applications, link, pageLink } = demo;
   const steps: StepResult[] = [];
-  let page = '';
+  const page = pageLink === undefined ? [] : [t('cli.demo.page'), pageLink];
   const show = (): void => {
-    const [left, right] = sites.map(({ cluster, url }) => ({
-      cluster,
-      url,
-      native: applications.running(cluster),
-    }));
-    if (left === undefined || right === undefined) return;
     const notes = [
       ...(link.isCut
         ? wrap(t('cli.demo.cut'), io.columns - 1).map((line) => style.paint(line, 'warning'))
         : []),
       // A terminal wraps a long link by itself, and keeps it clickable.
-      ...(page === '' ? [] : [page, '']),
+      ...(pageLink === undefined ? [] : [...page, '']),
       style.paint(truncate(t('cli.demo.method'), io.columns - 1), 'quiet'),
       io.onKey === undefined ? t('cli.demo.ends') : t('cli.demo.keys', { cut: String(link.isCut) }),
     ];
-    const rows = io.rows - Math.floor(page.length / io.columns);
-    screen?.show(demoPicture([left, right], steps, notes, t, style, { columns: io.columns, rows }));
+    const rows = io.rows - Math.floor((pageLink?.length ?? 0) / io.columns);
+    screen?.show(
+      demoPicture(demo.measuredSites(), steps, notes, t, style, { columns: io.columns, rows }),
+    );
   };
   const screen = io.isTerminal ? openScreen(io) : undefined;
-  const onKey = async (key: string): Promise<void> => {
-    if (key === 'c') link.toggle();
-    if (key === 'p') page = await sites[0].pageLink().catch(errorMessage);
+  const onKey = (key: string): void => {
+    if (key.toLowerCase() === 'c') link.toggle();
     show();
   };
-  const stopKeys = screen && io.onKey?.((key) => void onKey(key.toLowerCase()));
+  const stopKeys = screen && io.onKey?.(onKey);
+  if (screen === undefined) for (const line of page) session.line(line);
   show();
   const ended = (): boolean => io.interrupt.aborted;
   while (!ended()) {
@@ -146,4 +122,5 @@ async function endless(
   stopKeys?.();
   screen?.close();
   if (screen !== undefined && steps.length > 0) session.line(summaryText(steps, t));
+  return exitCodes.ok;
 }

@@ -8,17 +8,17 @@ interface Found {
 }
 
 export interface RegistryClient {
-  /** Registers a service and gives its id. */
-  service(name: string): Promise<string>;
-  /** Registers an instance and gives its id. */
-  register(serviceId: string, instanceId: string, endpoint: string): Promise<void>;
-  setStatus(serviceId: string, instanceId: string, status: string): Promise<void>;
+  /** Registers an instance, and its service if that is new. */
+  register(service: string, instanceId: string, endpoint: string): Promise<void>;
+  /** Returns whether the registry knows the instance. */
+  heartbeat(service: string, instanceId: string): Promise<boolean>;
+  setStatus(service: string, instanceId: string, status: string): Promise<void>;
   setProperties(
-    serviceId: string,
+    service: string,
     instanceId: string,
     properties: Readonly<Record<string, string>>,
   ): Promise<void>;
-  remove(serviceId: string, instanceId: string): Promise<void>;
+  remove(service: string, instanceId: string): Promise<void>;
   /** Returns the instances that a consumer gets for a service. Empty if it is unknown. */
   find(name: string): Promise<readonly Found[]>;
 }
@@ -26,7 +26,7 @@ export interface RegistryClient {
 const callMs = 5_000;
 
 /** Returns the client of one registry. Calls reject with the registry's own words. */
-export function createRegistryClient(url: string): RegistryClient {
+export function createRegistryClient(url: string, heartbeatSeconds: number): RegistryClient {
   const base = `${url}/v4/default/registry`;
   const call = async (method: string, path: string, body?: object): Promise<unknown> => {
     const response = await ask(`${base}${path}`, {
@@ -38,31 +38,39 @@ export function createRegistryClient(url: string): RegistryClient {
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
     return text === '' ? {} : (JSON.parse(text) as unknown);
   };
-  const at = (serviceId: string, instanceId: string): string =>
-    `/microservices/${serviceId}/instances/${instanceId}`;
+  const ids = new Map<string, string>();
+  const instancesOf = (service: string): string => `/microservices/${ids.get(service)}/instances`;
+  const at = (service: string, instanceId: string): string =>
+    `${instancesOf(service)}/${instanceId}`;
   return {
-    async service(serviceName) {
+    async register(serviceName, instanceId, endpoint) {
       const service = { serviceName, appId: 'demo', version: '1.0.0' };
       const answer = await call('POST', '/microservices', { service });
-      return (answer as { serviceId: string }).serviceId;
-    },
-    async register(serviceId, instanceId, endpoint) {
+      ids.set(serviceName, (answer as { serviceId: string }).serviceId);
       const instance = {
         instanceId,
         hostName: instanceId,
         endpoints: [endpoint],
-        healthCheck: { mode: 'push', interval: 600, times: 5 },
+        healthCheck: { mode: 'push', interval: heartbeatSeconds, times: 3 },
       };
-      await call('POST', `/microservices/${serviceId}/instances`, { instance });
+      await call('POST', instancesOf(serviceName), { instance });
     },
-    async setStatus(serviceId, instanceId, status) {
-      await call('PUT', `${at(serviceId, instanceId)}/status?value=${status}`);
+    async heartbeat(service, instanceId) {
+      const response = await ask(`${base}${at(service, instanceId)}/heartbeat`, {
+        method: 'PUT',
+        headers: { 'x-domain-name': 'default' },
+      });
+      await response.text();
+      return response.ok;
     },
-    async setProperties(serviceId, instanceId, properties) {
-      await call('PUT', `${at(serviceId, instanceId)}/properties`, { properties });
+    async setStatus(service, instanceId, status) {
+      await call('PUT', `${at(service, instanceId)}/status?value=${status}`);
     },
-    async remove(serviceId, instanceId) {
-      await call('DELETE', at(serviceId, instanceId));
+    async setProperties(service, instanceId, properties) {
+      await call('PUT', `${at(service, instanceId)}/properties`, { properties });
+    },
+    async remove(service, instanceId) {
+      await call('DELETE', at(service, instanceId));
     },
     async find(name) {
       const query = new URLSearchParams({ appId: 'demo', serviceName: name, version: '0.0.0+' });

@@ -1,124 +1,116 @@
-// One site of the demo: a lab registry and a syncer, both in this process.
+// One site of the demo: a lab registry and a syncer, both in this process and on loopback.
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { newestLevel } from '../../../proto/compatibility.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
-import { findPage } from '../../api/web/page-files.ts';
-import { loadConfig } from '../../config/load.ts';
-import { thisMachine } from '../../config/machine.ts';
+import type { DemoAccess } from '../../api/control/demo.ts';
+import { configOf, loadChecked } from '../../app/load-checked.ts';
+import { runDaemon } from '../../app/run-daemon.ts';
+import type { SyncerAddresses } from '../../app/syncer.ts';
+import type { ConfigInput } from '../../config/input.ts';
+import { readConfigText } from '../../config/machine.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
-import { LogRing } from '../../../proto/log/log-ring.ts';
+import { readAddress } from '../../support/address.ts';
 import { systemClock } from '../../support/clock.ts';
-import { silentLogger } from '../../support/logger.ts';
-import { createSyncer } from '../../app/syncer.ts';
-import { createConfigAccess } from '../../config/live/access.ts';
-import { loadChecked } from '../../app/load-checked.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import type { DemoLink } from './link.ts';
 
-const version = 'demo';
+export interface DemoSiteOptions {
+  readonly cluster: string;
+  /** An empty folder. */
+  readonly dataDir: string;
+  readonly version: string;
+  readonly servesPage: boolean;
+  readonly link: DemoLink;
+  readonly demo: DemoAccess;
+}
 
 export interface DemoSite {
   readonly cluster: string;
-  readonly url: string;
-  readonly gossip: string;
-  /** Returns a link that opens the syncer's page once. */
+  readonly node: string;
+  readonly dataDir: string;
+  readonly lab: LabRegistry;
+  /** Where the other sites reach its syncer. It stays the same after a stop. */
+  readonly address: string;
+  readonly isRunning: boolean;
+  startSyncer(): Promise<void>;
+  stopSyncer(): Promise<void>;
   pageLink(): Promise<string>;
-  /** Stops it, and then deletes its files: Windows cannot delete them while they are open. */
-  close(): Promise<void>;
 }
 
-/**
- * Starts a site on free ports of the loopback address; `seed` is the gossip address of another
- * site, if any.
- */
-export async function startDemoSite(
-  cluster: string,
-  seed: string | undefined,
-  link: DemoLink,
-): Promise<DemoSite> {
-  const lab = await startLabRegistry({ name: `sc-${cluster}` });
-  const dataDir = await mkdtemp(join(tmpdir(), `syncer-demo-${cluster}-`));
-  try {
-    let rpcPort: number | undefined = undefined;
-    const syncer = demoSyncer(await link.forward(() => rpcPort), {
-      'sc-addr': lab.url,
-      'cluster-name': cluster,
-      node: `${cluster}-${process.pid}`,
-      'data-dir': dataDir,
-      ...(seed === undefined ? {} : { 'join-addr': seed }),
-    });
-    const { gossip, rpc } = await syncer.start();
-    rpcPort = Number(rpc.split(':')[1]);
-    return {
-      cluster,
-      url: lab.url,
-      gossip,
-      async pageLink() {
-        // Throws the reason if there is no page.
-        findPage();
-        const client = await connectControl(controlAddress(dataDir), { version });
-        const { url } = await client.call('makeUiLink', { role: '' }).finally(() => client.close());
-        return url;
-      },
-      async close() {
-        await syncer.stop();
-        await clear(lab, dataDir);
-      },
-    };
-  } catch (error) {
-    await clear(lab, dataDir);
-    throw error;
-  }
-}
+const anyPort = '127.0.0.1:0';
+/** The addresses of the sample instances are made up, so nothing may dial them. */
+const settings = `compatibility: ${newestLevel}\nreach:\n  try: [off]\n`;
 
-async function clear(lab: LabRegistry, dataDir: string): Promise<void> {
-  await lab.close();
-  await rm(dataDir, { recursive: true, force: true, maxRetries: 5 });
-}
-
-/** A fresh checkout has no page, and the demo must run there too. */
-function isPageBuilt(): boolean {
-  try {
-    findPage();
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function demoSyncer(
-  forwardedRpcPort: number,
-  flags: Readonly<Record<string, string>>,
-): ReturnType<typeof createSyncer> {
-  const anyPort = '127.0.0.1:0';
-  const input = {
+/** Starts the registry. The syncer is started later, when it is a member of the pool. */
+export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> {
+  const { cluster, dataDir, version, link, demo } = options;
+  const node = `${cluster}-1`;
+  const configFile = dataPath(dataDir, 'settings.yaml');
+  await writeFile(configFile, settings, { mode: 0o600 });
+  let running: { readonly rpcPort: number; stop(): Promise<unknown> } | undefined;
+  const address = `127.0.0.1:${await link.forward(() => running?.rpcPort)}`;
+  const lab = await startLabRegistry({ name: `sc-${cluster}`, historyLimit: 1_000 });
+  const input: ConfigInput = {
     flags: {
+      config: configFile,
+      'data-dir': dataDir,
+      'cluster-name': cluster,
+      node,
+      'sc-addr': lab.url,
       'bind-addr': anyPort,
       'rpc-addr': anyPort,
-      ...(isPageBuilt() ? { 'ui-addr': anyPort } : {}),
-      profile: 'local',
-      ...flags,
+      'rpc-advertise-addr': address,
+      ...(options.servesPage && { 'ui-addr': anyPort }),
     },
-    // Ignores the environment, so that the demo is the same on every machine.
+    // The demo sees neither the variables nor the state of a real syncer on this machine.
     environment: {},
-    readFile: () => '',
-    machine: thisMachine({}),
+    machine: { hostname: node, stateRoot: dataDir },
+    readFile: readConfigText,
   };
-  const loaded = loadConfig(input);
-  if (loaded.config === undefined) throw new Error(JSON.stringify(loaded.problems));
-  return createSyncer(loaded.config, {
-    version,
-    clock: systemClock,
-    forwardedRpcPort,
-    logger: silentLogger,
-    logs: new LogRing(),
-    configAccess: createConfigAccess({
-      load: loadChecked,
-      input,
-      loaded,
-      onApplied: () => undefined,
-    }),
-  });
+
+  return {
+    cluster,
+    node,
+    dataDir,
+    lab,
+    address,
+    get isRunning() {
+      return running !== undefined;
+    },
+    async startSyncer() {
+      if (running !== undefined) return;
+      const loaded = loadChecked(input);
+      const stopping = new AbortController();
+      const ready = Promise.withResolvers<SyncerAddresses>();
+      const ended = runDaemon({
+        config: configOf(loaded),
+        loaded,
+        input,
+        version,
+        clock: systemClock,
+        interrupt: stopping.signal,
+        logOutput: { write: () => undefined },
+        onReady: ready.resolve,
+        demo,
+      }).catch(ready.reject);
+      running = {
+        rpcPort: Number(readAddress((await ready.promise).rpc).port),
+        stop() {
+          stopping.abort();
+          return ended;
+        },
+      };
+    },
+    async stopSyncer() {
+      await running?.stop();
+      running = undefined;
+    },
+    async pageLink() {
+      const client = await connectControl(controlAddress(dataDir), { version });
+      const { url } = await client.call('makeUiLink', { role: '' }).finally(() => client.close());
+      return url;
+    },
+  };
 }

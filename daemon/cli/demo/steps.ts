@@ -4,6 +4,7 @@
 import type { Clock } from '../../support/clock.ts';
 import { sleep } from '../../support/clock.ts';
 import { randomInt, type Random } from '../../support/random.ts';
+import type { DemoInstance, DemoInstances } from './instances.ts';
 import type { RegistryClient } from './registry-client.ts';
 
 export type StepKind = 'register' | 'status' | 'properties' | 'remove';
@@ -22,29 +23,22 @@ export interface StepResult {
   readonly delayMs: number | undefined;
 }
 
-export interface DemoEnd {
-  readonly cluster: string;
-  readonly client: RegistryClient;
-}
-
-interface Running {
-  readonly end: DemoEnd;
-  readonly serviceId: string;
-  readonly service: string;
-  readonly instance: string;
+interface Running extends DemoInstance {
+  readonly end: DemoInstances;
 }
 
 /** How long, and how often, to look for a change in the other registry. */
 const limitMs = 30_000;
 const checkIntervalMs = 5;
-/** While the link is cut, a change waits for as long as it takes. */
-const cutIntervalMs = 200;
+/** A cut link, a pause or a rule keeps a change waiting, which is then looked for less often. */
+const slowAfterMs = 2_000;
+const slowIntervalMs = 200;
 
-const services = ['orders', 'payment', 'stock', 'carts', 'users'];
+export const services = ['orders', 'payment', 'stock', 'carts', 'users'];
 
 /** The applications of both sites. */
 export class DemoApplications {
-  readonly #ends: readonly [DemoEnd, DemoEnd];
+  readonly #ends: readonly [DemoInstances, DemoInstances];
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #link: { readonly isCut: boolean };
@@ -54,7 +48,7 @@ export class DemoApplications {
   #sinceRemoval = 0;
 
   constructor(
-    ends: readonly [DemoEnd, DemoEnd],
+    ends: readonly [DemoInstances, DemoInstances],
     link: { readonly isCut: boolean },
     clock: Clock,
     random: Random,
@@ -63,11 +57,6 @@ export class DemoApplications {
     this.#ends = ends;
     this.#clock = clock;
     this.#random = random;
-  }
-
-  /** Instances that run now in one site. */
-  running(cluster: string): number {
-    return this.#running.filter(({ end }) => end.cluster === cluster).length;
   }
 
   /** Does one step of this kind and waits until the other site shows it. */
@@ -98,8 +87,9 @@ export class DemoApplications {
     const end = this.#ends[this.#count % 2 === 0 ? 0 : 1];
     const service = services[this.#count % services.length] ?? 'orders';
     this.#count += 1;
-    const serviceId = await end.client.service(service);
-    return { end, serviceId, service, instance: `${service}-${end.cluster}-${this.#count}` };
+    const started = { end, ...(await end.start(service, this.#count)) };
+    this.#running.push(started);
+    return started;
   }
 
   #choose(): Running {
@@ -111,32 +101,29 @@ export class DemoApplications {
   /** Performs the step. Returns a function that checks whether a registry shows the change. */
   async #act(
     kind: StepKind,
-    { end, serviceId, service, instance, ...rest }: Running,
+    { end, service, instance }: Running,
   ): Promise<(client: RegistryClient) => Promise<boolean>> {
     const shown = async (client: RegistryClient) =>
       (await client.find(service)).find(
         ({ properties }) => properties?.['syncer-origin-instance'] === instance,
       );
     switch (kind) {
-      case 'register': {
-        await end.client.register(serviceId, instance, `rest://10.1.0.${this.#count % 250}:8080`);
-        this.#running.push({ end, serviceId, service, instance, ...rest });
+      case 'register':
         return async (client) => (await shown(client)) !== undefined;
-      }
       case 'status': {
         const present = (await end.client.find(service)).find((one) => one.instanceId === instance);
         const status = present?.status === 'UP' ? 'OUTOFSERVICE' : 'UP';
-        await end.client.setStatus(serviceId, instance, status);
+        await end.client.setStatus(service, instance, status);
         return async (client) => (await shown(client))?.status === status;
       }
       case 'properties': {
         this.#count += 1;
         const build = String(this.#count);
-        await end.client.setProperties(serviceId, instance, { build });
+        await end.client.setProperties(service, instance, { build });
         return async (client) => (await shown(client))?.properties?.build === build;
       }
       case 'remove': {
-        await end.client.remove(serviceId, instance);
+        await end.stop({ service, instance });
         const at = this.#running.findIndex((one) => one.instance === instance);
         this.#running.splice(at, 1);
         return async (client) => (await shown(client)) === undefined;
@@ -153,7 +140,7 @@ export class DemoApplications {
       if (there) return passedMs;
       if (this.#link.isCut) deadlineMs = start + passedMs + limitMs;
       if (start + passedMs > deadlineMs) return undefined;
-      await sleep(this.#clock, this.#link.isCut ? cutIntervalMs : checkIntervalMs, signal);
+      await sleep(this.#clock, passedMs > slowAfterMs ? slowIntervalMs : checkIntervalMs, signal);
     }
   }
 }

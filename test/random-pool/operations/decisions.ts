@@ -130,6 +130,12 @@ export const decisions: Operations = {
     apply: (target, isCertain) =>
       decide(target.site, isCertain, adding('tokens', tokenOf(target, target.value))),
   },
+  'change-demo': {
+    requests: ['changeDemo'],
+    mustBeRefused: () => true,
+    run: async ({ syncer }) =>
+      (await syncer.read('changeDemo', { action: 'lose-data' })) === undefined ? 'refused' : 'done',
+  },
   'withdraw-token': {
     requests: ['withdrawToken'],
     choices: (place) => tokenNames(place, true),

@@ -69,6 +69,8 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     restart: () => become('running'),
     allowUser: async () => ({ needsLogin: true }),
     needsSetup: async () => !settings.wizardDone,
+    startSamples: async () => null,
+    endSamples: async () => null,
     setConfigAside: async () => ({ path: '~/.config/syncer/syncer.yaml.unreadable' }),
     settings: async () => state(),
     changeSettings: async ({ changes }) => {

@@ -12,6 +12,7 @@ import { probeListen } from '../../../../proto/probes/listen-probe.ts';
 import { findRegistry } from '../../../../proto/probes/find-registry.ts';
 import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
 import { accountName } from '../../../../proto/control/caller.ts';
+import { demoActions } from '../../../../proto/control/demo.ts';
 import { editsOf, errorOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
@@ -98,6 +99,14 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       audit(backend, by, 'accepted', because('accepted', { what }));
       setImmediate(() => backend.restart());
       return accepted;
+    }),
+    changeDemo: serve.unary(async (request) => {
+      if (backend.demo === undefined) throw new SyncerError('demo.not-running');
+      const action = demoActions.find((known) => known === request.action);
+      if (action === undefined)
+        throw wrongArgument('action', request.action, demoActions.join(', '));
+      await backend.demo.change(action);
+      return { demo: backend.demo.view() };
     }),
     shutdown: serve.unary(({ reason }, _signal, by) => {
       audit(backend, by, 'stop', because('stop-ordered'));

@@ -289,7 +289,29 @@ export interface State {
     | Members
     | undefined;
   /** Absent: an earlier version, which does not say. */
-  pool: Pool | undefined;
+  pool:
+    | Pool
+    | undefined;
+  /** Only at a sample site of `syncer demo`. */
+  demo?: Demo | undefined;
+}
+
+/** The sample site at which a person can make things happen. */
+export interface Demo {
+  site: string;
+  stopped: boolean;
+  dataLost: boolean;
+  /** The instance that the last action has started, if any. */
+  lastInstance: string;
+}
+
+export interface ChangeDemoRequest {
+  /** Of proto/control/demo.ts. */
+  action: string;
+}
+
+export interface ChangeDemoResponse {
+  demo: Demo | undefined;
 }
 
 export interface Identity {
@@ -3593,6 +3615,7 @@ function createBaseState(): State {
     links: undefined,
     members: undefined,
     pool: undefined,
+    demo: undefined,
   };
 }
 
@@ -3624,6 +3647,9 @@ export const State: MessageFns<State> = {
     }
     if (message.pool !== undefined) {
       Pool.encode(message.pool, writer.uint32(74).fork()).join();
+    }
+    if (message.demo !== undefined) {
+      Demo.encode(message.demo, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -3713,6 +3739,14 @@ export const State: MessageFns<State> = {
             message.pool = Pool.decode(reader, reader.uint32());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.demo = Demo.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3749,6 +3783,208 @@ export const State: MessageFns<State> = {
       ? Members.fromPartial(object.members)
       : undefined;
     message.pool = (object.pool !== undefined && object.pool !== null) ? Pool.fromPartial(object.pool) : undefined;
+    message.demo = (object.demo !== undefined && object.demo !== null) ? Demo.fromPartial(object.demo) : undefined;
+    return message;
+  },
+};
+
+function createBaseDemo(): Demo {
+  return { site: "", stopped: false, dataLost: false, lastInstance: "" };
+}
+
+export const Demo: MessageFns<Demo> = {
+  encode(message: Demo, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.stopped !== false) {
+      writer.uint32(16).bool(message.stopped);
+    }
+    if (message.dataLost !== false) {
+      writer.uint32(24).bool(message.dataLost);
+    }
+    if (message.lastInstance !== "") {
+      writer.uint32(34).string(message.lastInstance);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Demo {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDemo();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.stopped = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.dataLost = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.lastInstance = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Demo>): Demo {
+    return Demo.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Demo>): Demo {
+    const message = createBaseDemo();
+    message.site = object.site ?? "";
+    message.stopped = object.stopped ?? false;
+    message.dataLost = object.dataLost ?? false;
+    message.lastInstance = object.lastInstance ?? "";
+    return message;
+  },
+};
+
+function createBaseChangeDemoRequest(): ChangeDemoRequest {
+  return { action: "" };
+}
+
+export const ChangeDemoRequest: MessageFns<ChangeDemoRequest> = {
+  encode(message: ChangeDemoRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.action !== "") {
+      writer.uint32(10).string(message.action);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeDemoRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeDemoRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.action = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ChangeDemoRequest>): ChangeDemoRequest {
+    return ChangeDemoRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ChangeDemoRequest>): ChangeDemoRequest {
+    const message = createBaseChangeDemoRequest();
+    message.action = object.action ?? "";
+    return message;
+  },
+};
+
+function createBaseChangeDemoResponse(): ChangeDemoResponse {
+  return { demo: undefined };
+}
+
+export const ChangeDemoResponse: MessageFns<ChangeDemoResponse> = {
+  encode(message: ChangeDemoResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.demo !== undefined) {
+      Demo.encode(message.demo, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeDemoResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeDemoResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.demo = Demo.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ChangeDemoResponse>): ChangeDemoResponse {
+    return ChangeDemoResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ChangeDemoResponse>): ChangeDemoResponse {
+    const message = createBaseChangeDemoResponse();
+    message.demo = (object.demo !== undefined && object.demo !== null) ? Demo.fromPartial(object.demo) : undefined;
     return message;
   },
 };
@@ -17998,6 +18234,16 @@ export const ControlServiceService = {
       Buffer.from(TestWebhooksResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): TestWebhooksResponse => TestWebhooksResponse.decode(value),
   },
+  /** Makes something happen at a sample site of `syncer demo`. Every other syncer refuses it. */
+  changeDemo: {
+    path: "/syncer.control.v1.ControlService/ChangeDemo" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ChangeDemoRequest): Buffer => Buffer.from(ChangeDemoRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ChangeDemoRequest => ChangeDemoRequest.decode(value),
+    responseSerialize: (value: ChangeDemoResponse): Buffer => Buffer.from(ChangeDemoResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ChangeDemoResponse => ChangeDemoResponse.decode(value),
+  },
 } as const;
 
 export interface ControlServiceServer extends UntypedServiceImplementation {
@@ -18135,6 +18381,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   probeAddress: handleUnaryCall<ProbeAddressRequest, ProbeAddressResponse>;
   /** Sends a test message to every webhook, as `syncer notify` does. */
   testWebhooks: handleUnaryCall<TestWebhooksRequest, TestWebhooksResponse>;
+  /** Makes something happen at a sample site of `syncer demo`. Every other syncer refuses it. */
+  changeDemo: handleUnaryCall<ChangeDemoRequest, ChangeDemoResponse>;
 }
 
 export interface ControlServiceClient extends Client {
@@ -19278,6 +19526,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: TestWebhooksResponse) => void,
+  ): ClientUnaryCall;
+  /** Makes something happen at a sample site of `syncer demo`. Every other syncer refuses it. */
+  changeDemo(
+    request: ChangeDemoRequest,
+    callback: (error: ServiceError | null, response: ChangeDemoResponse) => void,
+  ): ClientUnaryCall;
+  changeDemo(
+    request: ChangeDemoRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ChangeDemoResponse) => void,
+  ): ClientUnaryCall;
+  changeDemo(
+    request: ChangeDemoRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ChangeDemoResponse) => void,
   ): ClientUnaryCall;
 }
 
