@@ -202,6 +202,7 @@ export function warningText(
   if (kind === 'wider') return t('ui.rules.warning.wider', { earlier: earlier + 1, value });
   if (kind !== 'name') return t('ui.rules.warning.idle');
   if (/[*?]/.test(value)) return t('ui.rules.warning.pattern', { value });
+  if (field === 'environment' && value === '') return t('ui.rules.warning.no-environment');
   const isSite = ['to', 'except', 'calls', 'cluster'].includes(field);
   return t(isSite ? 'ui.rules.warning.site' : 'ui.rules.warning.name', { field, value });
 }

@@ -32,7 +32,9 @@
   <div class="words">
     <label class="medium" for={id}>{label}</label>
     <p class="small quiet" id="{id}-help">{help}</p>
-    {#if key !== undefined}<code class="quiet">{[key, ...flagsOf(key)].join(' · ')}</code>{/if}
+    {#if key !== undefined}<code class="quiet">
+        <span>{key}</span>{#each flagsOf(key) as flag (flag)}{` · ${flag}`}{/each}
+      </code>{/if}
   </div>
   <div class="control">
     {@render children({ id, 'aria-describedby': `${id}-help ${id}-notes` })}

@@ -64,7 +64,7 @@
 {/if}
 {#if kind === 'lists'}
   {#if sites.some(({ peer }) => peer?.dialsOut === true)}<span class="row tight">
-      <ArrowUpFromDot size={12} />{t('health.site.dials-out')}
+      <ArrowUpFromDot size={12} />{t('ui.topology.dials-out')}
     </span>{/if}
   <span><span class="second">{t('ui.topology.in')}</span> {t('ui.topology.to', { own })}</span>
   <span><span class="second">{t('ui.topology.out')}</span> {t('ui.topology.from', { own })}</span>

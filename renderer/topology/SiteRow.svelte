@@ -34,16 +34,18 @@
     <div class="title row tight">
       <span class="name" class:problem={hasProblem(site)}><SiteName name={site.name} /></span>
       <SyncerDots syncers={site.syncers} />
-      {#if dialsOut && hasDelays}
-        <span class="row quiet" title={t('ui.topology.dials-out')}>
-          <ArrowUpFromDot size={12} /><span class="spoken">{t('health.site.dials-out')}</span>
-        </span>
-      {/if}
     </div>
     {#if site.kind === 'in-sync'}
-      <div class="small quiet truncate" title={about}>
-        <span class="spoken">{text}</span>
-        {about}
+      <div class="row tight">
+        <div class="small quiet truncate" title={about}>
+          <span class="spoken">{text}</span>
+          {about}
+        </div>
+        {#if dialsOut && hasDelays}
+          <span class="row quiet" title={t('ui.topology.dials-out')}>
+            <ArrowUpFromDot size={12} /><span class="spoken">{t('health.site.dials-out')}</span>
+          </span>
+        {/if}
       </div>
     {:else}
       <div class="small medium toned truncate" title={text}>{text}</div>
