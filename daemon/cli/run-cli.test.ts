@@ -114,11 +114,14 @@ it.each([
   const typed = Object.assign(Readable.from([`${answer}\n`]), { isTTY: true });
   const stdin = vi.spyOn(process, 'stdin', 'get').mockReturnValue(typed as never);
   onTestFinished(() => stdin.mockRestore());
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
   const { code, out, error } = await run(['expel', 'shanghai', '--remove-copies'], {
     terminal: true,
   });
   expect(error).toBe('');
   expect(code).toBe(0);
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('Expel shanghai permanently?'));
   // The services whose copies would go.
   expect(out).toMatch(/payments 1\.0\.0 +shanghai +3/);
   expect(backend.orders).toEqual(orders);

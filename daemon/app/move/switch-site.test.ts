@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ConfigInput } from '../../config/input.ts';
 import { readConfigText, thisMachine } from '../../config/machine.ts';
 import { loadChecked } from '../load-checked.ts';
@@ -17,6 +17,8 @@ gossip: { bind: '127.0.0.1:30200' }
 function finishing() {
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-switch-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
   const second = secondDirectory(dataDir);
   mkdirSync(second);
   writeFileSync(
@@ -45,13 +47,15 @@ function finishing() {
     dataDir,
     backup,
     input,
+    warn,
     read: (...path: string[]) => readFileSync(join(...path), 'utf8'),
   };
 }
 
 it('gives the same command line the new site, and keeps what belongs to the machine', async () => {
-  const { dataDir, backup, input, read } = finishing();
+  const { dataDir, backup, input, read, warn } = finishing();
   expect(await switchSiteIfDue(input, dataDir)).toBe(true);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining(`the history stays in ${backup}`));
   const { config, notices } = loadChecked(input);
   expect(config).toMatchObject({
     clusterName: 'new',

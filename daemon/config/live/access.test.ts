@@ -132,7 +132,7 @@ describe('the configuration file', () => {
 
   it('is readable only for its owner if it is new', { tags: 'posix' }, async () => {
     const config = reopened();
-    await config.apply(config.view().version, [{ key: 'mode', value: 'cluster' }]);
+    await config.apply(config.view().version, [{ key: 'guard.count', value: 80 }]);
     expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
@@ -141,8 +141,8 @@ describe('the configuration file', () => {
     const config = access(own);
     chownSync(file, 65_534, 65_533);
     chmodSync(file, 0o640);
-    await config.apply(config.view().version, [{ key: 'mode', value: 'cluster' }]);
-    expect(text()).toContain('mode: cluster');
+    await config.apply(config.view().version, [{ key: 'guard.count', value: 80 }]);
+    expect(text()).toContain('count: 80');
     for (const one of [file, `${file}.previous`]) {
       const { uid, gid, mode } = statSync(one);
       expect([uid, gid, mode & 0o777]).toEqual([65_534, 65_533, 0o640]);
