@@ -19,7 +19,7 @@ async function download(url: string): Promise<Response> {
     const dispatcher = new EnvHttpProxyAgent({ bodyTimeout: stallTimeoutMs });
     const response = await fetch(url, { dispatcher, signal: waiting.signal });
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    console.log(process.argv[2]);
+    if (url.endsWith('.zip')) console.log(process.argv[2]);
     return response;
   } catch (error) {
     throw new Error(`${URL.parse(url)?.host ?? url}: ${rootCause(error as Error)}`, {
