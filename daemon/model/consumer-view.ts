@@ -78,6 +78,8 @@ export interface ViewDifference {
    */
   readonly kind: Defect['effect'] | 'merged' | 'invisible' | 'renamed' | 'incomplete';
   readonly reason: Reason;
+  /** Its origin hides it from such applications, too. That is no warning, and only matters to somebody who asks for it. */
+  readonly isHiddenAtOrigin?: true;
 }
 
 /** A `ConsumerView` after its comparison with the origin. */

@@ -26,6 +26,7 @@ export interface Action {
     | 'confirm-rules'
     | 'rules'
     | 'add-rule'
+    | 'exclude'
     | 'move'
     | 'syncers'
     | 'settings';
@@ -221,12 +222,8 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
-export function invisibleHeadline({ subject, text, sinceMs = 0 }: Condition): Text {
-  const headline = textOf('health.verdict.invisible', {
-    service: subject,
-    others: 0,
-    time: { atMs: sinceMs },
-  });
+export function invisibleHeadline({ subject, text }: Condition): Text {
+  const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
   return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
 }
 
@@ -389,6 +386,7 @@ export function routeOfAction(action: Action): string {
     case 'syncers':
       return 'replicas';
     case 'add-rule':
+    case 'exclude':
       return routeOfAction({ ...action, do: 'rules' });
     case 'sites':
       return 'clusters';

@@ -55,7 +55,7 @@
       {@const { code, subject, sinceMs, remedy, incident } = condition}
       {@const advice = remedy === undefined ? '' : renderText(remedy, t, clock.todayMs)}
       {@const others = code === 'config-waits' ? [] : remedyActions(condition, advice, site)}
-      {@const dismissal = others.find((one) => one.do === 'dismiss')}
+      {@const dismissal = others.find((one) => one.do === 'dismiss' || one.do === 'exclude')}
       <li>
         <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
         <b class="first"><SiteName name={site} /></b>

@@ -31,6 +31,9 @@ export function remedyActions(
   site: string,
 ): readonly Action[] {
   const main = chooseAction(condition);
+  if (condition.code === 'invisible-copies') {
+    return [{ do: 'exclude', site: '', query: { ...main?.query, as: 'exclude' } }];
+  }
   const found = new Map<Action['do'], Action>();
   for (const [, command = ''] of remedy.matchAll(/“syncer ([^”]+)”/g)) {
     const [, verb, section] = commands.find(([pattern]) => pattern.test(command)) ?? [];

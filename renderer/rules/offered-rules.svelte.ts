@@ -1,4 +1,5 @@
 // `#/rules?offer=SUBJECT` puts the import rules that a condition offers into the draft, where they get their plan.
+// With `as=exclude`, they exclude the same services instead.
 
 import { untrack } from 'svelte';
 import { readRules } from '../../proto/rules/rules-text.ts';
@@ -19,19 +20,23 @@ export function draftOfferedRules(isReady: () => boolean): void {
       conditions.find((one) => one.subject === subject && chooseAction(one)?.do === 'add-rule') ??
       {};
     untrack(() => {
-      router.refine({ offer: '' });
-      insert(textArgument(remedy, 'rule') ?? '', Number(textArgument(remedy, 'position')));
+      const offered = readRules(`import: [${textArgument(remedy, 'rule') ?? ''}]`)?.import ?? [];
+      const rules =
+        router.get('as') === 'exclude'
+          ? offered.map(({ match }) => ({ match, action: 'exclude' }))
+          : offered;
+      router.refine({ offer: '', as: '' });
+      insert(rules, Number(textArgument(remedy, 'position')));
     });
   });
 }
 
-function insert(text: string, position: number): void {
+function insert(offered: readonly object[], position: number): void {
   const drafted = rulesDraft.rules?.import.map((rule) => JSON.stringify(rule)) ?? [];
   // The position counts the rules in force, and the draft may have moved that rule.
   const deciding = readRules(rulesDraft.present?.rules ?? '')?.import[position - 1];
   const at = deciding === undefined ? drafted.length : drafted.indexOf(JSON.stringify(deciding));
   const index = at < 0 ? Math.min(position - 1, drafted.length) : at;
-  const offered = readRules(`import: [${text}]`)?.import ?? [];
   rulesDraft.edit(
     ...offered
       .filter((rule) => !drafted.includes(JSON.stringify(rule)))

@@ -13,6 +13,7 @@ const places: Readonly<
   Record<string, (target: string) => readonly [Page, Readonly<Record<string, string>>]>
 > = {
   'edit-rule': (rule) => ['rules', { rule }],
+  'show-rules': () => ['rules', {}],
   'add-rule': (offer) => ['rules', { offer }],
   decide: (site) => ['held', { cluster: site }],
   'show-instances': (text) => ['instances', { text }],

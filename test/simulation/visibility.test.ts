@@ -63,6 +63,20 @@ it.for<[string, Partial<Service>[], Partial<Service>]>([
   expect([invisible(), kinds()]).toEqual([[], []]);
 });
 
+it.for<Partial<Service>>([{ app: 'bank' }, { app: 'shop', environment: 'testing' }])(
+  'does not warn of %o, which its own ServiceCenter keeps apart, too',
+  async (copy) => {
+    const { offer, invisible, engine } = await siteWith([{}]);
+    await offer('servicecenter', [{ ...copy, at: 1 }]);
+    expect(invisible()).toEqual([]);
+    await offer('consul', [{ at: 2, name: 'mail' }]);
+    const impaired = engine()
+      .presence(true)
+      .services.filter(({ origins }) => origins.some((one) => (one.impaired ?? 0) > 0));
+    expect(impaired.map(({ key }) => key.name)).toEqual(['mail']);
+  },
+);
+
 it('keeps its time, and ends when an application of that app registers', async () => {
   const { offer, invisible, register } = await siteWith([{}]);
   await offer('consul', [{ at: 1 }]);
@@ -77,7 +91,7 @@ it('offers rules that keep the present one, and rename nothing that is visible',
   const { offer, invisible, importRules, copies, found } = await siteWith([{}]);
   const rewrite = '{ action: include, endpoints: [{ from: 10.0.0.1, to: 10.0.0.7 }] }';
   await importRules(rewrite);
-  await offer('servicecenter', [
+  await offer('consul', [
     { at: 1 },
     { ...open, at: 2, name: 'mail' },
     { at: 3, app: 'bank', name: 'ledger' },

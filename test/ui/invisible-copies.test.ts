@@ -21,7 +21,11 @@ async function startSite(cluster: string, appId: string, serviceName: string, hu
   const folder = await mkdtemp(join(tmpdir(), 'syncer-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const file = join(folder, 'syncer.yaml');
-  await writeFile(file, "reach: { try: ['off'] }\n");
+  const misspelt = '{ match: { app: default }, action: include, rename: { app: shpo } }';
+  await writeFile(
+    file,
+    `reach: { try: ['off'] }\nrules: { import: [${misspelt}] }\nnotify: { strict: ${hub === undefined} }\n`,
+  );
   const registry = await startRegistry('lab');
   onTestFinished(() => registry.close());
   const applications = startApplications(registry.url);
@@ -57,7 +61,7 @@ it.skipIf(missing !== undefined)(
     const page = await browser.newPage({ locale: 'en-GB' });
     page.setDefaultTimeout(flowPatienceMs);
     await page.goto(await syncer(daemon.dataDir, 'ui'));
-    await page.getByRole('heading', { name: 'work-orders invisible here since' }).waitFor();
+    await page.getByRole('heading', { name: 'cannot find work-orders' }).waitFor();
 
     const codeOf = async (line: string) => (await askSyncer(daemon.dataDir, line.split(' '))).code;
     for (const line of ['status --check', 'diff', 'why work-orders']) {
@@ -65,8 +69,22 @@ it.skipIf(missing !== undefined)(
     }
     expect(await codeOf('status --check --strict')).not.toBe(0);
 
-    await page.getByRole('link', { name: 'Add the rule' }).press('Enter');
+    // The app shop is hidden from guangzhou's applications, as it would be at home.
+    const atHub = (line: string) => askSyncer(there.daemon.dataDir, line.split(' '));
+    await expect
+      .poll(async () => JSON.stringify(await atHub('why orders')), limit)
+      .toContain('allowCrossApp');
+    for (const line of ['status --check', 'diff']) {
+      await expect.poll(async () => (await atHub(line)).code, limit).toBe(0);
+    }
+
     const plan = page.getByRole('region', { name: 'Plan' });
+    await page.getByRole('link', { name: 'Not needed here' }).click();
+    await plan.getByText('beijing loses 1 service').waitFor();
+    await page.getByRole('button', { name: 'Discard' }).click();
+    await page.getByRole('link', { name: 'Overview' }).click();
+
+    await page.getByRole('link', { name: 'Add the rule' }).press('Enter');
     await plan.getByText('work-orders').first().waitFor();
     await plan.getByText('1 service is renamed at beijing').waitFor();
     await page.getByRole('button', { name: 'Apply 1 change' }).click();

@@ -103,7 +103,7 @@ export function compareSites(
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (!isWanted(found)) continue;
       const { originCluster } = found.row;
-      if (found.kind === 'invisible' ? isStrict : !uncounted.includes(found.kind)) {
+      if (isCounted(found, isStrict)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       }
       if (found.kind === 'unreachable') {
@@ -220,4 +220,9 @@ function viewDifference({ kind, row, reason, sinceMs }: Listed): DifferenceMessa
     reason,
     sinceMs,
   };
+}
+
+function isCounted({ kind, row }: Difference, isStrict: boolean): boolean {
+  if (kind !== 'invisible') return !uncounted.includes(kind);
+  return isStrict && row.view?.differences.some((one) => one.isHiddenAtOrigin) !== true;
 }

@@ -59,6 +59,7 @@ const commands: Readonly<
   'allow-there': (_site, _asked, own) => ['calls', 'allow', own],
   'show-calls': () => ['calls'],
   'edit-rule': () => ['config', 'show'],
+  'show-rules': () => ['config', 'show'],
   'add-rule': () => ['status', '--strict'],
   decide: (site) => ['held', 'list', '--cluster', site],
   ask: (subject) => ['why', subject],

@@ -9,12 +9,15 @@ export function invisibleCopies(
   instances: readonly InstanceRow[],
   isStrict = false,
 ): Answer | undefined {
-  const reasonOf = ({ view }: InstanceRow) =>
-    view?.differences.find(({ kind }) => kind === 'invisible')?.reason;
+  const differenceOf = ({ view }: InstanceRow) =>
+    view?.differences.find(({ kind }) => kind === 'invisible');
   const [first] = instances;
-  const reason = first && reasonOf(first);
-  if (first === undefined || reason === undefined || !instances.every(reasonOf)) return undefined;
+  const hidden = first && differenceOf(first);
+  if (first === undefined || hidden === undefined || !instances.every(differenceOf))
+    return undefined;
   const site = first.originCluster;
-  const found = answer('invisible', { service, site, reason }, 'add-rule', site);
+  // Only a warning offers a rule.
+  const verb = hidden.isHiddenAtOrigin ? 'show-rules' : 'add-rule';
+  const found = answer('invisible', { service, site, reason: hidden.reason }, verb, site);
   return isStrict ? found : { ...found, code: 'here' };
 }

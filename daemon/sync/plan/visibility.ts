@@ -53,7 +53,10 @@ export class Visibility {
   hides(keyText: string): boolean {
     if (this.#found.length === 0) return false;
     const imported = this.#members.get(keyText)?.group.imported.get(keyText) ?? [];
-    return imported.some((each) => this.differenceOf(each)?.kind === 'invisible');
+    return imported.some((each) => {
+      const found = this.differenceOf(each);
+      return found?.kind === 'invisible' && found.isHiddenAtOrigin !== true;
+    });
   }
 
   differenceOf(contribution: Contribution): ViewDifference | undefined {
@@ -71,7 +74,10 @@ export class Visibility {
     }
     const obstacle = this.#obstacleFor(contribution, group);
     if (obstacle === undefined || this.#isMoving) return undefined;
-    return { kind: 'invisible', reason: obstacle.reason };
+    const { reason, part } = obstacle;
+    if (!this.#isHiddenAtOrigin(contribution, obstacle)) return { kind: 'invisible', reason };
+    const explained = because('view-hidden-at-origin', { reason, part });
+    return { kind: 'invisible', reason: explained, isHiddenAtOrigin: true };
   }
 
   /** Notes the new plan of a service. */
@@ -130,7 +136,8 @@ export class Visibility {
       if (group.obstacle === undefined) continue;
       for (const contribution of [...group.imported.values()].flat()) {
         const obstacle = this.#obstacleFor(contribution, group);
-        if (obstacle && contribution.aliasOf === undefined) hidden.set(contribution, obstacle);
+        if (obstacle === undefined || contribution.aliasOf !== undefined) continue;
+        if (!this.#isHiddenAtOrigin(contribution, obstacle)) hidden.set(contribution, obstacle);
       }
     }
     this.#described = undefined;
@@ -160,17 +167,26 @@ export class Visibility {
     contribution: Contribution,
     { obstacle, scope, imported }: Group,
   ): Obstacle | undefined {
-    const { peer, verdict, exported, keyText } = contribution;
+    const { verdict, exported, keyText } = contribution;
     if (obstacle === undefined || imported.get(keyText)?.includes(contribution) !== true)
       return undefined;
     // Callers at a registry of the same kind may name the app, as they do at its origin.
-    const { kind = this.#driver.kind } = peer.health.registryNames ?? {};
-    if (scope.otherApps === 'by-name' && kind === this.#driver.kind) return undefined;
+    if (scope.otherApps === 'by-name' && this.#isOfSameKind(contribution)) return undefined;
     // A rule that sets the value that it has anyway says that this is intended.
     const given = verdict.sources.at(-1)?.rename?.[obstacle.part];
     return given === exported[obstacle.part] || given === `{${obstacle.part}}`
       ? undefined
       : obstacle;
+  }
+
+  /** Whether the owners of the service have chosen the app or environment that hides it, and not a rule or a driver. */
+  #isHiddenAtOrigin(contribution: Contribution, { part }: Obstacle): boolean {
+    const { service, exported } = contribution;
+    return this.#isOfSameKind(contribution) && service[part] === exported[part];
+  }
+
+  #isOfSameKind({ peer }: Contribution): boolean {
+    return (peer.health.registryNames?.kind ?? this.#driver.kind) === this.#driver.kind;
   }
 
   #remove(keyText: string): void {
