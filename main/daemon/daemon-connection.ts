@@ -13,8 +13,6 @@ import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../proto/ipc/contract.ts';
 import type { ProbeState } from './supervisor.ts';
 
-/** How long to wait for a daemon that hangs. If none is running, the connection fails at once. */
-const probeTimeoutMs = 3_000;
 /**
  * The daemon sends its state at least every 10 s. If nothing comes for this long, it hangs, which closes no connection.
  */
@@ -49,7 +47,7 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
   let state: State | undefined;
   let watching: AbortController | undefined;
   const changes = new Emitter();
-  const control = controlLink(() => connectControl(address, { version }, probeTimeoutMs));
+  const control = controlLink(() => connectControl(address, { version }, silentMs));
   const handlers = contractHandlers(control, version);
 
   const publish = (next: State | undefined): void => {
@@ -137,7 +135,7 @@ const refusals: Partial<Record<ErrorCode, 'hangs' | 'other-version'>> = {
 
 export async function probeDaemon(address: ControlAddress, version: string): Promise<ProbeState> {
   try {
-    const client = await connectControl(address, { version }, probeTimeoutMs);
+    const client = await connectControl(address, { version });
     client.close();
     return { found: 'daemon', pid: client.daemon.pid };
   } catch (error) {

@@ -1,12 +1,13 @@
 // Answers the `daemon` group of the contract (proto/ipc/contract.ts) through the control API. Both the desktop
 // program and the daemon's web server use it.
 
-import { SyncerError, type ErrorCode } from '../errors.ts';
+import { SyncerError } from '../errors.ts';
 import type { Person } from '../gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../ipc/contract.ts';
 import { collectBundle } from '../support-bundle/collect.ts';
 import type { ControlClient } from './client.ts';
-import { routes, type ControlMethod } from './requests.ts';
+import { routes, type ControlMethod, type RequestOf } from './requests.ts';
+import { pageTimeoutMs, timeoutMsOf } from './timeouts.ts';
 
 /** Keeps a connection to the daemon, and replaces it when it breaks. */
 export interface ControlLink {
@@ -42,12 +43,9 @@ export function controlLink(connect: () => Promise<ControlClient>): ControlLink 
   };
 }
 
-/** Failures after which the connection may be broken. */
-const broken: ReadonlySet<ErrorCode> = new Set(['control.not-running', 'control.no-answer']);
-
 /** The client without the types of the single methods, which requests.ts has already checked. */
 interface UntypedClient {
-  call(method: ControlMethod, request: unknown): Promise<unknown>;
+  call(method: ControlMethod, request: unknown, timeoutMs: number): Promise<unknown>;
   stream(method: ControlMethod, request: unknown, signal: AbortSignal): AsyncIterable<unknown>;
 }
 
@@ -64,15 +62,18 @@ export function contractHandlers(
     const client = await link.client();
     return person === undefined ? client : client.as({ person });
   };
+  // A timeout keeps the connection: a busy daemon would be just as slow to accept a new one.
   const dropIfBroken = (error: unknown): void => {
-    if (error instanceof SyncerError && broken.has(error.code)) link.drop();
+    if (error instanceof SyncerError && error.code === 'control.not-running') link.drop();
   };
   const forwarded = routes.map(({ name, method, route, isStream }) => {
     const requestOf = (body: unknown): unknown => route.toRequest?.(body, version) ?? body;
     async function call(body: unknown): Promise<unknown> {
       try {
         const client = (await connected()) as UntypedClient;
-        const response = await client.call(method, requestOf(body));
+        const request = requestOf(body) as RequestOf<ControlMethod>;
+        const timeoutMs = Math.max(pageTimeoutMs, timeoutMsOf(method, request));
+        const response = await client.call(method, request, timeoutMs);
         return route.toResponse === undefined ? response : route.toResponse(response);
       } catch (error) {
         dropIfBroken(error);

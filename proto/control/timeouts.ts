@@ -3,6 +3,9 @@
 import type { ControlMethod, RequestOf } from './requests.ts';
 import { defaultTimeoutMs } from './transport.ts';
 
+/** A page can say that the daemon is slow, so it waits at least this long for any answer. */
+export const pageTimeoutMs = 60_000;
+
 /** For requests that wait for other machines, read files, or go through all instances. */
 const slow = (): number => 60_000;
 /** These steps wait for a second daemon, and for all copies to be written or removed. */
@@ -46,6 +49,11 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   restart: slow,
   probeAddress: slow,
 };
+
+/** Whether a late answer is usual, and so no sign of a slow daemon. */
+export function takesLong(method: ControlMethod): boolean {
+  return method in timeouts;
+}
 
 export function timeoutMsOf<Method extends ControlMethod>(
   method: Method,

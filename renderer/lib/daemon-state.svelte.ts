@@ -7,6 +7,7 @@ import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import { isSessionOver } from './failure.ts';
 import { differs, keepEqual } from './keep-equal.ts';
+import { slowness } from './slowness.svelte.ts';
 import { whileVisible } from './visibility.ts';
 
 export type Connection =
@@ -133,7 +134,9 @@ class DaemonState {
     }
     const timer = setTimeout(() => {
       this.#pulse = undefined;
-      this.pulse += 1;
+      // More requests would only make a busy daemon slower.
+      if (delayMs > 0 && slowness.isWaiting) this.#expectHeartbeat(heartbeatMs);
+      else this.pulse += 1;
     }, delayMs);
     this.#pulse = { dueMs, timer };
   }

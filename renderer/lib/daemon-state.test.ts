@@ -67,3 +67,24 @@ it('changes nothing about a connection with each message', async () => {
   expect(daemonState.connection).toBe(connection);
   end();
 });
+
+it('calls a daemon slow while it waits, reloads nothing meanwhile, and shows the late answer', async () => {
+  const { daemonState, say, end } = await followed();
+  const { slowness } = await import('./slowness.svelte.ts');
+  const { Resource } = await import('./resource.svelte.ts');
+  const rules = () => new Promise((resolve) => setTimeout(resolve, 12_000, 'late'));
+  const daemon = slowness.watch({ rules } as unknown as DaemonClient);
+  const list = new Resource(() => daemon.rules({}));
+  const after = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    return [slowness.isSlow, daemonState.pulse, list.value];
+  };
+  void list.refresh();
+  expect(await after(2_000)).toEqual([false, 0, undefined]);
+  void list.refresh();
+  expect(await after(2_000)).toEqual([true, 0, undefined]);
+  say();
+  expect(await after(9_000)).toEqual([true, 0, 'late']);
+  expect(await after(7_000)).toEqual([false, 1, 'late']);
+  end();
+});

@@ -40,7 +40,11 @@ export function describeFailure(error: unknown, translate: Translate): Failure {
       remedy: translate('ui.failure.session-remedy'),
     };
   }
-  // The text of this error is for the command line: it names a socket, and flags.
+  // The texts of these errors are for the command line: they name a socket, and flags.
+  if (code === 'control.no-answer') {
+    const text = translate('ui.failure.no-answer', parameters);
+    return { text, remedy: translate('ui.connection.slow-remedy') };
+  }
   if (code === 'control.not-running')
     return { text: translate('ui.failure.unreachable'), remedy: '' };
   if (isErrorCode(code)) return describeError({ code, parameters }, translate);

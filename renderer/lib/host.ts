@@ -8,6 +8,7 @@ import {
   type DesktopClient,
 } from '../../proto/ipc/contract.ts';
 import { bridgeClient, type HostBridge } from '../../proto/ipc/bridge.ts';
+import { slowness } from './slowness.svelte.ts';
 import { createWebClient, signOut } from './web-client.ts';
 
 export interface Host {
@@ -29,10 +30,10 @@ declare global {
 export function findHost(): Host {
   const bridge = window.syncerHost;
   if (bridge === undefined) {
-    return { daemon: createWebClient(), desktop: undefined, signOut };
+    return { daemon: slowness.watch(createWebClient()), desktop: undefined, signOut };
   }
   return {
-    daemon: bridgeClient('daemon', daemonContract, bridge),
+    daemon: slowness.watch(bridgeClient('daemon', daemonContract, bridge)),
     desktop: bridgeClient('desktop', desktopContract, bridge),
     signOut: undefined,
   };

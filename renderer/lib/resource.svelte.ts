@@ -13,13 +13,15 @@ export class Resource<T> {
   readonly #load: () => Promise<T>;
   #subject = '';
   #newest = 0;
+  /** Answers to requests up to this one are outdated. */
+  #settled = 0;
   #answered: Promise<void> | undefined;
 
   constructor(load: () => Promise<T>) {
     this.#load = load;
   }
 
-  /** Requests the value again. If a newer request starts meanwhile, this one waits for it instead. */
+  /** Requests the value again. If a newer request starts meanwhile, this one also waits for that. */
   refresh(): Promise<void> {
     this.#answered = this.#ask(++this.#newest);
     return this.#answered;
@@ -35,18 +37,24 @@ export class Resource<T> {
   async #ask(asked: number): Promise<void> {
     try {
       const value = await this.#load();
-      if (asked !== this.#newest) return await this.#answered;
-      this.value = keepEqual(this.value, value);
-      this.loadedMs = Date.now();
-      this.error = undefined;
+      // A slow daemon may never answer before the next request has begun.
+      if (asked > this.#settled) {
+        this.#settled = asked;
+        this.value = keepEqual(this.value, value);
+        this.loadedMs = Date.now();
+        this.error = undefined;
+      }
+      if (asked !== this.#newest) await this.#answered;
     } catch (error) {
-      if (asked === this.#newest) this.error = error;
+      if (asked !== this.#newest) return;
+      this.#settled = asked;
+      this.error = error;
     }
   }
 
   /** Forgets the answer, for a request with new parameters. */
   clear(): void {
-    this.#newest += 1;
+    this.#settled = ++this.#newest;
     this.#answered = undefined;
     this.value = undefined;
     this.error = undefined;

@@ -17,6 +17,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { isSetUp } from '../settings/presets.ts';
   import NotSetUp from './NotSetUp.svelte';
+  import { slowness } from '../lib/slowness.svelte.ts';
   import ServiceNotice from './ServiceNotice.svelte';
 
   /** A daemon that restarts is away for two to four seconds, which is no reason for an alarm. */
@@ -130,6 +131,13 @@
             detail: failure?.text ?? '',
           })}
     remedy={remedyOf(failure)}
+  />
+{:else if slowness.isSlow && connection.state !== 'lost'}
+  <Notice
+    tone="busy"
+    word={t('ui.connection.slow-word')}
+    text={t('ui.connection.slow')}
+    remedy={t('ui.connection.slow-remedy')}
   />
 {/if}
 

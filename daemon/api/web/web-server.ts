@@ -17,6 +17,7 @@ import { readConfigured, renewed } from '../../support/renewed-certificates.ts';
 import type { ControlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import { contractHandlers, controlLink } from '../../../proto/control/contract-handlers.ts';
+import { pageTimeoutMs } from '../../../proto/control/timeouts.ts';
 import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { UiLink } from '../control/ports.ts';
 import type { Person } from '../../model/person.ts';
@@ -93,7 +94,9 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
   const tls = tlsMaterial(settings);
   const files = readPage(settings.page ?? findPage());
   const closing = new AbortController();
-  const controlConnection = controlLink(() => connectControl(settings.control, { version }));
+  const controlConnection = controlLink(() =>
+    connectControl(settings.control, { version }, pageTimeoutMs),
+  );
   const { auth, signIn, onSignIn, publicUrl, logger } = settings;
   const sessions = createSessions(
     clock,
