@@ -5,6 +5,7 @@ import type { PoolMember } from '../mesh/gossip/pool.ts';
 import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Leadership } from './election/leadership.ts';
+import type { LeaderChanges } from './leader-changes.ts';
 
 interface HandOverOptions {
   readonly node: string;
@@ -12,17 +13,20 @@ interface HandOverOptions {
   /** The running replicas, including this one. */
   readonly alive: () => readonly PoolMember[];
   readonly leadership: () => Pick<Leadership, 'leader' | 'handOver' | 'prefer'> | undefined;
+  readonly leaderChanges: Pick<LeaderChanges, 'noteRequest'>;
   readonly clock: Clock;
 }
 
 const handOverQuery = 'syncer-hand-over';
 const preferQuery = 'syncer-prefer-leader';
+const announceQuery = 'syncer-hand-over-requested';
 const queryTimeoutMs = 2_000;
 /** How long to wait for the next leader. */
 const nextLeaderTimeoutMs = 15_000;
 
 /** Returns `ClusterOperations.transferLeader`. From now on this replica also answers the queries of the others. */
-export function createHandOver({ node, queries, alive, leadership, clock }: HandOverOptions) {
+export function createHandOver(options: HandOverOptions) {
+  const { node, queries, alive, leadership, leaderChanges, clock } = options;
   const isAlive = (replica: string): boolean => alive().some(({ name }) => name === replica);
 
   const answer = (query: string, act: (payload: string) => void): void => {
@@ -35,6 +39,7 @@ export function createHandOver({ node, queries, alive, leadership, clock }: Hand
   // The hand-over may take longer than the query. The other side sees the result in etcd.
   answer(handOverQuery, () => void leadership()?.handOver());
   answer(preferQuery, (to) => leadership()?.prefer(to));
+  answer(announceQuery, () => leaderChanges.noteRequest());
 
   /** Returns whether the replica has answered. Gossip may lose a query. */
   const ask = async (replica: string, query: string, payload = ''): Promise<boolean> => {
@@ -48,6 +53,13 @@ export function createHandOver({ node, queries, alive, leadership, clock }: Hand
     leadership()?.prefer(to);
   };
 
+  /** Waits for no answer, because older versions give none. */
+  const announce = (): void => {
+    leaderChanges.noteRequest();
+    const others = alive().filter(({ name }) => name !== node);
+    void Promise.allSettled(others.map(({ name }) => ask(name, announceQuery)));
+  };
+
   return async (to?: string): Promise<{ readonly from: string; readonly to: string }> => {
     const own = leadership();
     const before = own?.leader;
@@ -58,6 +70,7 @@ export function createHandOver({ node, queries, alive, leadership, clock }: Hand
     if (alive().every(({ name }) => name === from)) {
       throw new SyncerError('cluster.nobody-else', { node: from });
     }
+    announce();
     const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
     let isRequested = false;
     for (;;) {

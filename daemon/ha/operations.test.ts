@@ -5,6 +5,7 @@ import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
+import { LeaderChanges } from './leader-changes.ts';
 import { createOperations } from './operations.ts';
 
 function setUp(more: { readonly leader?: string; readonly dead?: readonly string[] } = {}) {
@@ -73,6 +74,7 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
     }),
   }));
   const operations = createOperations({
+    leaderChanges: new LeaderChanges(clock),
     node: 'one',
     pool,
     queries: pool,

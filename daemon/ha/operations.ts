@@ -15,6 +15,7 @@ import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
 import { createHandOver } from './hand-over.ts';
+import type { FrequentChanges, LeaderChanges } from './leader-changes.ts';
 import { forgetSingleSyncer } from './single-syncer-watch.ts';
 import {
   diagnoseCluster,
@@ -59,6 +60,7 @@ export interface ClusterView {
   readonly spare: FaultTolerance;
   /** How long nobody has led. `undefined` if somebody leads, or etcd was not asked yet. */
   readonly leaderlessMs: number | undefined;
+  readonly frequentChanges?: FrequentChanges | undefined;
 }
 
 /** What the control API can ask of a cluster. Rejects with `cluster.*` errors. */
@@ -88,6 +90,7 @@ export interface OperationsOptions {
         prefer(node: string): void;
       }
     | undefined;
+  readonly leaderChanges: LeaderChanges;
   readonly etcd: () => EtcdClient | undefined;
   readonly etcdView: () => EtcdView | undefined;
   /** Whether each replica runs an etcd member of its own. */
@@ -188,6 +191,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
           : undefined,
       }),
       leaderlessMs: options.leadership()?.leaderlessMs,
+      frequentChanges: options.leaderChanges.frequent,
     };
   };
 

@@ -22,6 +22,7 @@ import { createEtcdEndpoints } from './etcd-member/endpoints.ts';
 import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts';
 import { prepareManagedEtcd } from './etcd-member/managed-etcd.ts';
 import { GoMembers } from './go-members.ts';
+import { LeaderChanges } from './leader-changes.ts';
 import { leaderRecorder } from './leader-history.ts';
 import { createOperations, type ClusterOperations } from './operations.ts';
 import { createReplicaCalls, type ReplicaCalls } from './replica-calls.ts';
@@ -60,6 +61,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
   const { cluster, node, registry, clock, random, logger } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
+  const leaderChanges = new LeaderChanges(clock);
   const roleChanges = new Emitter();
   // These come to exist in this order, as the replica joins its cluster.
   let peers: ReplicaPeers | undefined;
@@ -185,6 +187,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
           overrides.lead(guard, roleChanges.emit);
           others.follow(leader?.node);
           recordLeader(leader);
+          if (leader !== undefined) leaderChanges.noteTerm(leader.epoch);
           roleChanges.emit();
         },
       },
@@ -207,6 +210,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       logger,
       replicas: () => membership.view.replicas,
       leadership: () => election?.leadership,
+      leaderChanges,
       etcd: () => connection?.etcd,
       etcdView: () => connection?.maintenance.view,
       ownsEtcd: managed !== undefined,

@@ -10,10 +10,10 @@ import {
   chooseAction,
   faultHeadline,
   heldVerdict,
-  invisibleHeadline,
   routeOfAction,
   siteHeadline,
   stoppedHeadline,
+  warningHeadline,
 } from '../../proto/status/verdict.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
 import { outageKey, type Cause } from './notice-policy.ts';
@@ -84,9 +84,7 @@ export function chooseWords(
     return { title: say(outages.headline), body: outages.named.map(say).join(' ') };
   }
   const headline =
-    key === 'invisible-copies'
-      ? invisibleHeadline(first)
-      : known.state && siteHeadline(first, siteStates(known.state));
+    warningHeadline(first) ?? (known.state && siteHeadline(first, siteStates(known.state)));
   const text = say(first.text);
   const [sentence = ''] = text.split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
   const isTitle = headline === undefined && sentence.length <= maxTitle;

@@ -78,6 +78,7 @@ export const healthTable = {
   'pool-waiting': 'error',
   'replica-failed': 'warning',
   'no-leader': 'error',
+  'leader-unstable': 'warning',
   'etcd-away': 'error',
   'waits-for-single': 'info',
   'follower-view': 'info',
@@ -159,6 +160,7 @@ export const strictCodes: readonly string[] = [
   'held-there',
   'peer-stopped',
   'invisible-copies',
+  'leader-unstable',
 ];
 
 /** Whether nothing new is written to the registry here while the condition lasts. No site is in sync then. */

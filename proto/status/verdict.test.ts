@@ -42,6 +42,14 @@ describe('the verdict', () => {
         conditions: [conditionOf('peer-stopped', 'b'), conditionOf('peer-stopped', 'c')],
       },
     ],
+    [
+      'warn | The leader keeps changing | syncers',
+      { peers: [a], conditions: [conditionOf('leader-unstable')] },
+    ],
+    [
+      'bad | A name in the pool is not accepted | diagnose',
+      { peers: [a], conditions: [conditionOf('peer-name-refused', 'x')] },
+    ],
     ['busy | Catching up', { peers: [a, { ...b, catchingUp: true }] }],
     [
       'held | 180 removals from b wait for you | review',

@@ -149,6 +149,8 @@ export function chooseAction({ code, subject, severity, text }: Condition): Acti
     case 'registry-suspicious-loss':
       return { do: 'stop-waiting', site: '' };
     case 'no-leader':
+    case 'leader-unstable':
+    case 'follower-view':
     case 'etcd-away':
     case 'waits-for-single':
     case 'replica-failed':
@@ -211,7 +213,7 @@ const topics: readonly (readonly [RegExp, string])[] = [
   [/^join-/, 'join'],
   [/^pool-expelled$/, 'expelled'],
   [/^pool-waiting$/, 'invitation'],
-  [/^name-|^pool-name-conflict$/, 'name'],
+  [/^(peer-)?name-|^pool-name-conflict$/, 'name'],
   [/^leases-late$/, 'leases'],
   [/^store-trouble$/, 'store'],
   [/^certificate-/, 'certificate'],
@@ -222,9 +224,20 @@ export function faultHeadline({ code }: Condition): Text {
   return textOf('health.verdict.fault', { topic });
 }
 
-export function invisibleHeadline({ subject, text }: Condition): Text {
-  const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
-  return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
+/** Returns the headline of a warning that says more than how many sites are in sync. */
+export function warningHeadline({ code, subject, text }: Condition): Text | undefined {
+  switch (code) {
+    case 'leader-unstable':
+      return textOf('health.verdict.fault', { topic: 'leader_unstable' });
+    case 'follower-view':
+      return textOf('health.verdict.fault', { topic: 'leader_silent' });
+    case 'invisible-copies': {
+      const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
+      return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
+    }
+    default:
+      return undefined;
+  }
 }
 
 export function heldVerdict(peers: readonly Peer[]): StatusVerdict {
@@ -249,9 +262,14 @@ function sitesVerdict(
   const unhealthy = worstFirst(expected.filter(hasProblem));
   const [worst] = unhealthy;
   if (worst !== undefined) return problemVerdict(worst, unhealthy, counts, conditions);
-  const invisible = conditions.find(({ code }) => code === 'invisible-copies');
-  if (invisible !== undefined) return about(invisible, 'warn', invisibleHeadline(invisible));
-  const warning = conditions.find(({ severity }) => severity !== 'info');
+  const error = conditions.find(({ severity }) => severity === 'error');
+  if (error !== undefined) return about(error, 'bad', faultHeadline(error));
+  const warnings = conditions.filter(({ severity }) => severity !== 'info');
+  for (const one of warnings) {
+    const headline = warningHeadline(one);
+    if (headline !== undefined) return about(one, 'warn', headline);
+  }
+  const [warning] = warnings;
   if (good.length < expected.length) {
     const detail = [warning?.text ?? textOf('health.verdict.partly-detail', counts)];
     const headline = textOf('health.verdict.catching-up');

@@ -64,12 +64,18 @@ describe('the state at a follower', () => {
   });
 
   it.each([
-    ['control.unsupported', 'runs an older version'],
-    ['control.no-answer', 'does not answer'],
-  ] as const)('says that it lacks the view of the leader after %s', async (code, words) => {
-    const state = await atFollower(() =>
-      Promise.reject(new SyncerError(code, { address: 'a', seconds: 3 })),
-    );
-    expect(said(state, 'follower-view')).toContain(`the leader two ${words}`);
-  });
+    ['control.unsupported', 'runs an older version', 'info'],
+    ['control.no-answer', 'does not answer', 'warning'],
+  ] as const)(
+    'says that it lacks the view of the leader after %s',
+    async (code, words, severity) => {
+      const state = await atFollower(() =>
+        Promise.reject(new SyncerError(code, { address: 'a', seconds: 3 })),
+      );
+      expect(said(state, 'follower-view')).toContain(`the leader two ${words}`);
+      expect(state.summary?.conditions).toContainEqual(
+        expect.objectContaining({ code: 'follower-view', severity }),
+      );
+    },
+  );
 });

@@ -33,17 +33,29 @@ async function withLeader(backend: ControlBackend, strict: boolean): Promise<Sta
   return replicaCalls.call(leader, 'getState', { strict }, leaderTimeoutMs).then(
     (leading) => mergeStates(own, leading, strict),
     (error: unknown) =>
-      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),
+      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported', strict),
   );
 }
 
-function withoutLeader(own: State, subject: string, isOlder: boolean): State {
-  const { clause: _, ...note } = condition('follower-view', {
+function withoutLeader(own: State, subject: string, isOlder: boolean, strict: boolean): State {
+  const { summary } = own;
+  if (summary === undefined) return own;
+  const { clause, ...note } = condition('follower-view', {
     subject,
     values: { older: String(isOlder) },
   });
-  const conditions = [...(own.summary?.conditions ?? []), { ...note, incident: [] }];
-  return { ...own, summary: own.summary && { ...own.summary, conditions } };
+  const withNote = (severity: string) => [
+    ...summary.conditions,
+    { ...note, severity, incident: [] },
+  ];
+  if (isOlder || !strict) return { ...own, summary: { ...summary, conditions: withNote('info') } };
+  // Nobody here knows whether that leader still writes.
+  const warned = {
+    overall: own.registry?.state === 'answering' ? 'degraded' : summary.overall,
+    sentence: summary.sentence.concat(clause ?? []),
+    conditions: withNote('warning').sort(worstFirst),
+  };
+  return { ...own, summary: { ...summary, ...warned } };
 }
 
 function mergeStates(own: State, leading: State, strict: boolean): State {

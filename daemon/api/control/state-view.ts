@@ -150,9 +150,7 @@ function viewSummary(
 /** Returns who leads, as far as this replica knows, or `undefined` for a single syncer. */
 function leadOf(backend: ControlBackend): LeadView | undefined {
   const view = backend.replicas?.view();
-  if (view === undefined) return undefined;
-  const { problem, leaderlessMs, encryption } = view;
-  return { cluster: backend.identity.cluster, problem, leaderlessMs, encryption };
+  return view && { ...view, cluster: backend.identity.cluster };
 }
 
 function viewRegistry(sync: SyncStatus): Registry {

@@ -165,13 +165,15 @@ export class Paths {
     return self.dialsOut ? `no relay of ours hears '${site}'` : undefined;
   }
 
+  /** People read these reasons if the new path stays silent. */
   #reconsider(destination: Destination): void {
     const best = this.#routeOfTunnel(destination);
     for (const [user, used] of destination.users) {
-      if (best !== undefined && best.id !== used?.id) user.abort('another route is better');
+      if (best !== undefined && best.id !== used?.id)
+        user.abort('the switch to another route is not complete');
       // A tunnel without a route breaks by itself, and says why.
       else if (best === undefined && used !== undefined && destination.route !== undefined) {
-        user.abort('a direct connection is possible');
+        user.abort('the switch to a direct connection is not complete');
       }
     }
     this.#probeIfTunnelled(destination);

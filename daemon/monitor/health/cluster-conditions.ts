@@ -2,6 +2,7 @@
 
 import type { EncryptionView } from '../../ha/etcd-member/encryption.ts';
 import type { ClusterProblem, NoLeaderReason } from '../../ha/diagnosis.ts';
+import type { FrequentChanges } from '../../ha/leader-changes.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import { condition, type Condition } from './condition.ts';
@@ -12,6 +13,7 @@ export interface LeadView {
   readonly problem: ClusterProblem | undefined;
   /** How long there has been no leader, if known. */
   readonly leaderlessMs: number | undefined;
+  readonly frequentChanges?: FrequentChanges | undefined;
   readonly encryption?: EncryptionView;
 }
 
@@ -20,6 +22,16 @@ const electionMs = 5_000;
 
 /** Returns the conditions of the leadership. A normal change of leader causes none. */
 export function leadConditions(view: LeadView, nowMs: number): readonly Condition[] {
+  return [...presentConditions(view, nowMs), ...unstableConditions(view)];
+}
+
+function unstableConditions({ cluster: subject, frequentChanges }: LeadView): readonly Condition[] {
+  if (frequentChanges === undefined) return [];
+  const { count, withinMs: durationMs } = frequentChanges;
+  return [condition('leader-unstable', { subject, values: { count, time: { durationMs } } })];
+}
+
+function presentConditions(view: LeadView, nowMs: number): readonly Condition[] {
   const { problem, leaderlessMs = Number.POSITIVE_INFINITY } = view;
   if (problem === undefined) return encryptionConditions(view.encryption);
   const isChange = problem.code === 'no-leader' && problem.reason.type === 'electing';

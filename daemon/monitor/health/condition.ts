@@ -121,6 +121,8 @@ const clauseCodes = [
   'same-registry',
   'replica-failed',
   'no-leader',
+  'leader-unstable',
+  'follower-view',
   'etcd-away',
   'waits-for-single',
   'held-removals',
