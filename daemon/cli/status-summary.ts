@@ -1,9 +1,15 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { siteStates, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
+import {
+  siteStates,
+  worstFirst,
+  type Direction,
+  type SiteState,
+} from '../../proto/status/site-state.ts';
 import type { Session } from './session.ts';
 import {
+  oldDelayCell,
   printCondition,
   printFacts,
   printSentence,
@@ -49,7 +55,7 @@ function summaryLines(session: Session, state: State, room: number): readonly st
   }
   const shownSites = sites.slice(0, Math.max(0, linesLeft() - 2));
   if (shownSites.length > 0) {
-    lines.push('', ...session.linesOf(() => printSites(session, shownSites)));
+    lines.push('', ...session.linesOf(() => printSites(session, shownSites, state.nowMs)));
   }
   const note = t('cli.status.shortened', {
     sites: sites.length - shownSites.length,
@@ -59,10 +65,12 @@ function summaryLines(session: Session, state: State, room: number): readonly st
 }
 
 /** One row for each site, with both of its streams. */
-function printSites(session: Session, sites: readonly SiteState[]): void {
+function printSites(session: Session, sites: readonly SiteState[], nowMs: number): void {
   const { t, words } = session;
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : words.count(value);
+  const delay = ({ delayMs, lastDelay }: Direction) =>
+    lastDelay ? oldDelayCell(session, lastDelay, nowMs) : words.duration(delayMs);
   session.table(sites, [
     { title: t('cli.column.cluster'), cell: ({ name }) => name },
     { title: t('cli.column.state'), cell: (site) => siteCell(session, site) },
@@ -79,13 +87,13 @@ function printSites(session: Session, sites: readonly SiteState[]): void {
     {
       title: t('cli.column.delay-in'),
       align: 'right',
-      cell: ({ inward }) => words.duration(inward.delayMs),
+      cell: ({ inward }) => delay(inward),
     },
     {
       title: t('cli.column.delay-out'),
       align: 'right',
       spare: true,
-      cell: ({ outward }) => words.duration(outward.delayMs),
+      cell: ({ outward }) => delay(outward),
     },
     ...routeColumn(session, sites),
   ]);

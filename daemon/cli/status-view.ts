@@ -10,6 +10,7 @@ import type {
   State,
   Text,
 } from '../../proto/gen/syncer/control/v1/control.ts';
+import { oldDelay, type OldDelay } from '../../proto/status/delay.ts';
 import {
   formatMeasured,
   renderSentence,
@@ -240,6 +241,8 @@ function printStreams(session: Session, state: State): void {
 function delay(session: Session, stream: Link, nowMs: number): Cell | string {
   const { t } = session;
   if (stream.lag === undefined) return '–';
+  const old = oldDelay(stream.lag, nowMs);
+  if (stream.state === 'connected' && old !== undefined) return oldDelayCell(session, old, nowMs);
   if (stream.state === 'connected' && stream.lag.p50Ms !== undefined) {
     return figure(session, stream, 'p50');
   }
@@ -248,6 +251,10 @@ function delay(session: Session, stream: Link, nowMs: number): Cell | string {
   }
   const time = timeOfDay(stream.sinceMs, t, nowMs, '-second');
   return { text: t('cli.say.unknown-since', { time }), tone: 'warning' };
+}
+
+export function oldDelayCell({ words }: Session, { ms, atMs }: OldDelay, nowMs: number): Cell {
+  return { text: `${words.duration(ms)} (${words.ago(atMs, nowMs)})`, tone: 'quiet' };
 }
 
 /** "Equal" only if consumers find the same at both sites. `syncer diff` lists the differences. */

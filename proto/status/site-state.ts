@@ -9,6 +9,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
+import { oldDelay, type OldDelay } from './delay.ts';
 import { isPausedReason, stopsWriting, textOf, uncallableCodes, type TextValue } from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */
@@ -55,7 +56,7 @@ export interface Direction {
   /** The median delay of the last minutes. `undefined` if nothing flows, or nothing was measured. */
   readonly delayMs: number | undefined;
   /** In its place on a quiet stream: the delay of the last change, and when that was. */
-  readonly lastDelay?: { readonly ms: number; readonly atMs: number };
+  readonly lastDelay?: OldDelay;
 }
 
 export interface SiteState {
@@ -139,11 +140,12 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
         relays: peer?.route?.relays ?? (peer?.relay === undefined ? [] : [peer.relay]),
       }),
       relayFor: behind.get(name)?.length ?? 0,
-      inward: directionOf(arrives, isPaused, peer?.lag),
+      inward: directionOf(arrives, isPaused, peer?.lag, state.nowMs),
       outward: directionOf(
         leaves && facts.out?.state === 'connected',
         isConnected && facts.out?.state === 'paused',
         facts.out?.lag,
+        state.nowMs,
       ),
     };
   });
@@ -330,14 +332,16 @@ function detailed(kind: SiteKind, values: Readonly<Record<string, TextValue>>): 
   return textOf('health.site.text', { kind: kind.replaceAll('-', '_'), ...values });
 }
 
-function directionOf(flows: boolean, isPaused: boolean, lag: Peer['lag']): Direction {
-  const { p50Ms: delayMs, lastMs: ms, lastSampleMs: atMs } = (flows ? lag : undefined) ?? {};
-  return {
-    flows,
-    isPaused,
-    delayMs,
-    ...(ms !== undefined && atMs !== undefined && { lastDelay: { ms, atMs } }),
-  };
+function directionOf(
+  flows: boolean,
+  isPaused: boolean,
+  lag: Peer['lag'],
+  nowMs: number,
+): Direction {
+  const unmeasured = { flows, isPaused, delayMs: undefined };
+  if (!flows) return unmeasured;
+  const lastDelay = oldDelay(lag, nowMs);
+  return lastDelay ? { ...unmeasured, lastDelay } : { ...unmeasured, delayMs: lag?.p50Ms };
 }
 
 /** A syncer that was stopped on purpose is left out, unless all were. */

@@ -7,7 +7,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, type Route } from '../lib/router.svelte.ts';
   import { ageText } from '../topology/site-words.ts';
-  import { countsByTone, delayOf, keptCopies, lastDelayOf } from './figures.ts';
+  import { countsByTone, delayOf, keptCopies, lastDelayOf, type Delay } from './figures.ts';
 
   interface Props {
     state: State;
@@ -16,6 +16,8 @@
   }
   const { state, sites, isOutdated }: Props = $props();
   const { t } = language;
+  /** After this time without a change, the delay is shown with its age. */
+  const quietMs = 60_000;
   const figures = $derived(state.figures);
   const delay = $derived(delayOf(sites));
   const lastDelay = $derived(delay === undefined ? lastDelayOf(sites) : undefined);
@@ -47,6 +49,10 @@
   });
   const delayText = (ms: number): string =>
     `${delay?.isLowerBound === true ? '≥ ' : ''}${formatDelay(ms, language.locale)}`;
+  function delayNote({ worstMs, atMs = state.nowMs }: Delay): string {
+    const note = t('ui.overview.delay-note', { worst: delayText(worstMs), count: sites.length });
+    return state.nowMs - atMs < quietMs ? note : list([note, ageText(atMs)]);
+  }
 </script>
 
 {#snippet figure(name: string, route: Route, value?: string, note = '', isBad = false)}
@@ -100,7 +106,7 @@
         ? sites.some(({ inward }) => inward.flows)
           ? t('ui.overview.not-measured')
           : ''
-        : t('ui.overview.delay-note', { worst: delayText(delay.worstMs), count: sites.length }),
+        : delayNote(delay),
     )}
   {/if}
 </div>

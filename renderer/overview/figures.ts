@@ -21,6 +21,8 @@ export interface Delay {
   /** Of the site with the highest median: an average would hide a slow site. */
   readonly medianMs: number;
   readonly worstMs: number;
+  /** When that site was last measured. */
+  readonly atMs: number | undefined;
   /** An older syncer reports only a part of the delay. */
   readonly isLowerBound: boolean;
 }
@@ -31,8 +33,10 @@ export function delayOf(sites: readonly SiteState[]): Delay | undefined {
     inward.delayMs === undefined ? [] : (peer?.lag ?? []),
   );
   if (lags.length === 0) return undefined;
+  const medianMs = Math.max(...lags.map(({ p50Ms = 0 }) => p50Ms));
   return {
-    medianMs: Math.max(...lags.map(({ p50Ms = 0 }) => p50Ms)),
+    medianMs,
+    atMs: lags.find(({ p50Ms }) => p50Ms === medianMs)?.lastSampleMs,
     worstMs: Math.max(...lags.map(({ worstMs = 0 }) => worstMs)),
     isLowerBound: lags.some(({ p50ErrorMs }) => p50ErrorMs === undefined),
   };

@@ -88,7 +88,7 @@ export function directionCells(
   // The delay of a link that carries nothing is that of an earlier time.
   const lag = direction.flows ? link.lag : undefined;
   put('delay', direction.lastDelay, ({ ms, atMs }) => ({ text: delay(ms), note: ago(atMs) }));
-  put('delay', lag?.p50Ms, (ms) => `${delay(ms)} / ${delay(lag?.worstMs ?? ms)}`);
+  put('delay', direction.delayMs, (ms) => `${delay(ms)} / ${delay(lag?.worstMs ?? ms)}`);
   // Rules apply at both ends. Each end links to what it can show or change.
   const withheld = peer === undefined ? link.withheld : peer.withheld;
   const total = (withheld ?? 0) + (leftOut ?? 0);

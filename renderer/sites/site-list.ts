@@ -59,12 +59,12 @@ export function exportColumns(): readonly ExportColumn<SiteState>[] {
     {
       id: 'delayInMs',
       title: `${t('ui.sites.delay-in')} (ms)`,
-      value: ({ inward }) => rounded(inward.delayMs),
+      value: ({ inward }) => rounded(inward.delayMs ?? inward.lastDelay?.ms),
     },
     {
       id: 'delayOutMs',
       title: `${t('ui.sites.delay-out')} (ms)`,
-      value: ({ outward }) => rounded(outward.delayMs),
+      value: ({ outward }) => rounded(outward.delayMs ?? outward.lastDelay?.ms),
     },
     {
       id: 'lastHeard',

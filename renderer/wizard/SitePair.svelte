@@ -1,6 +1,7 @@
 <!-- This site and the one that it has joined, with the delays that were measured between them. -->
 <script lang="ts">
   import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { siteStates } from '../../proto/status/site-state.ts';
   import KindMark from '../components/KindMark.svelte';
   import { formatDelay } from '../lib/format.ts';
   import { registryLabel } from '../lib/labels.ts';
@@ -12,9 +13,10 @@
   const outward = $derived(
     state.links?.links.find(({ from, to }) => from === own && to === peer.cluster),
   );
+  const other = $derived(siteStates(state).find(({ name }) => name === peer.cluster));
   const delays = $derived([
-    { key: 'ui.wizard.delay.out', arrow: '→', y: 16, ms: outward?.lag?.p50Ms },
-    { key: 'ui.wizard.delay.in', arrow: '←', y: 40, ms: peer.lag?.p50Ms },
+    { key: 'ui.wizard.delay.out', arrow: '→', y: 16, ms: other?.outward.delayMs },
+    { key: 'ui.wizard.delay.in', arrow: '←', y: 40, ms: other?.inward.delayMs },
   ] as const);
 </script>
 

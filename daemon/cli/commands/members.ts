@@ -46,7 +46,8 @@ export const membersCommand: CommandSpec = {
       {
         title: t('cli.column.round-trip'),
         align: 'right',
-        cell: ({ self, roundTripMs }) => (self ? '–' : words.duration(roundTripMs)),
+        cell: ({ self, status, roundTripMs }) =>
+          self || status !== 'alive' ? '–' : words.duration(roundTripMs),
       },
       { title: t('cli.column.since'), cell: ({ sinceMs }) => words.ago(sinceMs, nowMs) },
       {

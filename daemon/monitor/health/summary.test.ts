@@ -82,6 +82,13 @@ describe('the whole', () => {
     const lag = { ...none, p50Ms: undefined, p99Ms: undefined, worstMs: undefined };
     expect(t({ peers: [peer({ lag })] })).toBe('In sync with 1 site; delay not measured yet.');
   });
+
+  it('gives the age of an old delay', () => {
+    const lag = { ...peer().lag, lastSampleMs: nowMs - 420_000 };
+    expect(t({ peers: [peer({ lag })] })).toMatch(/worst 310 ms; measured 7 min.* ago\.$/);
+    const last = { ...lag, samples: 0, p50Ms: undefined, lastMs: 570 };
+    expect(t({ peers: [peer({ lag: last })] })).toContain('last delay 570 ms, measured 7 min');
+  });
 });
 
 describe('a registry that cannot keep up', () => {

@@ -1,6 +1,7 @@
 // The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
 // supervisor.
 
+import { oldDelay } from '../../../proto/status/delay.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
@@ -109,7 +110,7 @@ export function sentence(
   const unsaid = Math.max(0, spoken.length - clauseLimit) + rest;
   return [
     main(overall, sync, conditions, nowMs),
-    ...(overall === 'in-sync' ? delay(sync) : []),
+    ...(overall === 'in-sync' ? delay(sync, nowMs) : []),
     ...spoken.slice(0, clauseLimit),
     ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),
   ];
@@ -172,20 +173,33 @@ function isInDoubt({ condition }: SyncStatus): boolean {
 }
 
 /** Returns the median and the worst delay of all measured peers, or that the delay is unknown. */
-function delay(sync: SyncStatus): readonly Text[] {
-  const measured = sync.peers.filter((peer) => peer.lag.samples > 0);
+function delay(sync: SyncStatus, nowMs: number): readonly Text[] {
+  const measured = sync.peers.filter((peer) => isPresent(peer) && peer.lag.samples > 0);
   const medians = measured.flatMap(({ lag }) => (lag.p50Ms === undefined ? [] : [lag.p50Ms]));
   const worsts = measured.flatMap(({ lag }) => (lag.worstMs === undefined ? [] : [lag.worstMs]));
-  if (medians.length === 0 || worsts.length === 0) return [textOf('health.sentence.delay-unknown')];
+  if (medians.length === 0 || worsts.length === 0) return [lastDelay(sync, nowMs)];
+  // The slowest median counts: an average over several streams would hide it.
+  const medianMs = Math.max(...medians);
+  const old = oldDelay(measured.find(({ lag }) => lag.p50Ms === medianMs)?.lag, nowMs);
   // Earlier versions at the other end report only a part of the delay.
   const isWhole = measured.every(({ lag }) => lag.p50ErrorMs !== undefined);
   return [
     textOf(isWhole ? 'health.sentence.delay' : 'health.sentence.delay-least', {
-      // The slowest median counts: an average over several streams would hide it.
-      median: { durationMs: Math.max(...medians) },
+      median: { durationMs: medianMs },
       worst: { durationMs: Math.max(...worsts) },
     }),
+    ...(old ? [textOf('health.sentence.delay-age', { since: { elapsedSinceMs: old.atMs } })] : []),
   ];
+}
+
+function lastDelay({ peers }: SyncStatus, nowMs: number): Text {
+  const [last] = peers
+    .filter(isPresent)
+    .flatMap(({ lag }) => oldDelay(lag, nowMs) ?? [])
+    .sort((a, b) => b.atMs - a.atMs);
+  if (last === undefined) return textOf('health.sentence.delay-unknown');
+  const values = { delay: { durationMs: last.ms }, since: { elapsedSinceMs: last.atMs } };
+  return textOf('health.sentence.delay-last', values);
 }
 
 /** What `/healthz` and `/readyz` answer. */
