@@ -9,9 +9,10 @@ import {
 } from '../../proto/status/site-state.ts';
 import type { Session } from './session.ts';
 import {
+  conditionGroups,
   oldDelayCell,
-  printCondition,
   printFacts,
+  printGroup,
   printSentence,
   printState,
   routeColumn,
@@ -41,13 +42,13 @@ function summaryLines(session: Session, state: State, room: number): readonly st
     }),
   ];
   const sites = worstFirst(siteStates(state));
-  const conditions = state.summary?.conditions ?? [];
+  const conditions = conditionGroups(session, state);
   /** One line is kept for the note at the end. */
   const linesLeft = (): number => room - 1 - lines.length;
 
   let shownConditions = 0;
-  for (const condition of conditions) {
-    const text = session.linesOf(() => printCondition(session, condition, state.nowMs));
+  for (const group of conditions) {
+    const text = session.linesOf(() => printGroup(session, group, state.nowMs));
     const block = shownConditions === 0 ? ['', ...text] : text;
     if (block.length > linesLeft() - Math.min(leastTableLines, sites.length + 2)) break;
     lines.push(...block);

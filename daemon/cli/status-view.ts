@@ -10,6 +10,7 @@ import type {
   State,
   Text,
 } from '../../proto/gen/syncer/control/v1/control.ts';
+import { groupByCause, nameSites, type Group } from '../../proto/status/causes.ts';
 import { oldDelay, type OldDelay } from '../../proto/status/delay.ts';
 import {
   formatMeasured,
@@ -44,9 +45,32 @@ export function printState(session: Session, state: State): void {
     session.line();
     printCalls(session, calls);
   }
-  const conditions = state.summary?.conditions ?? [];
-  if (conditions.length > 0) session.line();
-  for (const condition of conditions) printCondition(session, condition, state.nowMs);
+  const groups = conditionGroups(session, state);
+  if (groups.length > 0) session.line();
+  for (const group of groups) printGroup(session, group, state.nowMs);
+}
+
+export function conditionGroups(
+  { wide }: Session,
+  { summary, peers }: State,
+): readonly Group<Condition>[] {
+  const conditions = summary?.conditions ?? [];
+  return wide ? conditions.map((one) => [one]) : groupByCause(conditions, peers?.peers);
+}
+
+export function printGroup(
+  session: Session,
+  [first, ...others]: Group<Condition>,
+  nowMs: number,
+): void {
+  printCondition(session, first, nowMs);
+  if (others.length === 0) return;
+  const sites = others.map(({ subject }) => subject);
+  session.paragraph(
+    session.t('cli.status.grouped', { names: nameSites(sites, session.t) }),
+    '  ',
+    '  ',
+  );
 }
 
 /** Prints the figures, the registry and the pool. */

@@ -3,7 +3,7 @@
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
-import { outageCodes } from '../../proto/status/health.ts';
+import { causeKey } from '../../proto/status/causes.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -22,16 +22,6 @@ const lastsMs = 10_000;
 const gathersMs = 45_000;
 /** A notification is replaced when other sites are affected, once they have been the same for this long. */
 const replacesMs = 60_000;
-
-/** The key of all sites that cannot be heard. */
-export const outageKey = 'outage';
-const silenceCodes = [
-  'peer-silent',
-  'peer-connecting',
-  'peer-stale',
-  'peer-overdue',
-  'peer-unheard',
-];
 
 /** Returns the category of a condition of proto/status/health.ts; `undefined`: not for a notification. */
 function categoryOf({ code, severity }: Condition): Category | undefined {
@@ -58,10 +48,7 @@ export function causesOf(
 ): readonly Cause[] {
   const isDown = process.state === 'failed' || unordered.has(process.reason);
   const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
-  const byKey = Map.groupBy(conditions, ({ code }) =>
-    silenceCodes.includes(code) ? outageKey : outageCodes.includes(code) ? 'service-down' : code,
-  );
-  for (const [key, same] of byKey) {
+  for (const [key, same] of Map.groupBy(conditions, causeKey)) {
     const category = same[0] && categoryOf(same[0]);
     if (category !== undefined) causes.push({ key, category, conditions: same });
   }

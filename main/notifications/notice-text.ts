@@ -1,6 +1,7 @@
 // What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
 import type { Condition, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { nameSites, outageKey } from '../../proto/status/causes.ts';
 import { renderText, textOf, timeOfDay } from '../../proto/status/health.ts';
 import { outageWords } from '../../proto/status/outages.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
@@ -16,7 +17,7 @@ import {
   warningHeadline,
 } from '../../proto/status/verdict.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
-import { outageKey, type Cause } from './notice-policy.ts';
+import type { Cause } from './notice-policy.ts';
 
 interface Known {
   readonly process: DaemonProcess;
@@ -92,7 +93,7 @@ export function chooseWords(
   const others = conditions.slice(1).filter(({ subject }) => subject !== first.subject);
   const body = [
     ...(isTitle ? [] : [text]),
-    ...(others.length === 0 ? [] : [t('desktop.notice.also', { subjects: subjectsOf(others, t) })]),
+    ...(others.length === 0 ? [] : [t('health.group.also', { subjects: subjectsOf(others, t) })]),
     // A click opens the page, which has a button for each command.
     ...(isTitle ? [remedy.includes('“syncer ') ? text.slice(sentence.length).trim() : remedy] : []),
   ];
@@ -109,11 +110,8 @@ function headlineOf(condition: Condition): Text {
 }
 
 function subjectsOf(conditions: readonly Condition[], t: Translate): string {
-  const names = conditions.map(({ subject }) => subject).sort();
-  return t('desktop.notice.subjects', {
-    named: names.slice(0, maxNamed).join(t('ui.app.list-separator')),
-    more: Math.max(0, names.length - maxNamed),
-  });
+  const names = conditions.map(({ subject }) => subject);
+  return nameSites(names, t, maxNamed);
 }
 
 /** Returns the page that explains the problem and offers a solution. */

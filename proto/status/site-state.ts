@@ -10,7 +10,14 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { oldDelay, type OldDelay } from './delay.ts';
-import { isPausedReason, stopsWriting, textOf, uncallableCodes, type TextValue } from './health.ts';
+import {
+  isPausedReason,
+  stopsWriting,
+  textArgument,
+  textOf,
+  uncallableCodes,
+  type TextValue,
+} from './health.ts';
 
 /** The states with their tones, in the order of lists: what waits for a person comes first. */
 const tones = {
@@ -35,6 +42,8 @@ const tones = {
   'catching-up': 'busy',
   away: 'off',
   left: 'off',
+  expelled: 'off',
+  retired: 'off',
   'in-sync': 'good',
 } as const;
 
@@ -191,6 +200,11 @@ export function hasProblem({ tone }: Pick<SiteState, 'tone'>): boolean {
   return tone !== 'good' && tone !== 'busy' && tone !== 'off';
 }
 
+/** Whether the site counts in "3 of 10 sites". One that has ended for good is only listed for its copies. */
+export function isCounted({ kind }: Pick<SiteState, 'kind'>): boolean {
+  return kind !== 'expelled' && kind !== 'retired';
+}
+
 const order = Object.keys(tones);
 
 /** Orders sites for a list. Sites in the same state keep their order. */
@@ -293,9 +307,12 @@ function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Fi
     const { sinceMs = peer.sinceMs } = stop;
     return { kind: 'stopped', sinceMs, values: { time: { atMs: sinceMs } } };
   }
-  const departure = has('peer-left') ?? has('peer-expelled');
+  const expulsion = has('peer-expelled');
+  if (expulsion !== undefined) return { kind: 'expelled', sinceMs: expulsion.sinceMs };
+  const departure = has('peer-left');
   if (departure !== undefined || peer.link === 'left') {
-    return { kind: 'left', sinceMs: departure?.sinceMs };
+    const kind = textArgument(departure?.text, 'retired') === 'true' ? 'retired' : 'left';
+    return { kind, sinceMs: departure?.sinceMs };
   }
   const unheard = has('peer-unheard');
   if (unheard !== undefined) return { kind: 'unheard', sinceMs: unheard.sinceMs };

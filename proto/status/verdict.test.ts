@@ -7,6 +7,7 @@ import { judgeStatus } from './verdict.ts';
 const t = createTranslator('en');
 const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
 const silent = (name: string) => peerOf(name, { link: 'silent' });
+const left = (name: string) => peerOf(name, { link: 'left' });
 const codes = Object.keys(healthTable) as HealthCode[];
 
 function said(situation: Situation): string {
@@ -19,7 +20,12 @@ describe('the verdict', () => {
     ['off | No other site is in the pool', {}],
     ['good | In sync with 1 site', { peers: [a] }],
     ['good | In sync with all 3 sites', { peers: [a, b, c] }],
-    ['good | In sync with 2 sites', { peers: [a, b, { ...c, link: 'left' }] }],
+    ['good | In sync with 2 of 3 sites', { peers: [a, b, left('c')] }],
+    ['warn | In sync with 1 of 4 sites', { peers: [a, left('b'), left('c'), left('d')] }],
+    [
+      'good | In sync with both sites',
+      { peers: [a, b, left('c')], conditions: [conditionOf('peer-expelled', 'c')] },
+    ],
     ['good | In sync with both sites', { peers: [a, b] }],
     [
       'bad | orders has had nothing up since 16:47 | service',

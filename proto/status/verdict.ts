@@ -4,7 +4,14 @@
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
 import { oneWayCodes, textArgument, textOf, uncallableCodes } from './health.ts';
 import { outageWords } from './outages.ts';
-import { hasProblem, siteStates, worstFirst, type SiteState, type SiteTone } from './site-state.ts';
+import {
+  hasProblem,
+  isCounted,
+  siteStates,
+  worstFirst,
+  type SiteState,
+  type SiteTone,
+} from './site-state.ts';
 
 /** What a person can do about a condition or a verdict. */
 export interface Action {
@@ -90,7 +97,7 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
     const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
     return about(halt, 'paused', textOf(`health.verdict.${word}`, directionOf(halt)));
   }
-  return sitesVerdict(sites, conditions);
+  return sitesVerdict(sites.filter(isCounted), conditions);
 }
 
 /** Returns what resolves or explains a condition, if the page or the tray has anything for it. */
@@ -182,11 +189,6 @@ export function chooseAction({ code, subject, severity, text }: Condition): Acti
   }
 }
 
-/** Sites that were stopped on purpose are not counted as missing. */
-function expectedSites(sites: readonly SiteState[]): readonly SiteState[] {
-  return sites.filter(({ tone }) => tone !== 'off');
-}
-
 /** What a pause stops. */
 function directionOf(pause: Condition | undefined): { readonly direction: string } {
   return { direction: textArgument(pause?.text, 'direction') ?? 'import' };
@@ -256,12 +258,14 @@ function sitesVerdict(
   sites: readonly SiteState[],
   conditions: readonly Condition[],
 ): StatusVerdict {
-  const expected = expectedSites(sites);
+  // Nobody waits for sites that were stopped on purpose.
+  const expected = sites.filter(({ tone }) => tone !== 'off');
   const good = expected.filter(({ kind }) => kind === 'in-sync');
-  const counts = { good: good.length, total: expected.length };
+  const counts = { good: good.length, total: sites.length };
   const unhealthy = worstFirst(expected.filter(hasProblem));
   const [worst] = unhealthy;
-  if (worst !== undefined) return problemVerdict(worst, unhealthy, counts, conditions);
+  if (worst !== undefined)
+    return problemVerdict(worst, unhealthy, counts, expected.length, conditions);
   const error = conditions.find(({ severity }) => severity === 'error');
   if (error !== undefined) return about(error, 'bad', faultHeadline(error));
   const warnings = conditions.filter(({ severity }) => severity !== 'info');
@@ -276,23 +280,31 @@ function sitesVerdict(
     return { tone: 'busy', headline, detail };
   }
   if (warning !== undefined) {
-    return about(warning, 'warn', textOf('health.verdict.warning', counts));
+    const key = good.length < sites.length ? 'health.sentence.partly' : 'health.verdict.warning';
+    return about(warning, 'warn', textOf(key, counts));
   }
-  const stopped = sites.length - expected.length;
-  const absent = stopped === 0 ? [] : [textOf('health.verdict.stopped-detail', { count: stopped })];
-  if (expected.length === 0) {
-    const headline = textOf(`health.verdict.${stopped === 0 ? 'alone' : 'all-stopped'}`);
-    return {
-      tone: 'off',
-      headline,
-      detail: stopped === 0 ? [textOf('health.verdict.alone-detail')] : absent,
-    };
+  if (good.length < sites.length) return stoppedVerdict(sites, good.length);
+  if (sites.length === 0) {
+    const detail = [textOf('health.verdict.alone-detail')];
+    return { tone: 'off', headline: textOf('health.verdict.alone'), detail };
   }
-  const headline = textOf('health.verdict.in-sync', {
-    count: good.length,
-    all: String(stopped === 0),
-  });
-  return { tone: 'good', headline, detail: stopped === 0 ? inSyncDetail(good) : absent };
+  const headline = textOf('health.verdict.in-sync', { count: good.length });
+  return { tone: 'good', headline, detail: inSyncDetail(good) };
+}
+
+/** A short stop of a site is maintenance. That of most sites is a warning at once, unless they have announced its end. */
+function stoppedVerdict(sites: readonly SiteState[], good: number): StatusVerdict {
+  const total = sites.length;
+  const unannounced = sites.filter(({ kind }) => kind === 'left').length;
+  const calm = good === 0 ? 'off' : 'good';
+  return {
+    tone: unannounced > Math.max(1, total / 2) ? 'warn' : calm,
+    headline:
+      good === 0
+        ? textOf('health.verdict.all-stopped')
+        : textOf('health.sentence.partly', { good, total }),
+    detail: [textOf('health.verdict.stopped-detail', { count: total - good })],
+  };
 }
 
 /** The conditions that explain the state of a site. Others about the same site, such as its clock, do not. */
@@ -337,6 +349,7 @@ function problemVerdict(
   worst: SiteState,
   unhealthy: readonly SiteState[],
   counts: Readonly<Record<'good' | 'total', number>>,
+  running: number,
   conditions: readonly Condition[],
 ): StatusVerdict {
   const { name: site, tone, kind } = worst;
@@ -352,7 +365,11 @@ function problemVerdict(
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
   if (kind === 'stopped') {
     const stops = conditions.filter(({ code }) => code === 'peer-stopped');
-    const texts = stops.slice(0, 2).flatMap(({ text }) => text ?? []);
+    if (stops.length > 2) {
+      const since = textOf('health.sentence.whole', { clauses: stoppedHeadline(stops) });
+      return { tone, headline: textOf('health.sentence.partly', counts), detail: [since] };
+    }
+    const texts = stops.flatMap(({ text }) => text ?? []);
     return { tone, headline: stoppedHeadline(stops), detail: texts, action };
   }
   const silent = unhealthy.filter((one) => one.tone === 'silent');
@@ -360,7 +377,7 @@ function problemVerdict(
     const values = {
       count: silent.length,
       total: counts.total,
-      all: String(silent.length === counts.total),
+      all: String(silent.length === running),
       copies: silent.reduce((sum, { peer }) => sum + (peer?.copies ?? 0), 0),
     };
     const headline = textOf('health.verdict.silent', values);

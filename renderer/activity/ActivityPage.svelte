@@ -1,5 +1,6 @@
 <!-- What happened here: folded into incidents and periods of changes, or entry by entry. -->
 <script lang="ts">
+  import { groupByCause } from '../../proto/status/causes.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -17,7 +18,8 @@
   import Conditions from '../overview/Conditions.svelte';
   import { openConditions } from '../overview/open-incidents.ts';
   import { incidentColumns } from './entries.ts';
-  import { countRecent, isOpen } from './incident-words.ts';
+  import { countRecent, groupIncidents } from './incident-groups.ts';
+  import { isOpen } from './incident-words.ts';
   import IncidentEntry from './IncidentEntry.svelte';
   import LogView from './LogView.svelte';
   import MissingReplicas from './MissingReplicas.svelte';
@@ -44,6 +46,7 @@
       .filter(({ kind }) => view !== 'incidents' || (kind !== 'changes' && kind !== 'configured'))
       .sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.fromMs - a.fromMs),
   );
+  const groups = $derived(groupIncidents(listed));
   const isConnected = $derived(daemonState.connection.state === 'connected');
   /** The same as on the overview. Not every condition has an entry in the history. */
   const open = $derived(
@@ -54,7 +57,9 @@
   const headline = $derived(
     all === undefined || !isConnected
       ? t('ui.page.activity')
-      : t('ui.activity.headline', { count: open.length }),
+      : t('ui.activity.headline', {
+          count: groupByCause(open, daemonState.state?.peers?.peers).length,
+        }),
   );
 
   $effect(() => {
@@ -111,8 +116,8 @@
     {#if listed.length > 0}
       <Card>
         <ol aria-label={t('ui.activity.incidents')}>
-          {#each listed.slice(0, limit) as incident (incident.id)}<li>
-              <IncidentEntry {incident} />
+          {#each groups.slice(0, limit) as group (group[0].id)}<li>
+              <IncidentEntry {group} />
             </li>{/each}
         </ol>
       </Card>
@@ -121,7 +126,7 @@
         {t(view === 'incidents' ? 'ui.activity.no-incidents' : 'ui.empty.activity')}
       </p>
     {/if}
-    {#if listed.length > limit}
+    {#if groups.length > limit}
       <div><Button onclick={() => (limit += step)}>{t('ui.activity.older')}</Button></div>
     {/if}
   {/if}

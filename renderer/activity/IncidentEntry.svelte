@@ -1,7 +1,8 @@
-<!-- One incident; its entries of the log are read when somebody opens it. -->
+<!-- One incident; its entries of the log are read when somebody opens it. A group opens to its incidents. -->
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { Group } from '../../proto/status/causes.ts';
   import { renderSentence, textArgument } from '../../proto/status/health.ts';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
@@ -13,9 +14,11 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import ChangeDetail from './ChangeDetail.svelte';
   import { belongsTo, endOf } from './entries.ts';
+  import IncidentEntry from './IncidentEntry.svelte';
   import IncidentLine from './IncidentLine.svelte';
 
-  const { incident }: { incident: Incident } = $props();
+  const { group }: { group: Group<Incident> } = $props();
+  const incident = $derived(group[0]);
   const { t } = language;
   const { daemon } = getHost();
   /** Entries that are read, and those that are shown. */
@@ -39,16 +42,20 @@
   const until = $derived(new Date(endOf(incident)).toISOString());
 
   $effect(() => {
-    if (isOpen) void log.refresh();
+    if (isOpen && group.length === 1) void log.refresh();
   });
 </script>
 
 <details ontoggle={(event) => (isOpen = event.currentTarget.open)}>
   <summary>
-    <IncidentLine {incident} />
+    <IncidentLine {group} />
     <span class="chevron quiet"><ChevronRight size={14} /></span>
   </summary>
-  {#if isOpen}
+  {#if isOpen && group.length > 1}
+    <div style:padding-inline-start="var(--space-4)">
+      {#each group as one (one.id)}<IncidentEntry group={[one]} />{/each}
+    </div>
+  {:else if isOpen}
     <div class="section">
       {#if incident.kind !== 'configured'}<p>
           {renderSentence(incident.text, t, clock.todayMs)}
@@ -89,7 +96,7 @@
     align-items: center;
     height: var(--row);
   }
-  details[open] .chevron {
+  details[open] > summary .chevron {
     rotate: 90deg;
   }
   .section {

@@ -1,19 +1,19 @@
-<!-- One incident in a line. What is over is grey. -->
+<!-- One incident, or a group of them, in a line. What is over is grey. -->
 <script lang="ts">
   import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { Group } from '../../proto/status/causes.ts';
   import Sign from '../components/Sign.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { isOpen, describeIncident } from './incident-words.ts';
+  import { describeGroup } from './incident-groups.ts';
+  import { isOpen } from './incident-words.ts';
 
-  const { incident }: { incident: Incident } = $props();
-  const { tone, title, detail, when } = $derived(
-    describeIncident(incident, language.t, clock.todayMs),
-  );
+  const { group }: { group: Group<Incident> } = $props();
+  const { tone, title, detail, when } = $derived(describeGroup(group, language.t, clock.todayMs));
 </script>
 
 <span class="line">
-  <span class="sign"><Sign {tone} size={14} muted={!isOpen(incident)} /></span>
+  <span class="sign"><Sign {tone} size={14} muted={!isOpen(group[0])} /></span>
   <span class="medium">{title}</span>
   <span class="detail quiet">{detail}</span>
   <span class="when quiet num">{when}</span>

@@ -6,7 +6,8 @@
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { countRecent, isOpen } from './incident-words.ts';
+  import { countRecent, groupIncidents } from './incident-groups.ts';
+  import { isOpen } from './incident-words.ts';
   import IncidentLine from './IncidentLine.svelte';
 
   interface Props {
@@ -22,7 +23,9 @@
     daemon.incidents({ cluster: '', limit: 1_000, troubles: true }),
   );
   const all = $derived(incidents.value?.incidents);
-  const past = $derived((all ?? []).filter((incident) => !isOpen(incident)).slice(0, limit));
+  const past = $derived(
+    groupIncidents((all ?? []).filter((incident) => !isOpen(incident))).slice(0, limit),
+  );
 
   $effect(() => {
     dependOn(daemonState.pulse);
@@ -43,7 +46,7 @@
 {/if}
 {#if past.length > 0}
   <ol aria-label={t('ui.activity.incidents')}>
-    {#each past as incident (incident.id)}<li><IncidentLine {incident} /></li>{/each}
+    {#each past as group (group[0].id)}<li><IncidentLine {group} /></li>{/each}
   </ol>
 {/if}
 

@@ -11,8 +11,6 @@ import {
 import type { MessageKey, MessageParameters, Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 
-const dayMs = 86_400_000;
-
 const tones = {
   silent: 'silent',
   away: 'off',
@@ -44,11 +42,8 @@ export function isOpen({ toMs, kind, cluster }: Incident): boolean {
   return toMs === undefined && !(kind === 'closed' && cluster !== '');
 }
 
-/** Returns how many problems have ended within a day. */
-export function countRecent(incidents: readonly Incident[], nowMs: number): number {
-  return incidents.filter(
-    (one) => !isOpen(one) && nowMs - one.lastMs < dayMs && tones[one.kind as Kind] !== 'good',
-  ).length;
+export function isTrouble({ kind }: Incident): boolean {
+  return tones[kind as Kind] !== 'good';
 }
 
 export function describeIncident(incident: Incident, t: Translate, nowMs: number): IncidentWords {

@@ -1,7 +1,7 @@
 <!-- The four figures above the topology. Each opens the page with its details. -->
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { SiteState } from '../../proto/status/site-state.ts';
+  import { isCounted, type SiteState } from '../../proto/status/site-state.ts';
   import { countedHere } from '../lib/counted-here.ts';
   import { formatCount, formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -27,9 +27,10 @@
   const list = (parts: readonly string[]): string => parts.join(t('ui.overview.comma'));
 
   const sitesNote = $derived.by(() => {
-    const others = list(countsByTone(sites).map((one) => t('ui.overview.tone-count', one)));
+    const counted = sites.filter(isCounted);
+    const others = list(countsByTone(counted).map((one) => t('ui.overview.tone-count', one)));
     const relayed = sites.filter(({ relay }) => relay !== undefined).length;
-    const total = sites.length;
+    const total = counted.length;
     return others === ''
       ? t('ui.overview.of-sites', { total, relayed })
       : t('ui.overview.of-sites-with', { total, others });

@@ -3,6 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { groupByCause } from '../../proto/status/causes.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
   import { judgeStatus } from '../../proto/status/verdict.ts';
@@ -39,6 +40,7 @@
     keeping(() => (pool === undefined || isOutdated ? undefined : judgeStatus(pool, sites))),
   );
   const conditions = $derived(pool === undefined ? [] : openConditions(pool));
+  const openCount = $derived(groupByCause(conditions, pool?.peers?.peers).length);
   const hasOpen = $derived(!isOutdated && conditions.length > 0);
   let isInviting = $state(false);
   let pastCount = $state<number | undefined>();
@@ -76,7 +78,7 @@
       <span class="quiet">
         {isOutdated
           ? t('ui.overview.unknown')
-          : t('ui.overview.incident-counts', { open: conditions.length, past: pastCount ?? 0 })}
+          : t('ui.overview.incident-counts', { open: openCount, past: pastCount ?? 0 })}
       </span>
       <a class="small end" href={formatRoute({ page: 'activity', query: {} })}>
         {t('ui.overview.all-events')}

@@ -1,12 +1,13 @@
 // Turns conditions into the rows of open incidents.
 
 import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { groupByCause, type Group } from '../../proto/status/causes.ts';
 import { outageCodes, textOf } from '../../proto/status/health.ts';
 import type { SiteState } from '../../proto/status/site-state.ts';
 import { chooseAction, type Action } from '../../proto/status/verdict.ts';
 import type { Tone } from '../components/tone.ts';
 
-interface OpenIncident {
+export interface OpenIncident {
   readonly condition: Condition;
   readonly tone: Tone;
   readonly word: Text;
@@ -30,6 +31,7 @@ const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
   'peer-away': ['off', 'away'],
   'peer-stopped': ['warn', 'stopped'],
   'peer-left': ['off', 'left'],
+  'peer-expelled': ['off', 'expelled'],
 };
 
 /** These describe how a site is meant to run. They are no incidents. */
@@ -44,7 +46,7 @@ export function openConditions({ summary }: State): readonly Condition[] {
 export function openIncidents(
   conditions: readonly Condition[],
   peers: readonly Pick<Peer, 'cluster'>[],
-): readonly OpenIncident[] {
+): readonly Group<OpenIncident>[] {
   const names = new Set(peers.map(({ cluster }) => cluster));
   const rank = ({ code, severity }: Condition): number =>
     [
@@ -54,13 +56,17 @@ export function openIncidents(
       outageCodes.includes(code),
       true,
     ].indexOf(true);
-  return conditions
+  const rowOf = (condition: Condition): OpenIncident => {
+    const site = names.has(condition.subject) ? condition.subject : '';
+    return { condition, site, action: chooseAction(condition), ...lookOf(condition) };
+  };
+  const sorted = conditions
     .filter(({ text }) => text !== undefined)
-    .sort((a, b) => rank(a) - rank(b))
-    .map((condition) => {
-      const site = names.has(condition.subject) ? condition.subject : '';
-      return { condition, site, action: chooseAction(condition), ...lookOf(condition) };
-    });
+    .sort((a, b) => rank(a) - rank(b));
+  return groupByCause(sorted, peers).map(([first, ...others]) => [
+    rowOf(first),
+    ...others.map(rowOf),
+  ]);
 }
 
 function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'word'> {

@@ -167,16 +167,19 @@ function departure(peer: PeerStatus): Condition {
   return condition('peer-left', {
     subject: peer.cluster,
     sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
-    values: countdown(peer),
+    values: { ...countdown(peer), ...(isRetired(peer) && { retired: 'true' }) },
   });
+}
+
+/** A move ends one of its two sites for good. */
+export function isRetired({ move, cluster }: PeerStatus): boolean {
+  return move?.retired === cluster;
 }
 
 /** Replaces the note that a site was stopped by a warning, once that has lasted. */
 export function withLongStop(found: Condition, peer: PeerStatus, nowMs: number): Condition {
   const { code, subject, sinceMs = nowMs } = found;
-  // A move ends one of its two sites for good.
-  const isRetired = peer.move?.retired === subject;
-  if (code !== 'peer-left' || nowMs - sinceMs < longStopMs || isRetired) return found;
+  if (code !== 'peer-left' || nowMs - sinceMs < longStopMs || isRetired(peer)) return found;
   const values = { ...countdown(peer), time: { atMs: sinceMs } };
   return condition('peer-stopped', { subject, sinceMs, values });
 }

@@ -14,7 +14,7 @@ import {
   type Overall,
 } from '../../../proto/status/health.ts';
 import type { Condition } from './condition.ts';
-import { hasLeft, isStale } from './peer-conditions.ts';
+import { hasLeft, isRetired, isStale } from './peer-conditions.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
 const clauseLimit = 2;
@@ -131,18 +131,24 @@ function main(
   const good = conditions.some(stopsWriting)
     ? 0
     : present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
+  const hasEnded = (peer: PeerStatus): boolean =>
+    isRetired(peer) ||
+    conditions.some(({ code, subject }) => code === 'peer-expelled' && subject === peer.cluster);
+  const total = sync.peers.filter((peer) => isPresent(peer) || !hasEnded(peer)).length;
   switch (overall) {
     case 'in-sync':
-      return textOf('health.sentence.in-sync', { count: good });
+      return total === present.length
+        ? textOf('health.sentence.in-sync', { count: good })
+        : textOf('health.sentence.partly', { good, total });
     case 'degraded':
     case 'holding':
       return present.length === 0
         ? textOf('health.sentence.no-clusters')
-        : textOf('health.sentence.partly', { good, total: present.length });
+        : textOf('health.sentence.partly', { good, total });
     case 'catching-up':
       return textOf('health.sentence.catching-up', {
         good,
-        total: present.length,
+        total,
         count: sync.queue.waiting + sync.queue.inFlight,
         known: sync.queue.etaMs === undefined ? 'no' : 'yes',
         eta: sync.queue.etaMs === undefined ? '' : { durationMs: sync.queue.etaMs },
@@ -150,7 +156,7 @@ function main(
     case 'paused':
       if (sync.withdrawn === true) return textOf('health.sentence.withdrawn');
       if (!sync.pausedAll) {
-        return textOf('health.sentence.partly', { good, total: present.length });
+        return textOf('health.sentence.partly', { good, total });
       }
       return textOf('health.sentence.paused', {
         direction: sync.exportPaused === true ? 'both' : 'import',
