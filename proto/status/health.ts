@@ -236,6 +236,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.text.peer-paused': { direction: 'import' },
   'health.text.paused-there': { direction: 'import' },
   'health.clause.paused-there': { direction: 'import' },
+  'incident.away': { ended: 'false' },
   'incident.paused': { direction: 'import' },
   'incident.changes': { rewritten: 0, replaced: 0 },
   'incident.restart': { node: 'none' },

@@ -3,7 +3,13 @@
 import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
 import { groupMany, nameSites, type Group } from '../../proto/status/causes.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { describeIncident, isOpen, isTrouble, type IncidentWords } from './incident-words.ts';
+import {
+  describeIncident,
+  isOfEndedSite,
+  isOpen,
+  isTrouble,
+  type IncidentWords,
+} from './incident-words.ts';
 
 const dayMs = 86_400_000;
 /** The longest gap between the beginnings of two incidents of one group. */
@@ -14,6 +20,7 @@ const leaderGapMs = 5 * 60_000;
 export function groupIncidents(incidents: readonly Incident[]): readonly Group<Incident>[] {
   const candidates = incidents
     .filter((one) => one.kind === 'leader' || (one.cluster !== '' && isTrouble(one)))
+    .filter((one) => !isOfEndedSite(one))
     .sort((a, b) => a.fromMs - b.fromMs);
   const runs = new Map<Incident, Incident[]>();
   for (const same of Map.groupBy(candidates, (one) => `${one.kind} ${isOpen(one)}`).values()) {

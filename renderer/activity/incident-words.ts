@@ -6,6 +6,7 @@ import {
   laterParameters,
   parametersOf,
   renderSentence,
+  textArgument,
   timeOfDay,
 } from '../../proto/status/health.ts';
 import type { MessageKey, MessageParameters, Translate } from '../../proto/text/translate.ts';
@@ -40,6 +41,11 @@ export interface IncidentWords {
 /** A site that was retired may never return, and needs nobody's attention. */
 export function isOpen({ toMs, kind, cluster }: Incident): boolean {
   return toMs === undefined && !(kind === 'closed' && cluster !== '');
+}
+
+/** Whether its site was expelled or renamed, and not stopped. */
+export function isOfEndedSite({ text: [head] }: Incident): boolean {
+  return textArgument(head, 'ended') === 'true';
 }
 
 export function isTrouble({ kind }: Incident): boolean {

@@ -75,9 +75,11 @@ it('calls a daemon slow while it waits, reloads nothing meanwhile, and shows the
   const rules = () => new Promise((resolve) => setTimeout(resolve, 12_000, 'late'));
   const daemon = slowness.watch({ rules } as unknown as DaemonClient);
   const list = new Resource(() => daemon.rules({}));
+  await vi.advanceTimersByTimeAsync(5_000);
+  const { pulse } = daemonState;
   const after = async (ms: number) => {
     await vi.advanceTimersByTimeAsync(ms);
-    return [slowness.isSlow, daemonState.pulse, list.value];
+    return [slowness.isSlow, daemonState.pulse - pulse, list.value];
   };
   void list.refresh();
   expect(await after(2_000)).toEqual([false, 0, undefined]);

@@ -128,3 +128,26 @@ it('offers an invitation in the empty place, and a pause that says what it stops
   await page.getByRole('button', { name: 'Resume' }).first().click();
   await headlineOf(page).toBe('In sync with all 5 sites');
 });
+
+it('shows one cause at three sites as one incident, which opens to the button of each', async ({
+  open,
+}) => {
+  const { page } = await open('sites-5', 'overview');
+  await headlineOf(page).toBe('In sync with all 5 sites');
+  for (const cluster of ['shanghai', 'guangzhou', 'frankfurt']) {
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ cluster }),
+    };
+    expect(
+      await page.evaluate(async (init) => (await fetch('api/pause', init)).status, request),
+    ).toBe(200);
+  }
+  const incidents = page.getByRole('region', { name: 'Incidents' });
+  await incidents.getByText('3 sites', { exact: true }).waitFor();
+  expect(await incidents.getByRole('listitem').count()).toBe(1);
+  await incidents.getByRole('button', { name: 'Show each' }).click();
+  await incidents.getByRole('button', { name: 'Resume frankfurt' }).click();
+  await headlineOf(page).toBe('In sync with 3 of 5 sites');
+});

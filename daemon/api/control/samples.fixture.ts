@@ -15,7 +15,7 @@ export const lag = {
   p50ErrorMs: 4,
   p99ErrorMs: 20,
   worstErrorMs: 30,
-  lastSampleMs: startedMs,
+  lastSampleMs: Date.now(),
 };
 
 /** Returns a peer in sync that was just heard. */

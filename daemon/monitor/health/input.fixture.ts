@@ -11,7 +11,8 @@ export const chinese = createTranslator('zh-CN');
 export const nowMs = Date.UTC(2026, 4, 6, 7, 8, 9);
 
 export function peer(more: Partial<PeerStatus> = {}): PeerStatus {
-  return peerStatus({ lastHeardMs: nowMs - 500, sinceMs: nowMs - 60_000, ...more });
+  const lag = { ...peerStatus().lag, lastSampleMs: nowMs };
+  return peerStatus({ lag, lastHeardMs: nowMs - 500, sinceMs: nowMs - 60_000, ...more });
 }
 
 export function input(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthInput {

@@ -127,7 +127,7 @@ export class DecisionLog {
     } else if (streamState !== 'connecting' && !isAbsent && lastHeardMs !== undefined) {
       const time = { durationMs: Math.max(0, Math.round(silentForMs)) };
       if (streamState === 'silent') this.#note('silent', cluster, because('silent-for', { time }));
-      else this.#note('left', cluster, because('said-goodbye'));
+      else this.#note('left', cluster, because(peer.hasEnded ? 'site-ended' : 'said-goodbye'));
     }
   }
 

@@ -48,8 +48,11 @@ function describeHead(incident: Incident): Text {
   };
   const whose = { cluster, scope: cluster === '' ? 'all' : 'one' };
   switch (kind) {
+    case 'away': {
+      const ended = reason.key === 'reason.site-ended' && { ended: 'true' };
+      return textOf('incident.away', { ...span, ...whose, times, by, ...ended });
+    }
     case 'silent':
-    case 'away':
     case 'closed':
       return textOf(`incident.${kind}`, { ...span, ...whose, times, by });
     case 'paused': {
