@@ -10,6 +10,8 @@ beforeEach(() => {
   vi.stubGlobal('document', Object.assign(document, { visibilityState: 'visible' }));
 });
 afterEach(() => {
+  // The state is shared, and would wait forever for a pulse of this test.
+  vi.runOnlyPendingTimers();
   vi.unstubAllGlobals();
   vi.useRealTimers();
 });
@@ -75,7 +77,6 @@ it('calls a daemon slow while it waits, reloads nothing meanwhile, and shows the
   const rules = () => new Promise((resolve) => setTimeout(resolve, 12_000, 'late'));
   const daemon = slowness.watch({ rules } as unknown as DaemonClient);
   const list = new Resource(() => daemon.rules({}));
-  await vi.advanceTimersByTimeAsync(5_000);
   const { pulse } = daemonState;
   const after = async (ms: number) => {
     await vi.advanceTimersByTimeAsync(ms);
