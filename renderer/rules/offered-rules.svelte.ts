@@ -3,7 +3,7 @@
 
 import { untrack } from 'svelte';
 import { readRules } from '../../proto/rules/rules-text.ts';
-import { textArgument } from '../../proto/status/health.ts';
+import { parametersOf } from '../../proto/status/health.ts';
 import { chooseAction } from '../../proto/status/verdict.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
@@ -20,13 +20,14 @@ export function draftOfferedRules(isReady: () => boolean): void {
       conditions.find((one) => one.subject === subject && chooseAction(one)?.do === 'add-rule') ??
       {};
     untrack(() => {
-      const offered = readRules(`import: [${textArgument(remedy, 'rule') ?? ''}]`)?.import ?? [];
+      const { rule = '', position } = parametersOf(remedy?.arguments ?? [], String, 0);
+      const offered = readRules(`import: [${String(rule)}]`)?.import ?? [];
       const rules =
         router.get('as') === 'exclude'
           ? offered.map(({ match }) => ({ match, action: 'exclude' }))
           : offered;
       router.refine({ offer: '', as: '' });
-      insert(rules, Number(textArgument(remedy, 'position')));
+      insert(rules, Number(position));
     });
   });
 }
