@@ -1,7 +1,12 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
 import { renderText } from '../../proto/status/health.ts';
-import { hasProblem, worstFirst, type SiteState } from '../../proto/status/site-state.ts';
+import {
+  hasProblem,
+  isCounted,
+  worstFirst,
+  type SiteState,
+} from '../../proto/status/site-state.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { countedHere } from '../lib/counted-here.ts';
 import { registryLabel } from '../lib/labels.ts';
@@ -15,7 +20,7 @@ export function registryText(kind = '', version = ''): string {
 }
 
 export function headlineOf(sites: readonly SiteState[]): string {
-  const count = sites.length;
+  const count = sites.filter(isCounted).length;
   const unhealthy = sites.filter(hasProblem).length;
   const synced = sites.filter(({ kind }) => kind === 'in-sync').length;
   if (count === 0) return t('ui.sites.alone');
