@@ -3,8 +3,8 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
 import { benchRegistryKind, chosenParts, type BenchContext, type Figure } from '../bench.ts';
+import { release } from '../release.ts';
 import type { Order } from './step-process.ts';
 import { steps, type StepEntry } from './steps.ts';
 
@@ -32,7 +32,7 @@ export async function runHeadline(context: BenchContext): Promise<object> {
         return;
       }
       // Built here, because steps that run together would build it at the same time.
-      if (step.needsRelease === true) releasedProgram(withClosedPools);
+      if (step.needsRelease === true) release.program();
       measured.set(name, await inProcess(name, step.limitSeconds * 1000, context, onWaiting));
       say(`${name} took ${Math.round((performance.now() - startMs) / 1000)} s`);
     } catch (error) {

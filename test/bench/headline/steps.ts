@@ -15,7 +15,7 @@ export interface StepEntry {
    * idle daemons (`together`). The others follow one by one (`alone`).
    */
   readonly runs: 'first' | 'together' | 'alone';
-  /** The step compares with the release 7c3f1171. */
+  /** The step compares with the last release. */
   readonly needsRelease?: boolean;
   /** Returns why the step cannot run here, or `undefined`. */
   readonly unavailable?: () => string | undefined;

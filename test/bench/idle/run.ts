@@ -1,13 +1,13 @@
-// Benchmark: a daemon with nothing to do beside 500 services, alone and with a peer. The release 7c3f1171 and a bare
+// Benchmark: a daemon with nothing to do beside 500 services, alone and with a peer. The last release and a bare
 // Node process run at the same time.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startLoad } from '../../../daemon/lab/load.ts';
 import { startRegistry } from '../../support/registry.ts';
-import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
 import { benchRegistryKind, type BenchContext, type Figure, type Step } from '../bench.ts';
 import { isImported, program, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad, type ProcessLoad } from '../process-load.ts';
+import { release } from '../release.ts';
 import { round } from '../statistics.ts';
 import { startBareNode } from './bare.ts';
 import { countCalls } from './call-counter.ts';
@@ -28,7 +28,7 @@ export async function runIdleBench(context: BenchContext): Promise<object> {
 const idleStep: Step = async (context) => {
   const { quick, signal, say } = context;
   const { services, settleMs, seconds } = quick ? sizes.quick : sizes.full;
-  const released = releasedProgram(withClosedPools);
+  const released = release.program();
   await using stack = new AsyncDisposableStack();
   const bareNode = stack.use(await startBareNode());
   const starts = [
@@ -51,7 +51,7 @@ const idleStep: Step = async (context) => {
     name,
     unit,
     measured: of(ours),
-    limit: { of: '7c3f1171', value: of(old) },
+    limit: { of: release.name, value: of(old) },
   });
   const besideBare = (name: string, unit: string, of: (load: ProcessLoad) => number): Figure => ({
     name,
@@ -129,7 +129,7 @@ async function startVersion(
   const peer = await start('shanghai', await registryWith(0), [withPeer.daemon.gossip]);
   await alone.until(({ figures }) => figures?.nativeInstances === instances, readLimitMs, 500);
   await peer.until(({ peers }) => isImported(peers?.peers[0], instances), readLimitMs, 500);
-  context.say(`${version === program ? 'this version' : '7c3f1171'} has copied everything`);
+  context.say(`${version === program ? 'this version' : release.name} has copied everything`);
 
   return async (seconds) => {
     const callsBefore = counter.calls();

@@ -10,11 +10,13 @@ export function startSite(
   cluster: string,
   { daemon }: Registry,
   join?: string,
+  program?: string,
 ): Promise<MeasuredDaemon> {
   return startMeasuredDaemon(context, {
     ...daemon,
     cluster,
     env: { SYNCER_REACH_TRY: 'off' },
     ...(join !== undefined && { join: [join] }),
+    ...(program !== undefined && { program }),
   });
 }

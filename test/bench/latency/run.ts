@@ -1,11 +1,10 @@
 // Benchmark: the time from a change in one registry until the other one shows it, through two daemons. The limits are
-// the registry's own find for the same changes, and then the release 7c3f1171 or a bare poller between the same registries.
+// the registry's own find for the same changes, and then the last release or a bare poller between the same registries.
 
 import { LoadClient } from '../../../daemon/lab/load-client.ts';
 import { makeService } from '../../../daemon/lab/load-content.ts';
 import { startLoad } from '../../../daemon/lab/load.ts';
 import { registryUnavailable, startRegistry } from '../../support/registry.ts';
-import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
 import { serviceCenter2Binary, serviceCenter2Missing } from '../../support/servicecenter.ts';
 import {
   benchRegistryKind,
@@ -15,6 +14,7 @@ import {
   type Step,
 } from '../bench.ts';
 import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
+import { release } from '../release.ts';
 import { startServer } from '../registry-load/servers.ts';
 import type { Distribution } from '../statistics.ts';
 import { startBarePoller } from './bare-poller.ts';
@@ -59,10 +59,10 @@ const numbers = (from: number, count: number): number[] =>
 export const latencyStep: Step = async (context) => {
   const count = context.quick ? 24 : 54;
   const { here, there } = await among500(count, startPlain, context);
-  const released = await among500(count, startPlain, context, releasedProgram(withClosedPools));
+  const released = await among500(count, startPlain, context, release.program());
   const name = 'delay, 500 services';
   return [
-    ...figures(name, there, '7c3f1171', released.there, { p50: 38, p99: 89 }),
+    ...figures(name, there, release.name, released.there, { p50: 38, p99: 89 }),
     ...figures(name, there, 'the registry itself', here),
   ];
 };
@@ -92,9 +92,9 @@ const manyServicesStep: Step = async (context) => {
   // The samples are spread over all finds of a poll.
   const spread = (first: number): number[] =>
     numbers(0, 102).map((index) => first + ((index * 7) % 102) * Math.floor(sites.services / 102));
-  const { there } = await withDaemons(sites, context, undefined, () =>
-    sites.measure(['register'], spread(0)),
-  );
+  const measure = (at: Sites, program?: string) =>
+    withDaemons(at, context, program, () => at.measure(['register'], spread(0)));
+  const { there } = await measure(sites);
   context.say('the bare poller');
   const client = stack.adopt(clientOf(sites.there), (each) => each.close());
   const all = numbers(0, sites.services).map(
@@ -106,8 +106,15 @@ const manyServicesStep: Step = async (context) => {
   }
   stack.use(await startBarePoller(sites.here.url, client, all, serviceIds));
   const bare = await sites.measure(['register'], spread(1));
+  await stack.disposeAsync();
+  await using ofRelease = new AsyncDisposableStack();
+  const fresh = await startSites(sites.services, startPlain, ofRelease, context);
+  const released = await measure(fresh, release.program());
   const name = `new instance, ${sites.services.toLocaleString('en')} services`;
-  return figures(name, there, 'bare poller', bare.there, { p50: 140, p99: 400 });
+  return [
+    ...figures(name, there, 'bare poller', bare.there, { p50: 140, p99: 400 }),
+    ...figures(name, there, release.name, released.there),
+  ];
 };
 
 /** Measures the whole life of `count` instances. */

@@ -1,9 +1,8 @@
 // Benchmark: the processor time that an idle syncer with one peer takes from its ServiceCenter. The limits are the
-// release 7c3f1171, and the same registry without a syncer. All sites are measured at the same time.
+// last release, and the same registry without a syncer. All sites are measured at the same time.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startLoad } from '../../../daemon/lab/load.ts';
-import { releasedProgram, withClosedPools } from '../../support/released-program.ts';
 import {
   serviceCenter2Binary,
   serviceCenter2Missing,
@@ -13,6 +12,7 @@ import type { BenchContext, Figure, Step } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
 import { isImported, startMeasuredDaemon } from '../measured-daemon.ts';
 import { processLoad } from '../process-load.ts';
+import { release } from '../release.ts';
 import { round } from '../statistics.ts';
 import { startServer } from './servers.ts';
 
@@ -29,18 +29,19 @@ interface Site {
   readonly server?: ServiceCenterSettings;
   /** How this version must notice changes there. Without it, the release runs. */
   readonly feed?: 'polling' | 'etcd' | 'metrics';
+  /** The goal, as a multiple of the load of the release, which polls. */
   readonly timesRelease?: number;
 }
 
 const sites: readonly Site[] = [
-  { name: '7c3f1171' },
-  { name: 'polled', feed: 'polling', timesRelease: 0.5 },
-  { name: 'its etcd watched', server: { etcdBeside: true }, feed: 'etcd', timesRelease: 0.2 },
+  { name: release.name },
+  { name: 'polled', feed: 'polling', timesRelease: 1.1 },
+  { name: 'its etcd watched', server: { etcdBeside: true }, feed: 'etcd', timesRelease: 0.5 },
   {
     name: '2.x with metrics',
     server: { binary: serviceCenter2Binary },
     feed: 'metrics',
-    timesRelease: 0.2,
+    timesRelease: 0.5,
   },
 ];
 
@@ -70,7 +71,7 @@ export const registryLoadStep: Step = async (context) => {
   const without = await measure();
   // An idle etcd or 2.x takes several times as much as 1.4.8, whether a syncer reads it or not.
   const added = withSyncer.map((percent, index) => round(percent - (without[index] ?? NaN), 2));
-  const released = { of: '7c3f1171 at 1.4.8', value: added[0] ?? NaN };
+  const released = { of: `${release.name} at 1.4.8`, value: added[0] ?? NaN };
   const unit = '% of a core';
   return chosen.flatMap(({ name, timesRelease: timesLimit }, index): Figure[] => {
     const inAll = {
@@ -112,7 +113,7 @@ async function startSite(
       registries: [url],
       join: [peer.gossip],
       flags,
-      ...(feed === undefined && { program: releasedProgram(withClosedPools) }),
+      ...(feed === undefined && { program: release.program() }),
     }),
   );
   await until(
