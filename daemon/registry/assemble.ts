@@ -17,6 +17,7 @@ import { ToolFilter, type Tools, type ToolSettings } from './informer/tool-filte
 import type { Sink, Traits } from './writer/sink.ts';
 import { createWriter, type WriterCache, type WriterContext } from './writer/writer.ts';
 
+export { maxWaitMs } from './informer/schedule-types.ts';
 export { hashOf } from './informer/cache.ts';
 export { RecentWrites } from './informer/recent-writes.ts';
 export { snapshotEntries, versionOf, type Snapshot } from './informer/snapshot-feed.ts';

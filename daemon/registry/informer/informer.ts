@@ -18,6 +18,7 @@ import { badAnswer } from '../result.ts';
 import { Cache } from './cache.ts';
 import type { Confirmation } from './removals.ts';
 import { ReplicationLag } from './replication-lag.ts';
+import { maxWaitMs } from './schedule-types.ts';
 import { createSchedule, type ReadResult, type Schedule } from './schedule.ts';
 import type {
   Group,
@@ -336,19 +337,32 @@ export class Informer<Data = undefined> {
     const group = this.#groupOf({ domain, project, serviceId: copy.serviceId }, key);
     const { tracker } = this.#store.partitionOf(key);
     this.#store.writes.put(group, instanceKey(copy));
-    if (tracker.cache.find(copy) === undefined) this.#schedule.countCopy(1);
     if (this.#traits.judgesCopies === true) {
       tracker.expect(key, copy, group, this.#clock.monotonicMs());
     }
-    if (!isCanary(copy)) this.#readAfterWrite(group, tracker.cache);
+    if (!isCanary(copy)) this.#readAfterWrite(group);
   }
 
-  #readAfterWrite(group: Group, cache: Cache<Data>): void {
-    const { judgesCopies = false, readsAfterWrite = false } = this.#traits;
-    if (judgesCopies) this.#schedule.wrote(group, () => cache.hasNatives(group));
-    if (!readsAfterWrite) this.#schedule.forbidProbe();
-    else if (cache.sizeOf(group) === 0) this.#schedule.hintImported(group);
-    else this.#schedule.hint(group);
+  #readAfterWrite(group: Group): void {
+    this.#schedule.countWrite();
+    if (this.#traits.readsAfterWrite === true) return this.#hint(group);
+    this.#schedule.forbidProbe();
+    // Polls that go group by group leave it out while it waits.
+    const isPerGroup = this.source.database?.pacing !== undefined;
+    if (isPerGroup && this.#isBeingImported(group)) this.#hint(group);
+  }
+
+  #hint(group: Group, withinMs = 0): void {
+    this.#schedule.hint(group, this.#isBeingImported(group) ? maxWaitMs : withinMs);
+  }
+
+  /** Whether an import is writing to this group, and no application is known there. Its hints are then mostly our own. */
+  #isBeingImported(group: Group): boolean {
+    const store = this.#store;
+    if (!this.#schedule.isImporting || !store.writes.hasUnread(group)) return false;
+    // The search for natives is too slow to repeat for each copy of a large group.
+    if (this.#schedule.isDeferred(group)) return true;
+    return !store.partitions().some(({ tracker }) => tracker.cache.hasNatives(group));
   }
 
   #deleted(ref: InstanceRef | ServiceRef): void {
@@ -357,10 +371,9 @@ export class Informer<Data = undefined> {
     if ('instanceId' in ref) {
       const group = this.#groupOf(ref);
       writes.deleted(group, instanceKey(ref));
-      this.#schedule.countCopy(-1);
       const record = tracker.cache.find(ref);
       const isOfCanary = record !== undefined && tracker.cache.isCanary(record);
-      if (!isOfCanary) this.#readAfterWrite(group, tracker.cache);
+      if (!isOfCanary) this.#readAfterWrite(group);
     } else writes.deleted(undefined, ref.serviceId);
     tracker.explainByDeletion(ref);
   }
@@ -405,7 +418,7 @@ export class Informer<Data = undefined> {
         logger.debug({ detail }, 'a connection to the registry was interrupted');
         this.#interrupt();
       },
-      hint: (group) => (group === undefined ? this.#schedule.wake() : this.#schedule.hint(group)),
+      hint: (group, withinMs) => (group === undefined ? this.wake() : this.#hint(group, withinMs)),
       notified: (unwatchedMs) => this.#store.reporter.times.notified(unwatchedMs),
       requestAll: () => this.#schedule.requestAll(),
       wrote: (key, copy) => this.#wrote(key, copy),

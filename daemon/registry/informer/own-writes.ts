@@ -56,6 +56,10 @@ export class OwnWrites {
     return this.#unread.get(group, key)?.value === true;
   }
 
+  hasUnread(group: Group): boolean {
+    return this.#unread.inGroup(group).size > 0;
+  }
+
   hasUnreadPut(group: Group, beforeMs: number): boolean {
     for (const { value, atMs } of this.#unread.inGroup(group).values()) {
       if (value === true) return atMs < beforeMs;

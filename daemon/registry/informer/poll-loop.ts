@@ -10,6 +10,7 @@ import type { ReadLoad } from '../driver.ts';
 import { Budget } from '../../support/budget.ts';
 import { Cost } from './cost.ts';
 import { ReadAccount } from './read-account.ts';
+import { maxWaitMs } from './schedule-types.ts';
 
 /** Polls may take a tenth of the time. */
 const intervalFactor = 10;
@@ -106,10 +107,7 @@ export function createRoundLoop(options: RoundLoopOptions): RoundLoop {
   let soonerMs: number | undefined;
 
   const wakeDelayMs = (): number => {
-    const pauseMs = Math.min(
-      wakeFactor * cost.ms,
-      Math.max(maxIntervalMs, firstWakeFactor * cost.ms),
-    );
+    const pauseMs = Math.min(wakeFactor * cost.ms, Math.max(maxWaitMs, firstWakeFactor * cost.ms));
     return Math.max(wakes.waitMs(now()), startedAtMs + pauseMs - now());
   };
 

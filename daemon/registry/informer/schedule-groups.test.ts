@@ -111,10 +111,10 @@ describe('a source that polls group by group', () => {
     expect(hotMs).toBe(Infinity);
   });
 
-  it('throttles groups with much content until the budget has recovered, for five seconds at most', async () => {
+  it('throttles groups with much content until the budget has recovered, for three seconds at most', async () => {
     for (const [size, forAboutMs] of [
       [9_000, 2_000],
-      [1_000_000, 5_000],
+      [1_000_000, 3_000],
     ] as const) {
       const { clock, schedule, reads } = startSite({ groups: 500 });
       schedule.observe('large', { size, changes: 1, ownWrites: 1 });
@@ -125,30 +125,14 @@ describe('a source that polls group by group', () => {
     }
   });
 
-  it('leaves out a group while we fill it, but reads it every five seconds, and always if it has natives', async () => {
-    const { clock, schedule, reads } = startSite({ groups: 500 });
-    const writing = every(clock, 50, () => {
-      schedule.wrote('copies', () => false);
-      schedule.wrote('mixed', () => true);
-      if (reads.at(-1)?.read.throttled.has('copies') !== false) return;
-      schedule.observe('copies', { size: 1, changes: 1, ownWrites: 1 });
-    });
-    await clock.advanceAsync(8_000);
-    writing.cancel();
-    await clock.advanceAsync(3_000);
-    const seconds = reads
-      .filter(({ read }) => read.scope === 'changes' && !read.throttled.has('copies'))
-      .map(({ atMs }) => Math.floor(atMs / 1_000));
-    expect([...new Set(seconds)].slice(0, 3)).toEqual([0, 5, 9]);
-    expect(reads.some(({ read }) => read.throttled.has('mixed'))).toBe(false);
-  });
-
-  it('leaves out a group from its first write if we write into many, until a pause', async () => {
-    const { clock, schedule, reads } = startSite({ groups: 500 });
-    for (let index = 0; index < 34; index += 1) schedule.wrote(`g${index}`, () => index === 33);
+  it('leaves a deferred group out of polls until the queue has read it', async () => {
+    const { clock, schedule, reads, timesOf } = startSite({ groups: 500 });
+    await clock.advanceAsync(100);
+    schedule.hint('copies', Infinity);
+    await clock.advanceAsync(2_900);
+    expect([...(reads.at(-1)?.read.throttled ?? [])]).toEqual(['copies']);
     await clock.advanceAsync(1_000);
-    expect([...(reads.at(-1)?.read.throttled ?? [])]).toEqual(['g32']);
-    await clock.advanceAsync(1_000);
+    expect(timesOf('copies')).toHaveLength(1);
     expect(reads.at(-1)?.read.throttled.size).toBe(0);
   });
 

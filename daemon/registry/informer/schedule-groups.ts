@@ -2,7 +2,7 @@
 // how much of the server's time the polls get. The figures were measured at a ServiceCenter (servicecenter.md §11).
 
 import { Budget } from '../../support/budget.ts';
-import type { Group, PerGroupPacing } from './schedule-types.ts';
+import { maxWaitMs, type Group, type PerGroupPacing } from './schedule-types.ts';
 
 /** All reads together may take this part of the server's time, on average. */
 const totalShare = 0.1;
@@ -26,13 +26,6 @@ const contentShare = 0.05;
 const contentCapacityMs = 80;
 /** A small group that others have changed is charged less, so that the budget delays 2,000 restarting instances little. */
 const smallGroup = { maxSize: 50, weight: 0.5 };
-const maxThrottleMs = 5_000;
-/**
- * While we write copy after copy into a group, each poll would read all of them again. So from the `writes`-th in a
- * row, or from the first if we write into many `groups`, a group without natives is left out until `pauseMs` after the
- * last one, but for at most `maxMs`.
- */
-const filling = { writes: 5, groups: 32, pauseMs: 1_500, maxMs: maxThrottleMs };
 
 /** After a change by an application, changes of other groups are likely for this long. */
 const burstMs = 10_000;
@@ -51,14 +44,6 @@ export interface GroupObservation {
   readonly ownWrites: number;
 }
 
-interface Run {
-  /** When it began, or when the group was last read. */
-  sinceMs: number;
-  lastMs: number;
-  writes: number;
-  isLeftOut: boolean;
-}
-
 export class GroupSchedule {
   readonly #pollMinMs: number;
   readonly #content = new Budget(contentShare, contentCapacityMs);
@@ -68,8 +53,6 @@ export class GroupSchedule {
   readonly #hot = new Map<Group, number>();
   /** The small groups that were charged since content has used up its budget. */
   readonly #charged = new Set<Group>();
-  /** Our latest run of writes in each group. */
-  readonly #runs = new Map<Group, Run>();
   /**
    * Whether the last poll had to leave out changed groups. The next budget is then for a poll: in a storm, the hottest
    * groups would use it up again and again.
@@ -91,8 +74,6 @@ export class GroupSchedule {
     const isAwaited = seen.changes > seen.ownWrites;
     if (isAwaited && seen.size <= smallGroup.maxSize) this.#chargeSmall(group, costMs, nowMs);
     else this.#content.spend(costMs, nowMs);
-    const run = this.#runs.get(group);
-    if (run !== undefined) run.sinceMs = nowMs;
     if (seen.changes > 0) touch(this.#changed, group, nowMs);
     if (isAwaited) touch(this.#hot, group, nowMs);
   }
@@ -101,31 +82,11 @@ export class GroupSchedule {
     this.#nativeChangedAtMs = nowMs;
   }
 
-  /** We have written or deleted a copy. */
-  wrote(group: Group, hasNatives: () => boolean, nowMs: number): void {
-    const run = this.#runs.get(group) ?? {
-      sinceMs: nowMs,
-      lastMs: nowMs,
-      writes: 0,
-      isLeftOut: false,
-    };
-    run.lastMs = nowMs;
-    run.writes += 1;
-    const isOneOfMany = run.writes === 1 && this.#runs.size >= filling.groups;
-    if (isOneOfMany || run.writes % filling.writes === 0) run.isLeftOut = !hasNatives();
-    this.#runs.set(group, run);
-  }
-
-  /** Returns the groups that we are filling, and those that were read a moment ago if content has used up its budget. */
+  /** Returns the groups that were read a moment ago, if content has used up its budget. */
   throttled(nowMs: number): ReadonlySet<Group> {
-    expire(this.#changed, nowMs - maxThrottleMs);
+    expire(this.#changed, nowMs - maxWaitMs);
     this.#isPollBehind = this.#content.balanceMs(nowMs) < 0;
-    const groups = new Set(this.#isPollBehind ? this.#changed.keys() : []);
-    for (const [group, run] of this.#runs) {
-      if (nowMs - run.lastMs >= filling.pauseMs) this.#runs.delete(group);
-      else if (run.isLeftOut && nowMs - run.sinceMs < filling.maxMs) groups.add(group);
-    }
-    return groups;
+    return new Set(this.#isPollBehind ? this.#changed.keys() : []);
   }
 
   /** How many hot groups one read may ask for. */
@@ -137,7 +98,7 @@ export class GroupSchedule {
   /** Returns the groups that changed last and are within the budget for content, the latest first. */
   hot(nowMs: number): readonly Group[] {
     expire(this.#hot, nowMs - hotForMs);
-    expire(this.#changed, nowMs - maxThrottleMs);
+    expire(this.#changed, nowMs - maxWaitMs);
     const inDebt = this.#isPollBehind || this.#content.balanceMs(nowMs) < 0;
     const { maxHot } = this;
     if (this.#changedInPoll > maxHot) return [];

@@ -4,10 +4,6 @@ import { intervalFor, type RoundLoop } from './poll-loop.ts';
 import type { GroupSchedule } from './schedule-groups.ts';
 import type { QuietTime } from './schedule-quiet.ts';
 import type { SchedulePacing } from './schedule-types.ts';
-import { maxPauseMs } from './trust.ts';
-
-/** Unless it can leave groups out, each poll during an import returns the new copies. The interval is a multiple of its time. */
-const duringImport = { factor: 5, maxMs: 3_000 };
 
 export interface PollIntervalOptions {
   readonly loop: RoundLoop;
@@ -21,7 +17,6 @@ interface Polled {
   readonly costMs: number;
   /** If the next poll reads everything too: what that costs. The cheap polls before must not set its pace. */
   readonly nextCostMs: number;
-  readonly isImporting: boolean;
   readonly isAwaited: boolean;
 }
 
@@ -49,7 +44,7 @@ export class PollInterval {
   }
 
   /** Charges a complete poll, and returns the pause before the next one. */
-  afterPoll({ pacing, costMs, nextCostMs, isImporting, isAwaited }: Polled, nowMs: number): number {
+  afterPoll({ pacing, costMs, nextCostMs, isAwaited }: Polled, nowMs: number): number {
     const { loop, groups, quiet } = this.#options;
     const { maxCostMs = Infinity, minIntervalMs = 0, watched = false, perGroup } = pacing;
     this.#probesEndMs = undefined;
@@ -63,24 +58,9 @@ export class PollInterval {
         ? 0
         : quiet.aloneIntervalMs(() => this.#options.shortestLeaseMs(), nowMs);
     this.isSlowed = aloneMs > 0;
-    const readsImport = isImporting && !watched && perGroup === undefined;
-    const importMs = readsImport
-      ? Math.min(
-          duringImport.maxMs,
-          maxPauseMs(this.#options.shortestLeaseMs()),
-          duringImport.factor * costMs,
-        )
-      : 0;
     loop.succeeded(costMs, {
       mostMs: maxCostMs,
-      shortestMs: Math.max(
-        shortestMs,
-        minIntervalMs,
-        intervalFor(nextCostMs),
-        quietMs,
-        aloneMs,
-        importMs,
-      ),
+      shortestMs: Math.max(shortestMs, minIntervalMs, intervalFor(nextCostMs), quietMs, aloneMs),
       share,
     });
     const intervalMs = (this.ms = loop.intervalMs ?? 0);

@@ -1,5 +1,11 @@
 // The contract between the schedule and a source: the source says what reading costs, the schedule says what to read.
 
+/**
+ * The longest that a read waits to spare the server. However much we write, an application's change must be noticed at
+ * most 5 s later than usual. The other 2 s are for the reads themselves, at a busy server.
+ */
+export const maxWaitMs = 3_000;
+
 /** What a registry reads in one piece: a service name, or everything. */
 export type Group = string;
 

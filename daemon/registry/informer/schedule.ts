@@ -1,7 +1,7 @@
 // Decides when a registry is read, and how much of it, within a share of the server's time:
 // - `all` at the start, on request, and every `fullReadMs`;
 // - `changes` at an interval that follows their cost, and sooner after a hint without a group;
-// - hinted groups at once, and hot groups between two polls.
+// - hinted groups when they are due in the queue, and hot groups between two polls.
 // No two reads overlap, so an older answer is never applied after a newer one. Every read waits for the operator's limit.
 
 import { errorMessage } from '../../../proto/error-message.ts';
@@ -15,8 +15,9 @@ import { Cost } from './cost.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 import { ReadAccount } from './read-account.ts';
 import { GroupSchedule, type GroupObservation } from './schedule-groups.ts';
-import { ImportDetector, groupsPerRead, ImportBacklog } from './schedule-imports.ts';
+import { ImportDetector } from './schedule-imports.ts';
 import { PollInterval } from './schedule-interval.ts';
+import { DelayingQueue } from './schedule-queue.ts';
 import { QuietTime } from './schedule-quiet.ts';
 import { dueAfter, Steps } from './schedule-steps.ts';
 import type { Group, SchedulePacing, Read, Scope, Step } from './schedule-types.ts';
@@ -54,10 +55,10 @@ export interface Schedule {
   stop(): Promise<void>;
   /** Something may have changed: the next poll comes soon, at a bounded rate. */
   wake(): void;
-  /** This group may have changed. */
-  hint(group: Group): void;
-  /** A hint for a group that we are writing the first copies to. If there are many, they wait. */
-  hintImported(group: Group): void;
+  /** This group may have changed, and is read within this time, or `maxWaitMs`. Of several hints, the earliest wins. */
+  hint(group: Group, withinMs?: number): void;
+  /** See `DelayingQueue.isDeferred`. */
+  isDeferred(group: Group): boolean;
   /** Makes the next poll read `all`. It does not come sooner. */
   requestAll(): void;
   /** The next poll has to read, even if a probe shows no change. It does not come sooner. */
@@ -67,10 +68,8 @@ export interface Schedule {
   /** See `RegistryDriver.awaited`. True at the start. */
   setAwaited(awaited: boolean): void;
   observe(group: Group, seen: GroupObservation): void;
-  /** We have written or deleted a copy in this group. */
-  wrote(group: Group, hasNatives: () => boolean): void;
-  /** We have added or deleted a copy. */
-  countCopy(change: 1 | -1): void;
+  /** We have written or deleted a copy. */
+  countWrite(): void;
   /** See `InformerContext.importing`. */
   readonly isImporting: boolean;
   /** An application has changed an instance, so a burst of changes may follow. */
@@ -112,14 +111,12 @@ class ReadSchedule implements Schedule {
   #allStartedAtMs = -Infinity;
   readonly #allCost = new Cost();
 
-  readonly #hinted = new Set<Group>();
-  readonly #imported: ImportBacklog;
+  readonly #queue = new DelayingQueue();
   readonly #imports = new ImportDetector();
   readonly #hintBudget = new Budget(hintShare, hintCapacityMs);
-  /** Set from when a read of hinted groups is planned until it has ended. */
   #hintTimer: Timer | undefined;
-  /** Set while throttled hints wait. A new hint does not wait with them. */
-  #retryTimer: Timer | undefined;
+  /** When the next read of hinted groups begins. It stays in the past until that read has ended. */
+  #hintReadMs = Infinity;
 
   constructor(options: ScheduleOptions) {
     const { clock, random, logger, pollMinMs } = options;
@@ -127,12 +124,6 @@ class ReadSchedule implements Schedule {
     this.#groups = new GroupSchedule(pollMinMs);
     this.#account = new ReadAccount(clock, options.maxShare, () => options.shortestLeaseMs());
     this.#quiet = new QuietTime(this.#now());
-    this.#imported = new ImportBacklog(clock, (groups) =>
-      this.#exclusive(async () => {
-        const isRead = this.#healthy && (await this.#read(groups, 'hint')).ok;
-        if (!isRead) this.requestAll();
-      }),
-    );
     this.#loop = createRoundLoop({
       clock,
       random,
@@ -179,8 +170,6 @@ class ReadSchedule implements Schedule {
   async stop(): Promise<void> {
     this.#stopping.abort();
     this.#hintTimer?.cancel();
-    this.#retryTimer?.cancel();
-    this.#imported.stop();
     await this.#loop.stop();
     await this.#lock.run('read', () => Promise.resolve());
   }
@@ -190,17 +179,13 @@ class ReadSchedule implements Schedule {
     this.#loop.wake();
   }
 
-  hint(group: Group): void {
-    // A watch reports our own writes, too.
-    if (this.#imported.has(group)) return;
-    this.#hinted.add(group);
+  hint(group: Group, withinMs = 0): void {
+    this.#queue.add(group, withinMs, this.#now());
     this.#planHinted();
   }
 
-  hintImported(group: Group): void {
-    const isFew = this.#imported.isEmpty && this.#hinted.size < groupsPerRead && !this.isImporting;
-    if (isFew) this.hint(group);
-    else if (!this.#stopped) this.#imported.add(group);
+  isDeferred(group: Group): boolean {
+    return this.#queue.isDeferred(group);
   }
 
   requestAll(): void {
@@ -229,12 +214,8 @@ class ReadSchedule implements Schedule {
     if (perGroup !== undefined) this.#groups.observe(group, seen, perGroup, this.#now());
   }
 
-  wrote(group: Group, hasNatives: () => boolean): void {
-    this.#groups.wrote(group, hasNatives, this.#now());
-  }
-
-  countCopy(change: 1 | -1): void {
-    this.#imports.count(change, this.#now());
+  countWrite(): void {
+    this.#imports.count(this.#now());
   }
 
   nativeChanged(): void {
@@ -291,8 +272,7 @@ class ReadSchedule implements Schedule {
     if (scope === 'all') {
       this.#allRequested = false;
       this.#allStartedAtMs = this.#now();
-      this.#hinted.clear();
-      this.#imported.clear();
+      this.#queue.clear();
     }
     this.#pollDueMs = Infinity;
     this.#lastPoll = { startMs: this.#now(), afterMs: this.#now() - this.#lastPoll.startMs };
@@ -307,7 +287,7 @@ class ReadSchedule implements Schedule {
       this.#now() + this.#pauseAfter(scope, result.tookMs),
     );
     this.#periodMs = this.#pollDueMs - this.#lastPoll.startMs;
-    if (this.#retryTimer === undefined) this.#planHinted();
+    this.#planHinted();
     return true;
   }
 
@@ -321,45 +301,53 @@ class ReadSchedule implements Schedule {
     }
     if (scope === 'all') this.#allCost.note(Math.min(costMs, maxCostMs));
     const nextCostMs = scope === 'all' && this.#isAllDue() ? this.#allCost.ms : 0;
-    const { isImporting } = this;
-    const polled = { pacing, costMs, nextCostMs, isImporting, isAwaited: this.#awaited };
+    const polled = { pacing, costMs, nextCostMs, isAwaited: this.#awaited };
     return this.#interval.afterPoll(polled, this.#now());
   }
 
   #planHinted(): void {
     // After a failure, the hints wait until a poll has succeeded.
-    if (this.#hinted.size === 0 || !this.#healthy || this.#stopped) return;
-    this.#hintTimer ??= this.#options.clock.after(
-      this.#hintBudget.waitMs(this.#now()),
-      () => void this.#exclusive(() => this.#readHinted()),
-    );
+    if (!this.#healthy || this.#stopped) return;
+    const nowMs = this.#now();
+    const atMs = Math.max(nowMs, this.#queue.nextReadMs(nowMs + this.#hintBudget.waitMs(nowMs)));
+    if (atMs >= this.#hintReadMs) return;
+    this.#hintReadMs = atMs;
+    this.#hintTimer?.cancel();
+    this.#hintTimer = this.#options.clock.after(atMs - nowMs, () => {
+      this.#hintReadMs = -Infinity;
+      void this.#exclusive(async () => {
+        const needsPoll = !this.#healthy || this.#isAllDue();
+        if (!needsPoll) await this.#readHinted();
+        this.#hintReadMs = Infinity;
+        if (!needsPoll) this.#planHinted();
+        else if (this.#healthy) this.wake();
+      });
+    });
   }
 
   async #readHinted(): Promise<void> {
-    const { clock, pollMinMs } = this.#options;
-    if (!this.#healthy || this.#isAllDue()) {
-      this.#hintTimer = undefined;
-      if (this.#healthy) this.wake();
-      return;
-    }
+    const { pollMinMs } = this.#options;
     const startMs = this.#now();
-    const throttled = this.#groups.throttled(startMs);
-    const groups = new Set([...this.#hinted].filter((group) => !throttled.has(group)));
-    for (const group of groups) this.#hinted.delete(group);
-    if (groups.size > 0 && !(await this.#read(groups, 'hint')).ok) {
-      for (const group of groups) this.#hinted.add(group);
+    const deferred = this.#queue.deferred();
+    const groups = this.#queue.take(startMs);
+    for (const group of this.#groups.throttled(startMs)) {
+      if (!deferred.has(group) && groups.delete(group)) this.hint(group, pollMinMs);
     }
-    const tookMs = this.#now() - startMs;
+    if (groups.size === 0) return;
+    if (!(await this.#read(groups, 'hint')).ok) for (const group of groups) this.hint(group);
+
+    // Deferred groups are not charged, so that reading an import back causes no pause for the changes of applications.
+    const urgent = [...groups].filter((group) => !deferred.has(group)).length;
+    const tookMs = ((this.#now() - startMs) * urgent) / groups.size;
     const { maxHintPauseMs = pollMinMs } = this.#options.pacing();
-    this.#hintBudget.spend(Math.min(tookMs, (tookMs + maxHintPauseMs) * hintShare), startMs);
-    this.#hintTimer = undefined;
-    if ([...this.#hinted].some((group) => !throttled.has(group))) this.#planHinted();
-    else if (this.#hinted.size > 0 && !this.#stopped) {
-      this.#retryTimer ??= clock.after(pollMinMs, () => {
-        this.#retryTimer = undefined;
-        this.#planHinted();
-      });
-    }
+    const addedPauseMs = Math.max(0, tookMs + maxHintPauseMs - this.#hintBudget.waitMs(startMs));
+    this.#hintBudget.spend(Math.min(tookMs, addedPauseMs * hintShare), startMs);
+  }
+
+  /** Returns the groups that a poll may leave out. */
+  #throttled(): ReadonlySet<Group> {
+    if (this.#options.pacing().perGroup === undefined) return new Set();
+    return new Set([...this.#groups.throttled(this.#now()), ...this.#queue.deferred()]);
   }
 
   async #read(scope: Scope, cause: Cause): Promise<ReadResult> {
@@ -391,7 +379,7 @@ class ReadSchedule implements Schedule {
       else this.#pollDueMs = Math.min(this.#pollDueMs, atMs);
     };
     const dueMs = (step: Step): number => this.#steps.dueMs(step, this.#savingIntervalMs());
-    const throttled = scope === 'changes' ? this.#groups.throttled(startMs) : new Set<Group>();
+    const throttled = scope === 'changes' ? this.#throttled() : new Set<Group>();
     const mayProbe = this.#mayProbe && scope === 'changes';
     // A poll that leaves out groups is no basis for probes.
     if (cause === 'poll') this.#mayProbe = throttled.size === 0;

@@ -271,15 +271,18 @@ export interface InformerContext<Data = undefined> {
   readonly afterGap: boolean;
   /** The condition is `answering`, and a poll has confirmed the cache some seconds after the last interruption. */
   readonly settled: boolean;
-  /** We are adding hundreds of copies, so most of what a watch reports is our own. */
+  /** We are writing or deleting hundreds of copies, so most of what a watch reports is our own. */
   readonly importing: boolean;
 
   /** The registry answered a read. */
   answered(): void;
   /** A connection was refused or cut, or another server answers now. The next poll reads `all`. */
   interrupted(detail?: string): void;
-  /** Something may have changed, in this group or anywhere. A lost hint costs time, never truth. */
-  hint(group?: Group): void;
+  /**
+   * Something may have changed, in this group or anywhere. A lost hint costs time, never truth. The read of a group may
+   * wait for `withinMs`, or while an import fills the group, but never longer than `maxWaitMs`.
+   */
+  hint(group?: Group, withinMs?: number): void;
   /** The registry itself has announced a change, which dates it. It could not have done so for `unwatchedMs` before. */
   notified(unwatchedMs?: number): void;
   /** Makes the next poll read `all`. */

@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
-import type { CacheView, Read, Step } from '../../assemble.ts';
+import { maxWaitMs, type CacheView, type Read, type Step } from '../../assemble.ts';
 import { untilError } from '../../each-limited.ts';
 import type { RegistryError, Result } from '../../result.ts';
 import { readConcurrency, type ConsulApi } from './api.ts';
@@ -19,13 +19,12 @@ const summaryRetryIntervalMs = 600_000;
 /** Services up to this size are simply read, because asking for their index costs as much. */
 const smallService = 4;
 
-const maxPauseMs = 5_000;
-const bySummary: Step = { share: 1 / 5, maxPauseMs };
+const bySummary: Step = { share: 1 / 5, maxPauseMs: maxWaitMs };
 /** Further time for summaries while they find changes of applications, for which other sites wait. */
 const earlySummary: Step = { share: 1 / 50, savingsMs: 5_000 };
-const nativesByIndex: Step = { share: 1 / 5, maxPauseMs };
+const nativesByIndex: Step = { share: 1 / 5, maxPauseMs: maxWaitMs };
 /** Most changes of services with only copies are ours. */
-const copiesByIndex: Step = { share: 1 / 20, maxPauseMs };
+const copiesByIndex: Step = { share: 1 / 20, maxPauseMs: maxWaitMs };
 const searches = [bySummary, nativesByIndex, copiesByIndex];
 
 export interface ChangeDetectorOptions {

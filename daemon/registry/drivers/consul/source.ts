@@ -2,19 +2,19 @@
 // (consul.md, "Blocking").
 
 import { once } from 'node:events';
-import { sleep } from '../../../support/clock.ts';
 import type { Logger } from '../../../support/logger.ts';
-import type {
-  Cached,
-  InformerContext,
-  ListResult,
-  Lookup,
-  Pacing,
-  PageOutput,
-  Read,
-  Source,
-  SourceStatus,
-  Tools,
+import {
+  maxWaitMs,
+  type Cached,
+  type InformerContext,
+  type ListResult,
+  type Lookup,
+  type Pacing,
+  type PageOutput,
+  type Read,
+  type Source,
+  type SourceStatus,
+  type Tools,
 } from '../../assemble.ts';
 import { nameCollisions } from '../../codec/name-collisions.ts';
 import type { DriverEnvironment } from '../../driver.ts';
@@ -39,12 +39,8 @@ import { isPlain, type ConsulInstance } from './wire.ts';
 
 /** While blocking queries work, a poll only checks that the server is alive. A silence of 1 s counts as a gap. */
 const livenessIntervalMs = 250;
-/** During an import, every write is a hint. Reading the written services must not slow the import down. */
-const maxHintPauseMs = 5_000;
 /** A write to a watched service rarely changes another one too, so the search for that can wait. */
 const lateSearchMs = 1_000;
-/** Each transaction of an import ends the query for the names, for which Consul looks at every instance. */
-const importPauseMs = 1_000;
 
 const serversHidden = permissionError(
   'it no longer lists its own servers, so it hides others, too: set registry.credentials.token',
@@ -138,11 +134,6 @@ export class ConsulSource implements Source<EntryData> {
         ...shared,
         query: (blocking) => api.names(blocking),
         entries: ({ size }) => size,
-        nextTurn: (signal) =>
-          Promise.all([
-            shared.nextTurn?.(signal),
-            informer.importing && sleep(clock, importPauseMs, signal),
-          ]),
       }),
       checks: createBlockingWatch({
         ...shared,
@@ -223,7 +214,13 @@ export class ConsulSource implements Source<EntryData> {
     const watched = this.#isWatching();
     const minIntervalMs = watched ? livenessIntervalMs : undefined;
     const { fullReadMs } = this.#options;
-    return { watched, minIntervalMs, maxHintPauseMs, fullReadMs, maxCostMs: this.#maxCostMs };
+    return {
+      watched,
+      minIntervalMs,
+      maxHintPauseMs: maxWaitMs,
+      fullReadMs,
+      maxCostMs: this.#maxCostMs,
+    };
   }
 
   status(): SourceStatus {
@@ -297,17 +294,14 @@ export class ConsulSource implements Source<EntryData> {
     this.#nodesIndex = nodesIndex;
     if (changes === 'undecided') read.requestPoll();
 
-    let isExhaustive = changes !== 'undecided' && this.#searchAtMs === Infinity;
     // Our copies are read back as hints, which wait during an import.
-    const readChanged = (found: Iterable<string>) => {
-      const { later = [], now = [] } = Object.groupBy(found, (name) =>
-        this.#hasOnlyNewCopies(name) ? 'later' : 'now',
-      );
-      for (const name of later) this.#informer.hint(name);
-      isExhaustive &&= later.length === 0;
-      return this.#readServices(now, output);
-    };
-    let error = await readChanged(changed);
+    const { later = [], now = [] } = Object.groupBy(changed, (name) =>
+      this.#hasOnlyNewCopies(name) ? 'later' : 'now',
+    );
+    for (const name of later) this.#informer.hint(name);
+    const isExhaustive =
+      changes !== 'undecided' && this.#searchAtMs === Infinity && later.length === 0;
+    let error = await this.#readServices(now, output);
     // A hinted read goes before the search, but not twice in a row.
     this.#isSearchDeferred =
       !this.#isSearchDeferred &&
@@ -318,7 +312,8 @@ export class ConsulSource implements Source<EntryData> {
       // The search may take seconds, so the certain changes go first.
       output.flush();
       this.#maxCostMs = this.#options.clock.monotonicMs() - beganMs;
-      error = await this.#detector.search(read, readChanged);
+      // A search may have waited already, so what it finds does not wait again.
+      error = await this.#detector.search(read, (found) => this.#readServices(found, output));
     }
     if (error !== undefined) return { ok: false, error };
     return { ok: true, exhaustive: isExhaustive && !this.#detector.isPending };

@@ -128,15 +128,17 @@ it('only counts while nothing changes, and reads everything every 30 s', async (
   expect(requests).toEqual(['all', 'all']);
 });
 
-it('reads everything after an import instead of during it', async () => {
-  const { clock, requests, informer } = await setUp();
-  for (let id = 0; id < 9_000; id += 1) {
-    informer.context.wrote(orders, copyOf(id));
-    if (id % 200 === 199) await clock.advanceAsync(1_000);
+it('reads a service that an import fills within three seconds, and those of applications at once', async () => {
+  const { clock, server, requests, push, informer } = await setUp();
+  for (let id = 0; id < 2_100; id += 1) {
+    informer.context.wrote({ ...orders, name: 'stock' }, { ...copyOf(id), serviceId: 'stock' });
+    if (id % 300 < 299) continue;
+    server.instances.push(application(`10.0.1.${server.instances.length}`, 'stock'));
+    push.changed({ ...location, name: 'stock' });
+    push.changed(location);
+    await clock.advanceAsync(450);
   }
-  expect(requests).not.toContain('all');
-  await clock.advanceAsync(5_000);
-  expect(requests).toContain('all');
+  expect(requests.slice(0, 7)).toEqual([...Array<string>(6).fill('orders'), 'stock orders']);
 });
 
 it('reads everything instead of many changed services', async () => {

@@ -5,26 +5,26 @@ import type { Level } from '../../../../proto/compatibility.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
-import type {
-  Cached,
-  Entry,
-  Group,
-  InformerContext,
-  ListResult,
-  Lookup,
-  Pacing,
-  PageOutput,
-  Read,
-  Source,
-  SourceStatus,
-  Step,
-  Tools,
+import {
+  maxWaitMs,
+  type Cached,
+  type Entry,
+  type Group,
+  type InformerContext,
+  type ListResult,
+  type Lookup,
+  type Pacing,
+  type PageOutput,
+  type Read,
+  type Source,
+  type SourceStatus,
+  type Step,
+  type Tools,
 } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
 import { ClusterState } from './cluster-state.ts';
 import { keyOf } from './codec.ts';
-import { DeferredHints } from './deferred-hints.ts';
 import { sameAddress } from './endpoints.ts';
 import { addressKey, entriesOf, type Listing } from './entries.ts';
 import { lookUp } from './lookup.ts';
@@ -46,11 +46,9 @@ import type { WriteHistory } from './write-history.ts';
 
 /** While the registry pushes, the counts find new services, and a full read repairs what the pushes missed. */
 const pushed = { minIntervalMs: 500, fullReadMs: 30_000 };
-/** During an import, a full read takes the server seconds, and mostly returns copies that were just read back. */
-const pushedInImport = { ...pushed, fullReadMs: 120_000 };
 const polled = { minIntervalMs: 0, fullReadMs: 0 };
-/** Many changes at once, as in an import, must not cost the registry more than polling. */
-const earlyFullReads = { share: 0.1, maxPauseMs: 5_000 } satisfies Step;
+/** Many changes at once must not cost the registry more than polling. */
+const earlyFullReads = { share: 0.1, maxPauseMs: maxWaitMs } satisfies Step;
 /** If more services have changed, by number and as a part of all, a full read costs less than reading each. */
 const maxChanged = { groups: 32, share: 1 / 4 };
 /** A service up to this size costs little more than the request for it. */
@@ -92,7 +90,6 @@ export class NacosSource implements Source<Listing> {
   readonly #changed = new Set<Group>();
   /** Hinted groups that no read has taken yet, and whether a poll may take them. */
   readonly #hinted = new Map<Group, boolean>();
-  readonly #deferred: DeferredHints;
   /** When a service without applications may next be read at once. */
   #copiesDueMs = -Infinity;
   /** The addresses of applications in the groups that were written to since their last page. */
@@ -108,13 +105,12 @@ export class NacosSource implements Source<Listing> {
     this.#options = options;
     this.#state = new ClusterState(api, options.settings.addresses);
     this.stalls = new Stalls({ ...options, isDirect: () => this.#state.isDirect });
-    this.#deferred = new DeferredHints(clock, (group) => this.#readSoon(group));
     this.#servers = new ClusterReader({
       api,
       clock,
       stalls: this.stalls,
       others: () => this.#peers(),
-      readAgain: (location, withinMs) => this.#deferred.add(locationKey(location), withinMs),
+      readAgain: (location, withinMs) => this.#readWithin(locationKey(location), withinMs),
       onStray: (copy) => options.onStray(copy),
     });
     this.#subscriptions = options.subscribe({
@@ -132,7 +128,6 @@ export class NacosSource implements Source<Listing> {
   }
 
   async stop(): Promise<void> {
-    this.#deferred.take();
     await this.#subscriptions.stop();
   }
 
@@ -177,7 +172,8 @@ export class NacosSource implements Source<Listing> {
 
   pacing(): Pacing {
     const { costMs, maxCostMs } = this.#cost;
-    const { minIntervalMs, fullReadMs } = this.#intervals();
+    const isPushed = this.#subscriptions.covers && this.#options.informer.settled;
+    const { minIntervalMs, fullReadMs } = isPushed ? pushed : polled;
     const maxHintPauseMs = Math.min(earlyFullReads.maxPauseMs, maxCostMs / earlyFullReads.share);
     // Not `watched`, because only polls find new services.
     return { costMs, maxCostMs, minIntervalMs, fullReadMs, maxHintPauseMs };
@@ -230,18 +226,11 @@ export class NacosSource implements Source<Listing> {
     if (isListed || settings.addresses.length > 1) this.#hint(locationKey(copy));
   }
 
-  #intervals(): typeof polled {
-    const { settled, importing } = this.#options.informer;
-    if (!this.#subscriptions.covers || !settled) return polled;
-    return importing ? pushedInImport : pushed;
-  }
-
   async #listAll(output: PageOutput<Listing>): Promise<ListResult> {
     const { informer, settings, tools, clock } = this.#options;
     this.#state.beginFullRead(informer.afterGap);
     this.#changed.clear();
     this.#hinted.clear();
-    this.#deferred.take();
     // Counting first makes the next poll find what changes during this read.
     this.#counts = this.#subscriptions.covers ? await this.#count() : undefined;
     const beganMs = clock.monotonicMs();
@@ -266,10 +255,11 @@ export class NacosSource implements Source<Listing> {
   async #listChanged(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
     const { clock } = this.#options;
     const beganMs = clock.monotonicMs();
-    const isPoll = typeof read.scope === 'string';
+    const { scope } = read;
+    const isPoll = typeof scope === 'string';
     this.#cost = { costMs: 0, maxCostMs: 0 };
     for (const [group, goesWithPoll] of this.#hinted) {
-      if (isPoll && !goesWithPoll) continue;
+      if (isPoll ? !goesWithPoll : !scope.has(group)) continue;
       this.#changed.add(group);
       this.#hinted.delete(group);
     }
@@ -277,7 +267,8 @@ export class NacosSource implements Source<Listing> {
       (!isPoll || (await this.#compareCounts())) && (await this.#readChanged(output));
     this.#cost.costMs = clock.monotonicMs() - beganMs;
     if (!isComplete) read.requestAll(earlyFullReads);
-    return { ok: true, coverage: 'partial', exhaustive: isPoll && isComplete };
+    const exhaustive = isPoll && isComplete && !this.#options.informer.importing;
+    return { ok: true, coverage: 'partial', exhaustive };
   }
 
   /** Notes the services that are new, gone, or have another number of instances. Returns false if that is unknown. */
@@ -286,7 +277,13 @@ export class NacosSource implements Source<Listing> {
     const after = await this.#count();
     this.#counts = after;
     if (before === undefined || after === undefined) return false;
-    for (const [group, count] of after) if (before.get(group) !== count) this.#changed.add(group);
+    const { informer } = this.#options;
+    for (const [group, count] of after) {
+      if (before.get(group) === count) continue;
+      // Our copies are read back as hints, which wait during an import.
+      if (informer.importing && informer.hasUnreadPut(group, Infinity)) this.#readWithin(group, 0);
+      else this.#changed.add(group);
+    }
     for (const group of before.keys()) if (!after.has(group)) this.#changed.add(group);
     return true;
   }
@@ -305,9 +302,9 @@ export class NacosSource implements Source<Listing> {
   /** Returns whether every changed group was read. */
   async #readChanged(output: PageOutput<Listing>): Promise<boolean> {
     if (this.#changed.size === 0) return true;
-    for (const group of this.#deferred.take()) this.#changed.add(group);
     const limit = Math.max(maxChanged.groups, maxChanged.share * (this.#counts?.size ?? 0));
-    if (this.#changed.size > limit) return false;
+    // The groups of an import have waited already, and a full read may have to wait again.
+    if (this.#changed.size > limit && !this.#options.informer.importing) return false;
     const beganMs = this.#options.clock.monotonicMs();
     const listed = await this.#servers.services(Array.from(this.#changed, locationOf));
     if (!listed.ok) return false;
@@ -362,25 +359,26 @@ export class NacosSource implements Source<Listing> {
   }
 
   /** After slow answers, hinted reads pause for seconds, and no count shows that an application was replaced. */
-  #readSoon(group: Group): void {
+  #readWithin(group: Group, withinMs: number): void {
     const { informer } = this.#options;
     const isSmall = informer.cache.sizeOf(group) <= smallService;
-    this.#hinted.set(group, isSmall && this.#nativeAddressesIn(group).size > 0);
-    informer.hint(group);
+    const goesWithPoll = withinMs === 0 && isSmall && this.#nativeAddressesIn(group).size > 0;
+    if (this.#hinted.get(group) !== true) this.#hinted.set(group, goesWithPoll);
+    informer.hint(group, withinMs);
   }
 
   #hint(group: Group): void {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#nativeAddressesIn(group).size > 0) this.#readSoon(group);
-    else if (nowMs < this.#copiesDueMs) this.#deferred.add(group, this.#copiesDueMs - nowMs);
+    if (this.#nativeAddressesIn(group).size > 0) this.#readWithin(group, 0);
+    else if (nowMs < this.#copiesDueMs) this.#readWithin(group, this.#copiesDueMs - nowMs);
     else {
       this.#copiesDueMs = nowMs + copiesIntervalMs;
-      this.#readSoon(group);
+      this.#readWithin(group, 0);
     }
     // The read may reach a server that does not know the change yet.
     if (this.#isBalanced())
-      clock.after(pushReplicationMs, () => this.#deferred.add(group, copiesIntervalMs));
+      clock.after(pushReplicationMs, () => this.#readWithin(group, copiesIntervalMs));
   }
 
   /** Returns the other servers of the cluster. Those beside a standalone server are other registries. */

@@ -361,7 +361,7 @@ export class ServiceCenterSource implements Source {
       const wanted = read.hinted ? new Set([...groups, ...hinted.keys()]) : groups;
       const names = [...wanted].flatMap((group) => catalog.names.get(group) ?? []);
       const finder = this.#finderOf(catalog, read, output, hinted);
-      const findError = await (read.hinted
+      const findError = await (hinted.size > 0
         ? finder.findHinted(names, this.#noCache)
         : finder.find(names, this.#noCache));
       if (readError ?? findError) return readError ?? findError;

@@ -55,10 +55,11 @@ describe('an application that is called over HTTP', () => {
     await syncer.put(plain, restInstance);
     await syncer.reconcile();
     await syncer.put({ ...plain, name: 'second' }, restInstance);
-    expect(syncer.reconciler.isNeeded).toBe(true);
-    vi.spyOn(syncer.context.store, 'isWriting', 'get').mockReturnValue(true);
-    expect(syncer.reconciler.isNeeded).toBe(false);
+    expect(syncer.reconciler.isNeeded(false)).toBe(true);
+    expect(syncer.reconciler.isNeeded(true)).toBe(false);
     server.remove('/services/stock/syncer-copy-c1');
+    await syncer.tree.refresh();
+    expect(syncer.reconciler.isNeeded(true)).toBe(true);
     await syncer.reconcile();
     expect(server.below('/services/stock')).toEqual(['syncer-copy-c1']);
   });

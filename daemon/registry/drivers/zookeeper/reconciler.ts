@@ -26,7 +26,7 @@ const foldersAtOnce = 16;
 
 export interface Reconciler {
   /** Whether this process is the owner, and something has changed or waits for its grace period. */
-  readonly isNeeded: boolean;
+  isNeeded(isImporting: boolean): boolean;
   /** Works from the tree as it was last refreshed. Rejects if the connection breaks. */
   reconcile(): Promise<void>;
 }
@@ -170,9 +170,9 @@ export function createReconciler(
   };
 
   return {
-    get isNeeded() {
+    isNeeded(isImporting) {
       // An import writes each copy as it should be, so one check at its end is enough.
-      if (store.isWriting && reconciledAt >= 0 && reconciledOthersAt === changesOfOthers())
+      if (isImporting && reconciledAt >= 0 && reconciledOthersAt === changesOfOthers())
         return false;
       return owner.isOwner && (reconciledAt !== tree.changes || orphans.size > 0);
     },

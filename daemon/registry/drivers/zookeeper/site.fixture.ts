@@ -89,7 +89,7 @@ export function syncerAt(
     async reconcile() {
       await clock.advanceAsync(5_000);
       await tree.refresh();
-      if (reconciler.isNeeded) await reconciler.reconcile();
+      if (reconciler.isNeeded(false)) await reconciler.reconcile();
       await tree.refresh();
     },
   };

@@ -98,7 +98,7 @@ export class ZooKeeperSource implements Source<Instance> {
     const { session, informer, reconciler, applicationIndex } = this.#options;
     const { index } = this.#context;
     try {
-      if (reconciler.isNeeded && read.isDue(reconciliation)) {
+      if (reconciler.isNeeded(informer.importing) && read.isDue(reconciliation)) {
         await read.run(reconciliation, () => reconciler.reconcile());
       }
       if (this.#context.tree.isSynced) await applicationIndex.update(read);

@@ -7,8 +7,6 @@ import { combineCalls } from './transactions.ts';
 import { parentOf, type Tree } from './tree.ts';
 
 export interface Store {
-  /** Whether a call is on its way. */
-  readonly isWriting: boolean;
   /**
    * Carries out all of `writes`, or none. Rejects like the client, but creates a folder again if it
    * has disappeared.
@@ -42,16 +40,10 @@ const staying = Buffer.from('syncer');
 export function createStore({ client, tree, roots: { own, dubbo }, user }: StoreOptions): Store {
   /** Folders that are being created. */
   const making = new Map<string, Promise<void>>();
-  let calls = 0;
   const write = combineCalls(async (writes) => {
     const [first, ...rest] = writes;
     if (first === undefined) return;
-    calls += 1;
-    try {
-      tree.wrote(writes, await client.write(first, ...rest));
-    } finally {
-      calls -= 1;
-    }
+    tree.wrote(writes, await client.write(first, ...rest));
   });
 
   const isRecord = (path: string): boolean => `${path}/`.startsWith(`${own}/`);
@@ -161,10 +153,6 @@ export function createStore({ client, tree, roots: { own, dubbo }, user }: Store
   };
 
   return {
-    get isWriting() {
-      return calls > 0;
-    },
-
     async write(writes) {
       const folders = writes
         .filter(({ kind }) => kind === 'create')
