@@ -1,4 +1,4 @@
-// Connects a session with a gRPC call. Converts frames, and passes on the end of either.
+// Connects a session with a gRPC call or another pipe. Converts frames, and passes on the end of either.
 
 import { status } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
@@ -48,20 +48,53 @@ export interface Pipe {
 /** How long the other side has to close a call that we have closed. */
 export const closingMs = 1_000;
 
+/** How a transport tells its session that the stream is over. */
+interface Ends {
+  /** The peer has closed it without an error. */
+  readonly closed: () => void;
+  readonly lost: (reason?: string) => void;
+  readonly failed: (end: StreamEnd) => void;
+}
+
+interface EndHandling {
+  /** Only for a stream that we have opened. */
+  readonly path?: Path | undefined;
+  /** Called once, when the session has ended or was refused. */
+  readonly close: (end: StreamEnd) => void;
+  readonly watch: (ends: Ends) => void;
+}
+
+/** Runs a session until it, its transport or its path ends. */
+export function runSession<In, Out>(
+  pipe: Pipe,
+  options: BindingOptions<In, Out>,
+  { path, close, watch }: EndHandling,
+): void {
+  const session = bind(pipe, options, close)?.session;
+  if (session === undefined) return;
+  const superseded = path?.superseded;
+  superseded?.addEventListener('abort', () => session.lost(String(superseded.reason)));
+  session.start();
+  watch({
+    closed: () => session.lost('the peer closed the stream'),
+    lost: (reason = 'the connection was lost') => session.lost(path?.failure?.() ?? reason),
+    failed: (end) => session.abort(end),
+  });
+}
+
 /** Runs a session on a call that the server has accepted. */
 export function serveCall<In, Out>(
   call: ServerDuplexStream<Bytes, Bytes>,
   options: BindingOptions<In, Out>,
 ): void {
-  const bound = bind(call, options, (end) => {
-    if (isClean(end)) call.end();
-    else call.emit('error', endStatus(end));
+  runSession(call, options, {
+    close: (end) => (isClean(end) ? call.end() : call.emit('error', endStatus(end))),
+    watch({ closed, lost }) {
+      call.on('end', closed);
+      call.on('cancelled', () => lost());
+      call.on('error', (error: Error) => lost(error.message));
+    },
   });
-  if (bound === undefined) return;
-  call.on('end', () => bound.session.lost('the peer closed the stream'));
-  call.on('cancelled', () => bound.session.lost('the connection was lost'));
-  call.on('error', (error: Error) => bound.session.lost(error.message));
-  bound.session.start();
 }
 
 /** Runs a session on a call of ours. Resolves with its end. */
@@ -70,8 +103,11 @@ export function runCall<In, Out>(
   options: BindingOptions<In, Out>,
   path?: Path,
 ): Promise<StreamEnd> {
-  return new Promise((resolve) => {
-    const bound = bind(call, options, (end) => {
+  const { promise, resolve } = Promise.withResolvers<StreamEnd>();
+  call.on('error', () => undefined);
+  runSession(call, options, {
+    path,
+    close(end) {
       if (isClean(end)) {
         // Let written frames reach the peer, in particular a goodbye.
         call.end();
@@ -80,22 +116,19 @@ export function runCall<In, Out>(
         call.cancel();
       }
       resolve(end);
-    });
-    call.on('error', () => undefined);
-    if (bound === undefined) return;
-    call.on('status', (result) => {
-      // Earlier frames may not have reached the 'data' event yet.
-      setImmediate(() => {
-        const failure = path?.failure?.();
-        if (failure !== undefined) bound.session.lost(failure);
-        else if (result.code === status.OK) bound.session.lost('the peer closed the stream');
-        else bound.session.abort(statusEnd(result));
+    },
+    watch({ closed, lost, failed }) {
+      call.on('status', (result) => {
+        // Earlier frames may not have reached the 'data' event yet.
+        setImmediate(() => {
+          if (path?.failure?.() !== undefined) lost();
+          else if (result.code === status.OK) closed();
+          else failed(statusEnd(result));
+        });
       });
-    });
-    const superseded = path?.superseded;
-    superseded?.addEventListener('abort', () => bound.session.lost(String(superseded.reason)));
-    bound.session.start();
+    },
   });
+  return promise;
 }
 
 /** Connects a session with its transport. `close` is called once when the session has ended. */

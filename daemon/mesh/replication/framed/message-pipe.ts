@@ -15,6 +15,8 @@ interface Events {
   drain: [];
   /** The other side has ended its session. */
   end: [end: StreamEnd];
+  /** The connection has ended. */
+  lost: [];
   invalid: [reason: string];
 }
 
@@ -31,6 +33,7 @@ export class MessagePipe extends EventEmitter<Events> {
     this.#socket = socket;
     this.#maxBytes = maxBytes;
     socket.on('data', (chunk: Buffer) => this.#read(chunk)).on('drain', () => this.emit('drain'));
+    socket.on('end', () => this.emit('lost')).on('close', () => this.emit('lost'));
   }
 
   write(content: Buffer, kind: number = kinds.frame): boolean {
