@@ -2,6 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { callKnownPorts } from './checks/calls.ts';
+import { checkFramed } from './checks/framed.ts';
 import { Settler } from './checks/settle.ts';
 import { WriteChecker } from './checks/writes.ts';
 import { pairsOf, situationsAt } from './coverage.ts';
@@ -64,6 +65,7 @@ export class Execution {
     await setUp(pool);
     if (!(await this.#settler.recover())) return;
     this.#recovered();
+    checkFramed(pool);
     for (const machine of pool.machines.values()) machine.backUp();
     this.stopwatch.begin('steps');
     for (const step of steps) {

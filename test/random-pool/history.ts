@@ -35,6 +35,8 @@ export interface Layout {
   readonly isClosed: boolean;
   /** Waits are shortened. Neither etcd nor the last release can follow such a clock. */
   readonly hasFastClock?: boolean;
+  /** Tunnels carry exports without gRPC, as in a pool of more than 50 sites. */
+  readonly isFramed?: boolean;
   /** The first one can be dialled, invites the others, and is never expelled. */
   readonly sites: readonly SiteLayout[];
 }

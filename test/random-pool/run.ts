@@ -122,7 +122,10 @@ async function explore(): Promise<Report> {
       );
       const plan = generate(seed, { steps, sites, withReleased, wanted, avoided });
       running.add(plan);
-      await run(plan.history, `seed-${seed}`, { stepsForMs: endMs - performance.now() });
+      const isFramed = plan.history.isClosed && seed % 2 === 1;
+      await run({ ...plan.history, ...(isFramed && { isFramed }) }, `seed-${seed}`, {
+        stepsForMs: endMs - performance.now(),
+      });
       running.delete(plan);
     }
   });

@@ -31,6 +31,7 @@ const schema = z.strictObject({
   expected: z.strictObject({ failures: words.min(1), after: words, isRace: flag }).optional(),
   isClosed: z.boolean(),
   hasFastClock: flag,
+  isFramed: flag,
   sites: z.array(
     z.strictObject({
       id: z.string(),
@@ -82,9 +83,9 @@ export function savedHistories(): readonly Saved[] {
 export function save(
   name: string,
   about: string,
-  { isClosed, hasFastClock, sites, steps }: History,
+  { isClosed, hasFastClock, isFramed, sites, steps }: History,
 ): string {
-  const document = new Document({ about, isClosed, hasFastClock, sites, steps });
+  const document = new Document({ about, isClosed, hasFastClock, isFramed, sites, steps });
   // One line for each site and step.
   visit(document, (key, node) => {
     if (typeof key === 'number' && isMap(node)) node.flow = true;

@@ -13,10 +13,14 @@ export interface Carrier {
   readonly liveness: Liveness;
   /** The mirror or the nearest relay, for display. */
   readonly through?: string | undefined;
+  /** The wire format in a tunnel, for the log. */
+  readonly wire?: 'grpc' | 'framed';
 }
 
-export function carrierOf(tunnel?: Tunnel): Carrier {
-  return tunnel ? { liveness: 'transport', through: tunnel.relays[0] } : { liveness: 'heartbeats' };
+export function carrierOf(tunnel?: Tunnel, wire: Carrier['wire'] = 'grpc'): Carrier {
+  return tunnel
+    ? { liveness: 'transport', through: tunnel.relays[0], wire }
+    : { liveness: 'heartbeats' };
 }
 
 /** What repeats on one timer, by the `streams` of each syncer. */

@@ -161,7 +161,7 @@ export class ImportStream {
       onSnapshot: (records) => {
         this.#isRefused = false;
         const { cluster } = this.#options.sink;
-        const about = { peer: cluster, records, via, address };
+        const about = { peer: cluster, records, via, address, wire: carrier.wire };
         this.#options.logger.info(about, `snapshot of ${cluster}: ${records} records`);
       },
       onRefused: () => {

@@ -31,6 +31,8 @@ export interface ReplicationLimits {
    * ends about 0.1 ms. A pool that would need more is large (`isLargePool`).
    */
   readonly beatsPerSecond: number;
+  /** Whether the tunnels of a small pool do without gRPC too (`framed/`). That costs a second handshake with 0.2.0. */
+  readonly isAlwaysFramed: boolean;
   /**
    * Every nth heartbeat of an idle stream has digests, which cost 2 KB and a comparison of 256
    * numbers.
@@ -68,6 +70,7 @@ export const defaultLimits: ReplicationLimits = {
   coalesceMs: 2,
   heartbeatMs: 1_000,
   beatsPerSecond: 50,
+  isAlwaysFramed: false,
   digestEveryBeats: 5,
   silentAfterMs: 5_000,
   unsureAfterMs: 20_000,

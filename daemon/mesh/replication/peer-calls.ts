@@ -91,9 +91,10 @@ export function createPeerCalls(options: PeerCallsOptions) {
     const end = isMirrored ? await followThrough(current, signal) : undefined;
     if (end !== undefined) return end;
     try {
-      const framed = isLargePool(limits, streams())
-        ? await pullFramed(current, address, signal)
-        : undefined;
+      const framed =
+        limits.isAlwaysFramed || isLargePool(limits, streams())
+          ? await pullFramed(current, address, signal)
+          : undefined;
       signal.throwIfAborted();
       // gRPC serves earlier versions, and reports why a site refuses us.
       return (
@@ -117,7 +118,7 @@ export function createPeerCalls(options: PeerCallsOptions) {
     return transport.inTunnel(to, { protocol, timeoutMs }, async (socket, path) => {
       signal.throwIfAborted();
       const end = await subscribeFramed(socket, path, limits, (port) =>
-        openImport(stream, 'pull', address, port, carrierOf(path.tunnel)),
+        openImport(stream, 'pull', address, port, carrierOf(path.tunnel, 'framed')),
       );
       if (path.superseded?.aborted === true) puller.prefer(address);
       return end;

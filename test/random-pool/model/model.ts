@@ -5,6 +5,7 @@ import type { Layout, Rule, SiteLayout } from '../history.ts';
 export interface Model {
   isClosed: boolean;
   readonly hasFastClock: boolean;
+  readonly isFramed: boolean;
   readonly sites: Site[];
   readonly instances: Instance[];
 }
@@ -112,10 +113,16 @@ export const allSites = '*';
 export const commonService = 'pay';
 export const providers = { host: '203.0.113.1', serve: '203.0.113.1:8000-8999' };
 
-export function createModel({ isClosed, hasFastClock = false, sites }: Layout): Model {
+export function createModel({
+  isClosed,
+  hasFastClock = false,
+  isFramed = false,
+  sites,
+}: Layout): Model {
   const model: Model = {
     isClosed,
     hasFastClock,
+    isFramed,
     sites: sites.map((site) => createSite(site, sites)),
     instances: [],
   };

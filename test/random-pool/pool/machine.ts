@@ -37,6 +37,8 @@ export class RealMachine {
   /** Whether it has ever got a new address. */
   hasMoved = false;
   program = syncerProgram;
+  /** The last release ignores it, but serves framed streams to the others. */
+  isFramed = false;
   env: Readonly<Record<string, string>> = {};
   /** For the next start, as faketime takes it. */
   clockOffset: string | undefined;
@@ -83,7 +85,9 @@ export class RealMachine {
     this.#say(
       `${shown.join(' ')} daemon --config syncer.yaml --data-dir data ${[...flags, '&'].join(' ')}${version}`,
     );
-    const entry = this.#clock === realTime ? program : testProgram('clock/clocked-syncer.ts');
+    const isFramed = this.isFramed && program === syncerProgram;
+    const entry =
+      isFramed || this.#clock !== realTime ? testProgram('clock/clocked-syncer.ts') : program;
     const command = [
       ...['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...faked],
       ...[process.execPath, entry, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
@@ -95,7 +99,12 @@ export class RealMachine {
         registries: [],
         clock: this.#clock,
         dataDir: syncer.dataDir,
-        env: { XDG_STATE_HOME: this.#disk, FAKETIME_DONT_FAKE_MONOTONIC: '1', ...this.env },
+        env: {
+          XDG_STATE_HOME: this.#disk,
+          FAKETIME_DONT_FAKE_MONOTONIC: '1',
+          ...(isFramed && { TEST_FRAMED: '1' }),
+          ...this.env,
+        },
         wrap: () => this.host.wrap(command),
         onCrash: (detail) => this.#recorder.fail({ kind: 'crash:signal', sites: [], detail }),
       });

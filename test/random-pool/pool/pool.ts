@@ -106,6 +106,7 @@ export class Pool {
       `iptables -t nat -A OUTPUT -d ${providers.host} -j DNAT --to ${this.internet.ownAddress}`,
     );
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
+    machine.isFramed = this.model.isFramed;
     if (site.isReleased) machine.program = releasedProgram(third);
     machine.onCrash = (reason, hadStarted) => {
       const modelled = site.machines.find((one) => one.name === name);
