@@ -1,4 +1,4 @@
-// Benchmark: the first import of a new daemon, from when it is ready. The limit is a bare loader that writes the same copies to another server.
+// Benchmark: the first import of a new daemon, from when it is ready. The last release and a bare loader write the same copies.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { eachLimited } from '../../../daemon/registry/each-limited.ts';
@@ -7,8 +7,9 @@ import { chosenParts, type Bench, type BenchContext, type Figure } from '../benc
 import { startGeneratedPeer } from '../generated-peer.ts';
 import type { MeasuredDaemon } from '../measured-daemon.ts';
 import { perInstance, processorMs } from '../process-load.ts';
+import { release } from '../release.ts';
 import { round } from '../statistics.ts';
-import { kinds, startTwo } from './kinds.ts';
+import { kinds, type Kind } from './kinds.ts';
 import {
   concurrency,
   fill,
@@ -24,7 +25,7 @@ const limitMs = 600_000;
 /** The pauses between two requests for the status. */
 const lookMs = { min: 50, max: 500 };
 const sizes = ['3000', '30000'];
-/** Registered at both servers before, which warms a JVM. */
+/** Registered at each server before, which warms a JVM. */
 const nativeServices = 500;
 
 /** Parts select kinds and sizes: `imports:consul:3000`. */
@@ -47,15 +48,19 @@ export const runImportsBench: Bench = async (context) => {
       const name = `import of ${copies.toLocaleString('en')} into ${kind}`;
       context.say(name);
       try {
-        await using stack = new AsyncDisposableStack();
-        const pair = await startTwo(start, stack);
-        await Promise.all(pair.map((registry) => fill(registry, serviceNames(nativeServices))));
-        const result = await measureImport(context, pair, copies);
+        const result = await measureImport(context, start, copies);
+        const measured = result.daemon.seconds;
+        const released = { of: release.name, value: result.release.seconds };
         const limit = { of: 'bare loader', value: result.bareLoader.seconds };
         const goal = { atMost: 2 * limit.value + 1 };
-        context.say(`${result.daemon.seconds} s, bare loader ${limit.value} s`);
+        context.say(
+          `${measured} s, ${released.of} ${released.value} s, bare loader ${limit.value} s`,
+        );
         results.push({ kind, ...result });
-        figures.push({ name, unit: 's', measured: result.daemon.seconds, limit, goal });
+        figures.push(
+          { name, unit: 's', measured, limit, goal },
+          { name, unit: 's', measured, limit: released, goal: { timesLimit: 1.1 } },
+        );
       } catch (error) {
         context.signal.throwIfAborted();
         context.say(String(error));
@@ -66,26 +71,42 @@ export const runImportsBench: Bench = async (context) => {
   return { registry: 'several kinds', results, figures, leftOut, failures };
 };
 
-/** The two registries must have had the same amount of work, because a JVM gets faster with it. */
-async function measureImport(
-  context: BenchContext,
-  [ofDaemon, ofLoader]: readonly [Registry, Registry],
-  copies: number,
-) {
-  const daemon = await importByDaemon(context, ofDaemon, copies);
-  const load = await poll(async () => {
-    const found = await ofDaemon.readCopies();
+async function measureImport(context: BenchContext, start: Kind['start'], copies: number) {
+  const program = release.program();
+  const released = await atNewServer(start, (at) => importByDaemon(context, at, copies, program));
+  const { daemon, load } = await atNewServer(start, async (at) => ({
+    daemon: await importByDaemon(context, at, copies),
+    load: await readCopies(at, copies),
+  }));
+  const bareLoader = await atNewServer(start, (at) => loadBare(at, load));
+  return { copies, daemon, release: released, bareLoader };
+}
+
+/** Each writer gets a server of the same age and with the same work behind it, because a JVM gets faster with both. */
+async function atNewServer<T>(start: Kind['start'], work: (registry: Registry) => Promise<T>) {
+  await using registry = await start();
+  await fill(registry, serviceNames(nativeServices));
+  return await work(registry);
+}
+
+function readCopies(registry: Registry, copies: number): Promise<Load<unknown>> {
+  return poll(async () => {
+    const found = await registry.readCopies();
     // Lists may lag behind writes.
     if (found.instances === copies) return found;
     throw new Error(`the registry lists ${found.instances} copies, not ${copies}`);
   }, limitMs);
-  return { copies, daemon, bareLoader: await loadBare(ofLoader, load) };
 }
 
-async function importByDaemon(context: BenchContext, registry: Registry, copies: number) {
+async function importByDaemon(
+  context: BenchContext,
+  registry: Registry,
+  copies: number,
+  program?: string,
+) {
   const services = copies / instancesPerService;
   await using peer = await startGeneratedPeer({ cluster: 'far', services, instancesPerService });
-  await using site = await startSite(context, importingSite, registry, peer.gossip);
+  await using site = await startSite(context, importingSite, registry, peer.gossip, program);
   const stop = stopwatch(copies, site.daemon.pid, registry);
   await untilWritten(site, copies, context.signal);
   // By the log, because a busy daemon answers its first request much later.
