@@ -1,6 +1,7 @@
 // The whole suite. daemon/registry/README.md explains what drivers must do.
 
 import type { Lacks, RegistryFixture } from './fixture.ts';
+import { importingContract } from './importing.ts';
 import { instanceWritingContract } from './instance-writing.ts';
 import { outageContract } from './outages.ts';
 import { readingContract } from './reading.ts';
@@ -14,5 +15,6 @@ export function collectPromises(
   readingContract(makeFixture, lacks);
   serviceWritingContract(makeFixture);
   instanceWritingContract(makeFixture);
+  importingContract(makeFixture);
   outageContract(makeFixture, lacks);
 }
