@@ -345,11 +345,11 @@ export class Informer<Data = undefined> {
 
   #readAfterWrite(group: Group): void {
     this.#schedule.countWrite();
-    if (this.#traits.readsAfterWrite === true) return this.#hint(group);
-    this.#schedule.forbidProbe();
-    // Polls that go group by group leave it out while it waits.
+    const { readsAfterWrite = false } = this.#traits;
+    if (!readsAfterWrite) this.#schedule.forbidProbe();
+    // Polls that go group by group leave out a deferred group.
     const isPerGroup = this.source.database?.pacing !== undefined;
-    if (isPerGroup && this.#isBeingImported(group)) this.#hint(group);
+    if (readsAfterWrite || (isPerGroup && this.#isBeingImported(group))) this.#hint(group);
   }
 
   #hint(group: Group, withinMs = 0): void {

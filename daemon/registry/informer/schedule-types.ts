@@ -79,7 +79,7 @@ export interface Read {
    * `partial`.
    */
   readonly mayProbe: boolean;
-  /** Groups that a read of `changes` may leave out, because their content has cost enough for now, or we are filling them. */
+  /** Groups that a read of `changes` may leave out, because their content has cost enough for now, or they are deferred. */
   readonly throttled: ReadonlySet<Group>;
   /** Returns the groups that are worth reading between the requests of a long poll. */
   hotGroups(): readonly Group[];
