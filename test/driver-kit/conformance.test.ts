@@ -103,6 +103,18 @@ it.concurrent(
   },
 );
 
+it.concurrent(
+  'a driver fails if its writes delay the changes of applications',
+  { timeout: limitMs },
+  async ({ expect, onTestFinished }) => {
+    const folder = join(import.meta.dirname, 'late');
+    const { results } = await conform(folder, onTestFinished, 'importing');
+    expect(results).toMatchObject([
+      { outcome: 'broken', reason: expect.stringContaining('ms later than usual') },
+    ]);
+  },
+);
+
 it.concurrent.for(['driver-kit/template', 'examples/file-driver'])(
   'runs %s as it was written with the first released kit',
   { timeout: limitMs },
