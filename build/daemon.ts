@@ -2,12 +2,10 @@
 // outside are written with, and the launcher.
 // The `dependencies` of package.json stay outside: better-sqlite3 is native, and etcd3 reads files of its own.
 
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type * as Script from '../daemon/script.ts';
-import { runScript, wrapper } from '../daemon/app/code-cache.ts';
+import { fileURLToPath } from 'node:url';
 import manifest from '../package.json' with { type: 'json' };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -71,13 +69,8 @@ const smallerUndici: Plugin = {
   },
 };
 
-/** esbuild leaves other characters in regular expressions, and one of them doubles the memory for the whole text. */
-function toAscii(code: string): string {
-  const hex = (character: string): string => character.charCodeAt(0).toString(16);
-  return code.replaceAll(/[\u0080-\uFFFF]/g, (each) => `\\u${hex(each).padStart(4, '0')}`);
-}
-
-const shared = {
+await rm(outdir, { recursive: true, force: true });
+await build({
   absWorkingDir: root,
   outdir,
   bundle: true,
@@ -93,11 +86,6 @@ const shared = {
   external: [...Object.keys(manifest.dependencies), '@grpc/proto-loader'],
   plugins: [lazyCatalogues, lazyImports, smallerUndici],
   logLevel: 'warning',
-} satisfies BuildOptions;
-
-await rm(outdir, { recursive: true, force: true });
-const modules = build({
-  ...shared,
   // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts and registry/plugin/.
   entryPoints: {
     index: 'daemon/index.ts',
@@ -124,23 +112,6 @@ const modules = build({
     ].join(''),
   },
 });
-const oneScript = build({
-  ...shared,
-  entryPoints: ['daemon/script.ts'],
-  format: 'cjs',
-  supported: { 'dynamic-import': false },
-  define: { 'import.meta.url': 'importMetaUrl' },
-  banner: {
-    js: [
-      wrapper.begin,
-      "'use strict';",
-      "const __filename = require('node:url').fileURLToPath(importMetaUrl);",
-      "const __dirname = require('node:path').dirname(__filename);",
-    ].join(''),
-  },
-  footer: { js: wrapper.end },
-});
-await Promise.all([modules, oneScript]);
 
 for (const file of ['launch.mjs', 'bundled-node.mjs']) {
   await copyFile(`${root}daemon/${file}`, `${outdir}/${file}`);
@@ -151,13 +122,3 @@ await cp(`${root}daemon/driver-kit/template`, `${outdir}/driver-kit/template`, {
 const { name, version, license } = manifest;
 const facts = { name: `${name}-daemon`, version, license, type: 'module', private: true };
 await writeFile(`${outdir}/package.json`, `${JSON.stringify(facts, undefined, 2)}\n`);
-
-const scriptFile = path.join(outdir, 'script.js');
-await writeFile(scriptFile, toAscii(await readFile(scriptFile, 'utf8')));
-const script = runScript(pathToFileURL(scriptFile));
-if ((await (script.exports as typeof Script).warmUp()) !== 0) {
-  console.warn(
-    'The demo failed, so the code cache is incomplete, and the daemon starts more slowly.',
-  );
-}
-script.writeCache();

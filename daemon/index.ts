@@ -2,14 +2,17 @@
 // `launch.mjs` starts it on the right Node where the present one is too old.
 
 import { followParent, followParentVariable } from '../proto/system/follow-parent.ts';
-import type * as Script from './script.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions)) {
   if (process.env[followParentVariable] !== undefined) await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();
-  const { runCli } = await loadProgram();
+  // The other commands load little, and should leave no files.
+  if (process.argv[2] === 'daemon') {
+    (await import('./app/compile-cache.ts')).useCompileCache(import.meta.filename);
+  }
+  const { runCli } = await import('./cli/run-cli.ts');
   process.exitCode = await runCli(process.argv.slice(2));
 } else {
   const { describeError, SyncerError } = await import('../proto/errors.ts');
@@ -25,11 +28,4 @@ if (isNodeEnough(process.versions)) {
   );
   process.stderr.write(`${text}\n${remedy}\n`);
   process.exitCode = error.exitCode;
-}
-
-async function loadProgram(): Promise<Pick<typeof Script, 'runCli'>> {
-  const isBuilt = !import.meta.url.endsWith('.ts');
-  if (!isBuilt || process.argv[2] !== 'daemon') return import('./cli/run-cli.ts');
-  const { runScript } = await import('./app/code-cache.ts');
-  return runScript(new URL('./script.js', import.meta.url)).exports as typeof Script;
 }

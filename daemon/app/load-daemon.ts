@@ -2,7 +2,6 @@
 
 import { storeWorker } from '../store/sqlite/worker-client.ts';
 import { keepHeapSmall } from '../support/heap.ts';
-import { followIdleness } from './idle-mode.ts';
 
 export async function loadDaemon(): Promise<void> {
   storeWorker.preload();
@@ -10,5 +9,4 @@ export async function loadDaemon(): Promise<void> {
   await import('./run-daemon.ts');
   // Only now: after any change of its flags, V8 rejects Node's precompiled modules, in every thread.
   keepHeapSmall();
-  followIdleness();
 }

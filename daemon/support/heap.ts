@@ -2,15 +2,10 @@
 // had that for itself. The settings are made here, because a daemon is started in many ways, some without flags for Node.
 
 import { Buffer } from 'node:buffer';
-import { PerformanceObserver } from 'node:perf_hooks';
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
 const garbagePercent = 40;
-/** The space for new objects. V8 lets it grow to 128 MB. With less than this, a large import takes longer. */
-const youngBytes = 32 * 2 ** 20;
-/** If collections follow each other sooner, the space for new objects is too small for the present work. */
-const crowdedMs = 250;
 /** Small buffers are cut from blocks of this size, and each TLS connection keeps one block alive. Node 24 takes 64 KB. */
 const bufferPoolBytes = 8 * 1024;
 /** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
@@ -29,22 +24,11 @@ export function heapLimitBytes(
   return limit - Math.min(maxYoungMb.bytes, limit * maxYoungMb.share);
 }
 
-/** The flags apply to all threads of this process. Call it before the first HTTP request. */
+/** The flags apply to all threads of this process. Call it once, before the first HTTP request. */
 export function keepHeapSmall(): void {
   Buffer.poolSize = bufferPoolBytes;
   setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);
   // Optimising the HTTP parser takes 11 MB that are never given back, and saves next to nothing.
   // `--liftoff-only` stands for these two flags only on the command line.
   setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
-  // The size of that space cannot be set any more, but whether it grows can.
-  const letGrow = (grows: boolean): void =>
-    setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
-  letGrow(false);
-  let lastMs = 0;
-  new PerformanceObserver(() => {
-    const nowMs = performance.now();
-    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
-    letGrow(nowMs - lastMs < crowdedMs && (young?.space_size ?? 0) < youngBytes);
-    lastMs = nowMs;
-  }).observe({ type: 'gc' });
 }

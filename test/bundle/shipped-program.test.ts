@@ -2,10 +2,10 @@
 // checkout, with only its production packages, in a folder whose path needs escaping in a URL.
 
 import { execFile } from 'node:child_process';
+import { globSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { copyProductionTree, sqliteAddon } from '../../build/package/production-tree.ts';
@@ -83,11 +83,16 @@ async function startSite(cluster: string, settings: object): Promise<TestDaemon>
 const untilMapped = ({ dataDir }: TestDaemon) =>
   poll(() => readMappingFile(dataDir)?.find(({ cluster }) => cluster === 'origin'), limitMs);
 
-it('has a code cache that this Node accepts in another folder', async () => {
-  const code = `
-    import { runScript } from '${pathToFileURL(path.join(root, 'daemon/app/code-cache.ts')).href}';
-    console.log(runScript(new URL('script.js', '${pathToFileURL(program).href}')).isCached);`;
-  expect((await run(process.execPath, ['-e', code])).stdout.trim()).toBe('true');
+it('fills its compile cache, and starts although that is damaged', async () => {
+  const cache = path.join(folder, 'cache');
+  const env = { NODE_COMPILE_CACHE: undefined, XDG_CACHE_HOME: cache, LOCALAPPDATA: cache };
+  const start = () =>
+    startDaemon({ program, cluster: 'cached', registries: ['http://127.0.0.1:1'], env });
+  await (await start()).stop();
+  const entries = globSync('*/*/*/*', { cwd: cache }).map((name) => path.join(cache, name));
+  expect(entries.length).toBeGreaterThan(10);
+  for (const entry of entries) await writeFile(entry, (await readFile(entry)).fill(0, 64));
+  expect(await (await start()).stop()).toBe(0);
 });
 
 it('gossips in one worker, and stores the mapping with better-sqlite3 in another', async () => {

@@ -25,7 +25,7 @@ export interface DaemonOptions {
   readonly dataDir?: string;
   readonly node?: string;
   readonly flags?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string | undefined>>;
   /** The program to run, if it is not the version under test. */
   readonly program?: string;
   /** The default is real time. With another one, the program has the entry of `clock/clocked-syncer.ts`. */

@@ -124,6 +124,8 @@ function imageConfig(version: string): object {
     Env: [
       'PATH=/usr/bin',
       `HOME=${dataDirectory}`,
+      // The volume is no place for code.
+      'NODE_DISABLE_COMPILE_CACHE=1',
       `SYNCER_DATA_DIR=${dataDirectory}`,
       `SYNCER_METRICS_ADDR=0.0.0.0:${metricsPort}`,
     ],

@@ -7,6 +7,6 @@ if [ ! -e /usr/lib/systemd/system/syncer.service ]; then
       "To remove both: apt purge $DPKG_MAINTSCRIPT_PACKAGE"
   elif [ "$1" = purge ]; then
     # A folder on a disk of its own is emptied, and stays.
-    rm -rf /run/syncer.removed /var/lib/syncer /etc/syncer || true
+    rm -rf /run/syncer.removed /var/cache/syncer /var/lib/syncer /etc/syncer || true
   fi
 fi

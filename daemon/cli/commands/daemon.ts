@@ -1,5 +1,6 @@
 // `syncer daemon`: runs the syncer until it is told to stop.
 
+import { flushCompileCache } from 'node:module';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
@@ -47,6 +48,8 @@ export const daemonCommand: CommandSpec = {
       clock,
       interrupt,
       logOutput: process.stdout,
+      // Node would write it only at a clean exit.
+      onReady: () => flushCompileCache(),
     });
     setTimeout(() => process.exit(), lingerMs).unref();
     // systemd ends its journal like this, and only starts a service again that ended with an error.
