@@ -351,3 +351,16 @@ describe('what goes wrong', () => {
     expect(ends.out).toMatch(/^shanghai +3 .* for-shanghai$/m);
   });
 });
+
+it('prints what config set would change, but no secret, and writes nothing in a dry run', async () => {
+  const file = join(directory, 'dry-run.yaml');
+  const text =
+    'guard: { count: 60 }\nregistry: { credentials: { account: a, password: old-secret } }\n';
+  await writeFile(file, text);
+  const edits = ['guard.count=70', 'registry.credentials.password=new-secret'];
+  const { out } = await run(['config', 'set', '--dry-run', '--config', file, ...edits]);
+  expect(out).toContain('  - guard.count: 60\n  + guard.count: 70\n');
+  expect(out).toContain('+ registry.credentials.password: "(hidden)"');
+  expect(out).toContain('was not changed');
+  expect(await readFile(file, 'utf8')).toBe(text);
+});

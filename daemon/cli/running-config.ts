@@ -82,9 +82,10 @@ export async function fetchChangeVerdict(
   session: Session,
   client: ControlClient,
   edits: readonly ConfigEdit[],
+  withValues = false,
 ): Promise<ConfigValidation> {
   const changes = changesOf(edits);
-  const { problems, ...rest } = await client.call('validateConfig', { changes });
+  const { problems, ...rest } = await client.call('validateConfig', { changes, withValues });
   return { ...rest, problems: errorsFrom(session, problems) };
 }
 

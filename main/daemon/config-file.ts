@@ -112,7 +112,7 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
     },
     async validateConfig({ changes }): Promise<ValidateConfigResponse> {
       const { problems, restartKeys } = await set(changes, ['--dry-run']);
-      return { problems, restartKeys, losses: [] };
+      return { problems, restartKeys, losses: [], values: [] };
     },
     applyConfig: ({ changes, expectedVersion }) => set(changes, ['--expect', expectedVersion]),
     async rollBackConfig({ expectedVersion }) {

@@ -82,6 +82,7 @@ export function viewValidation(verdict: ConfigValidation): ValidateConfigRespons
     problems: verdict.problems.map(viewProblem),
     restartKeys: [...verdict.restartKeys],
     losses: (verdict.losses ?? []).map((loss) => ({ ...loss })),
+    values: [...(verdict.values ?? [])],
   };
 }
 

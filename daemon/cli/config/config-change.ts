@@ -32,6 +32,7 @@ import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
 import { planUndo } from './plan-undo.ts';
 import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
+import { printValues } from '../recorded-change.ts';
 import { readGiven } from '../read-file.ts';
 import { changesOf, errorsFrom, runningConfig, fetchChangeVerdict } from '../running-config.ts';
 import type { Session } from '../session.ts';
@@ -72,14 +73,16 @@ export const setCommand: CommandSpec = {
     }
     const { options, daemon } = await runningConfig(session, given);
     const expected = textOption(given, 'expect');
+    const isDryRun = given.dryRun === true;
     if (daemon === undefined) {
       const access = accessTo(session, options);
       const { version, file } = access.view();
-      const outcome =
-        given.dryRun === true
-          ? { ...access.validate(edits), version }
-          : await access.apply(expected ?? version, edits);
-      return report(session, file, outcome);
+      if (isDryRun)
+        return reportDryRun(session, file, {
+          ...access.validate(edits, { withValues: true }),
+          version,
+        });
+      return report(session, file, await access.apply(expected ?? version, edits));
     }
     const { client, state, entries } = daemon;
     const { version, file } = state;
@@ -87,13 +90,13 @@ export const setCommand: CommandSpec = {
       const entry = entries.get(key);
       return entry?.locked === true ? [lockedKeyError(key, entry.source)] : [];
     });
-    const verdict = await fetchChangeVerdict(session, client, edits);
+    const verdict = await fetchChangeVerdict(session, client, edits, isDryRun);
     const { losses = [] } = verdict;
     // Changing the flag would not rename a member either.
     const isRename = verdict.problems.some(({ code }) => code === 'config.member-name');
     const problems = locked.length > 0 && !isRename ? locked : verdict.problems;
-    if (problems.length > 0 || given.dryRun === true) {
-      return report(session, file, { ...verdict, problems, version });
+    if (problems.length > 0 || isDryRun) {
+      return reportDryRun(session, file, { ...verdict, problems, version });
     }
     const isAgreed = given.yes === true;
     const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
@@ -337,6 +340,16 @@ function editsIn(options: OptionValues): readonly ConfigEdit[] {
     key,
     value: value ?? undefined,
   }));
+}
+
+function reportDryRun(session: Session, file: string, result: ConfigResult): number {
+  const { problems, restartKeys, values = [], losses = [] } = result;
+  if (session.json || problems.length > 0) return report(session, file, result);
+  printValues(session, values);
+  if (losses.length > 0) printLosses(session, losses);
+  const keys = restartKeys.join(', ');
+  session.line(session.t('cli.say.config-dry-run', { file, count: restartKeys.length, keys }));
+  return exitCodes.ok;
 }
 
 function report(

@@ -30,7 +30,7 @@ export async function planUndo(session: Session, id: string) {
     config,
     node === identity?.node ? undefined : node,
   );
-  const verdict = await client.call('validateConfig', { changes });
+  const { values: _, ...verdict } = await client.call('validateConfig', { changes });
   const effects =
     rules === undefined ? undefined : (await client.call('previewRules', { rules })).effects;
   if (!session.json) {

@@ -42,6 +42,7 @@ import { lockedKeyError, configErrorOf, memberNameErrors, noFile } from './error
 import { versionOf } from './edit.ts';
 import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
+import { ruleChanges, settingChanges, snapshotOf } from './value-changes.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -357,7 +358,14 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     withEdits: (edits) => file.load(textAfter(edits)).config,
     validate(edits, how) {
       const candidate = textAfter(edits);
-      return verdictOf(file.load(candidate), candidate, edits, how);
+      const after = file.load(candidate);
+      const verdict = verdictOf(after, candidate, edits, how);
+      if (how?.withValues !== true || verdict.problems.length > 0) return verdict;
+      const { values } = rules.changeOf(settingsOf(after, candidate), orderedKeys(after, edits));
+      const ofSite = ruleChanges({ before: rules.values, after: { ...rules.values, ...values } });
+      const before = snapshotOf(file.load(file.read()));
+      const own = settingChanges(before, snapshotOf(after, before.salt));
+      return { ...verdict, values: [...ofSite, ...own] };
     },
     async apply(expectedVersion, edits, how = {}) {
       const remoteValidation = await options.validateRemotely?.(edits);

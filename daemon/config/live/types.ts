@@ -10,6 +10,7 @@ import type { Person } from '../../model/person.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { LoadedConfig } from '../load.ts';
 import type { RuleValues } from '../rule-values.ts';
+import type { ValueChange } from '../../../proto/gen/syncer/control/v1/changes.ts';
 
 interface ConfigValue {
   readonly key: string;
@@ -72,6 +73,8 @@ export interface ConfigValidation {
   readonly restartKeys: readonly string[];
   /** The copies that the change would remove at once, if any. */
   readonly losses?: readonly RuleLoss[];
+  /** What would change, if that was asked for. */
+  readonly values?: readonly ValueChange[];
 }
 
 export interface ConfigResult extends ConfigValidation {
@@ -165,7 +168,10 @@ export interface ConfigAccess {
   atLevel(level: Level): Config | undefined;
   /** What a start would load after these edits, secrets included; `undefined` if it has problems. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
-  validate(edits: readonly ConfigEdit[], how?: ApplyOptions): ConfigValidation;
+  validate(
+    edits: readonly ConfigEdit[],
+    how?: ApplyOptions & { readonly withValues?: boolean | undefined },
+  ): ConfigValidation;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(
     expectedVersion: string,

@@ -33,8 +33,8 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       user: accountName(),
     })),
     getConfig: serve.unary(() => viewConfig(backend.config.view())),
-    validateConfig: serve.unary(({ changes }) =>
-      viewValidation(backend.config.validate(editsOf(changes))),
+    validateConfig: serve.unary(({ changes, withValues }) =>
+      viewValidation(backend.config.validate(editsOf(changes), { withValues })),
     ),
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;

@@ -30,7 +30,7 @@ import {
   RequestedCalls,
   RequestedCallsRequest,
 } from "./calls.ts";
-import { RecordedChange } from "./changes.ts";
+import { RecordedChange, ValueChange } from "./changes.ts";
 import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
   HeldGroup,
@@ -1499,6 +1499,7 @@ export interface TestWebhooksResponse {
 
 export interface ValidateConfigRequest {
   changes: ConfigChange[];
+  withValues?: boolean | undefined;
 }
 
 export interface ValidateConfigResponse {
@@ -1507,6 +1508,8 @@ export interface ValidateConfigResponse {
   restartKeys: string[];
   /** Copies that go at once with the change, by service. */
   losses: RuleLoss[];
+  /** Only with `with_values`: what would change. */
+  values: ValueChange[];
 }
 
 export interface RuleLoss {
@@ -14996,13 +14999,16 @@ export const TestWebhooksResponse: MessageFns<TestWebhooksResponse> = {
 };
 
 function createBaseValidateConfigRequest(): ValidateConfigRequest {
-  return { changes: [] };
+  return { changes: [], withValues: undefined };
 }
 
 export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
   encode(message: ValidateConfigRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.changes) {
       ConfigChange.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.withValues !== undefined) {
+      writer.uint32(16).bool(message.withValues);
     }
     return writer;
   },
@@ -15028,6 +15034,14 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
             message.changes.push(ConfigChange.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.withValues = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15046,12 +15060,13 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
   fromPartial(object: DeepPartial<ValidateConfigRequest>): ValidateConfigRequest {
     const message = createBaseValidateConfigRequest();
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
+    message.withValues = object.withValues ?? undefined;
     return message;
   },
 };
 
 function createBaseValidateConfigResponse(): ValidateConfigResponse {
-  return { problems: [], restartKeys: [], losses: [] };
+  return { problems: [], restartKeys: [], losses: [], values: [] };
 }
 
 export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
@@ -15064,6 +15079,9 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     }
     for (const v of message.losses) {
       RuleLoss.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.values) {
+      ValueChange.encode(v!, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -15105,6 +15123,14 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
             message.losses.push(RuleLoss.decode(reader, reader.uint32()));
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.values.push(ValueChange.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15125,6 +15151,7 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     message.problems = object.problems?.map((e) => ConfigProblem.fromPartial(e)) || [];
     message.restartKeys = object.restartKeys?.map((e) => e) || [];
     message.losses = object.losses?.map((e) => RuleLoss.fromPartial(e)) || [];
+    message.values = object.values?.map((e) => ValueChange.fromPartial(e)) || [];
     return message;
   },
 };
