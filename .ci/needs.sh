@@ -5,10 +5,12 @@ servers=test/interop/servers
 
 # without PROGRAM TEXT: allows the tests that need PROGRAM to be skipped, and has TEXT printed at the end of the run.
 without() {
-  [[ " $TEST_MAY_LACK" != *" $1 "* ]] || return 0
+  if lacks "$1"; then return; fi
   TEST_MAY_LACK+="$1 "
   not_run+=("$2")
 }
+
+lacks() { [[ " $TEST_MAY_LACK" == *" $1 "* ]]; }
 
 # debian PACKAGE…
 debian() {
@@ -79,15 +81,14 @@ need_desktop() {
   need_browser
   debian xvfb dbus-daemon gnome-keyring desktop-file-utils libnotify4 libsecret-1-0
   command -v go >/dev/null || without go 'the packaged desktop program: its etcd needs Go'
-  [ -z "${ELECTRON_OVERRIDE_DIST_PATH:-}" ] || return 0
+  if [ -n "${ELECTRON_OVERRIDE_DIST_PATH:-}" ] || lacks electron; then return; fi
   if timeout 300 npx install-electron 2>"$scratch/electron.log"; then return; fi
-  local fallback=../shared/tools/electron-runtime.sh
-  if [ ! -f "$fallback" ]; then
+  if [ -z "${ELECTRON_RUNTIME_SCRIPT:-}" ]; then
     cat "$scratch/electron.log"
-    echo 'Electron could not be downloaded. Set ELECTRON_OVERRIDE_DIST_PATH to an unpacked release.' >&2
-    exit 1
+    without electron 'the desktop tests: Electron could not be downloaded. Set ELECTRON_RUNTIME_SCRIPT or ELECTRON_OVERRIDE_DIST_PATH'
+    return
   fi
-  ELECTRON_OVERRIDE_DIST_PATH=$(bash "$fallback")
+  ELECTRON_OVERRIDE_DIST_PATH=$(bash "$ELECTRON_RUNTIME_SCRIPT")
   export ELECTRON_OVERRIDE_DIST_PATH
   not_run+=("the official Electron, whose download is unreachable: $ELECTRON_OVERRIDE_DIST_PATH ran instead")
 }

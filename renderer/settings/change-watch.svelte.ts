@@ -53,7 +53,7 @@ export const changeWatch = new ChangeWatch();
 export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const { t } = language;
   const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
-  // A restart within the daemon's process keeps them.
+  // Calls through the pool survive a restart within the daemon's process, but not one by the desktop program.
   if (isOurs && !(await mayEndCalls(t('ui.watch.restart')))) return false;
   const order = isOurs ? desktop.restart({}) : daemon.restart({});
   changeWatch.begin();
