@@ -7,7 +7,7 @@ export const quickSets = [
   'test/interop/*/contract.test.ts',
   'test/interop/{monitoring,zookeeper/access,serf/membership,serf/keys,serf/events-and-queries}.test.ts',
   'test/ui/{catalogue,daemon-away,move,overview,pages,removals,replicas,settings,stop-waiting}.test.ts',
-  'test/desktop/{first-run,lifecycle,sandbox,secrets,security,tray}.test.ts',
+  'test/desktop/{first-run,lifecycle,samples,sandbox,secrets,security,tray}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',
 ];
 
