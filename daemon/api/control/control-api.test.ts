@@ -275,7 +275,8 @@ describe('streams', () => {
       }
       if (seen.some(({ figures }) => figures?.exportRevision === 900)) stop.abort();
     }
-    expect(Object.values(seen[0] ?? {})).not.toContain(undefined);
+    const absent = Object.entries(seen[0]!).filter(([, section]) => section === undefined);
+    expect(absent).toEqual([['demo', undefined]]);
     const last = seen.at(-1);
     expect(last?.figures?.exportRevision).toBe(900);
     expect(last?.identity).toBeUndefined();
