@@ -2,6 +2,7 @@
 
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
 import { shellWord } from '../../proto/text/typed-text.ts';
+import { applyEdits } from '../config/live/edit.ts';
 import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
 import type { Syncer } from '../mesh/directory/types.ts';
@@ -9,7 +10,6 @@ import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from './move/record.ts';
 import { siteFlagsOf } from './move/retired-flags.ts';
-import { applyEdits } from './move/second-settings.ts';
 import type { StartContext } from './start-context.ts';
 
 /** The other sites keep the copies for this long, whatever their absence policy. */

@@ -5,11 +5,11 @@ import { isLevel, levels, newestLevel } from '../../../proto/compatibility.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { isServiceDirectory } from '../../../proto/service/paths.ts';
 import { registeredService } from '../../../proto/service/service.ts';
+import { errorOf } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { isWildcard } from '../../support/address.ts';
 import { hostAddresses } from '../../support/host-addresses.ts';
 import type { LevelFacts } from './compatibility-plan.ts';
-import { errorOf } from './config-view.ts';
 import type { ControlBackend } from './ports.ts';
 
 /** `wanted` is empty for the newest level. Rejects with the first problem of the configuration, if it has any. */

@@ -12,10 +12,10 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
 import { textArguments } from '../../../proto/status/health.ts';
-import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { wrongArgument } from '../../../proto/errors.ts';
 import { locales, type MessageParameters } from '../../../proto/text/translate.ts';
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
-import { configErrorOf } from '../../config/live/errors.ts';
+import { configErrorOf, errorOf } from '../../config/live/errors.ts';
 import type { ConfigProblem as FoundProblem } from '../../config/problems.ts';
 import { formerOptions } from '../../config/compatibility.ts';
 import { optionsKey } from '../../config/driver-options.ts';
@@ -99,12 +99,6 @@ export function viewProblem(configError: ConfigError): ConfigProblem {
     key,
     expects: expects && { key: expects.key, arguments: argumentsOf(expects.parameters) },
   };
-}
-
-/** Returns an error as an error. What the key may be stays a message, which each reader gets in their language. */
-export function errorOf({ code, parameters, expects }: ConfigError): SyncerError {
-  const message = expects === undefined ? {} : { expects: JSON.stringify(expects) };
-  return new SyncerError(code, { ...parameters, ...message });
 }
 
 /** Throws the problem, if there is one. */

@@ -1,6 +1,7 @@
 // What the steps of a move share: the record, the second daemon, the setting, and waiting.
 
 import { SyncerError } from '../../../proto/errors.ts';
+import { applyEdits } from '../../config/live/edit.ts';
 import { hasPool, readPool } from '../../mesh/trust/pool-file.ts';
 import type { Move } from '../../model/move.ts';
 import type { Person } from '../../model/person.ts';
@@ -19,7 +20,7 @@ import {
   type RunningMove,
 } from './record.ts';
 import { SecondDaemon } from './second-daemon.ts';
-import { applyEdits, predecessorsOfNewSite } from './second-settings.ts';
+import { predecessorsOfNewSite } from './second-settings.ts';
 import { shareWithSecond } from './shared-decisions.ts';
 
 const pollIntervalMs = 200;

@@ -3,11 +3,10 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { defaultLevel } from '../../../proto/compatibility.ts';
-import { errorOf } from '../../api/control/config-view.ts';
 import type { ConfigInput } from '../../config/input.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
-import type { ConfigAccess, ConfigEdit, ConfigView } from '../../config/live/types.ts';
+import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import type { HostPort } from '../../config/values.ts';
 import { maxPredecessors } from '../../model/succession.ts';
@@ -70,16 +69,6 @@ export async function secondEdits(
 
 export function predecessorsOfNewSite({ clusterName, move }: Config): readonly string[] {
   return [clusterName, ...(move.succeeds ?? [])].slice(0, maxPredecessors);
-}
-
-/** Changes the settings of this daemon. Rejects with their first problem. */
-export async function applyEdits(
-  access: ConfigAccess,
-  edits: readonly ConfigEdit[],
-): Promise<void> {
-  if (edits.length === 0) return;
-  const { problems } = await access.apply(access.view().version, edits);
-  if (problems[0] !== undefined) throw errorOf(problems[0]);
 }
 
 /** Returns the text of the file, and what it means. Throws the first problem. */

@@ -3,13 +3,14 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
+import { applyEdits } from '../../config/live/edit.ts';
 import type { RuleValues } from '../../config/rule-values.ts';
 import type { Coordinator } from '../../ha/coordinator.ts';
 import { overrideKeys } from '../../store/overrides.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { StartContext } from '../start-context.ts';
 import { isSecondDirectory, readMoveRecord, updateMoveRecord } from './record.ts';
-import { applyEdits, predecessorsOfNewSite } from './second-settings.ts';
+import { predecessorsOfNewSite } from './second-settings.ts';
 import { carriedEdits, withoutOwnNames, type RulesChange } from './shared-rules.ts';
 
 interface Override {

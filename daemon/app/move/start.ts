@@ -10,9 +10,9 @@ import type {
 import { renderText } from '../../../proto/status/health.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
-import { editsOf, errorOf } from '../../api/control/config-view.ts';
+import { editsOf } from '../../api/control/config-view.ts';
 import { holdDataDir } from '../../config/data-dir.ts';
-import { configErrorOf, noFile } from '../../config/live/errors.ts';
+import { configErrorOf, errorOf, noFile } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { withRulesInForce } from '../../ha/guide/site-settings.ts';
 import { joinPool } from '../../mesh/trust/join.ts';

@@ -7,7 +7,8 @@ import { parseLimited } from '../../../proto/text/yaml-limits.ts';
 import { findKey } from '../keys.ts';
 import { sealed, type Sealing } from '../sealing.ts';
 import { asTyped, withPlainBlanks } from '../yaml-document.ts';
-import type { ConfigEdit } from './types.ts';
+import { errorOf } from './errors.ts';
+import type { ApplyOptions, ConfigAccess, ConfigEdit } from './types.ts';
 import { replaceRules } from './rules-section.ts';
 import { expandAliases, parseYaml, patched, printYaml } from '../../../proto/rules/yaml-edit.ts';
 import { aliasLimit, withTypedDigits } from '../../../proto/text/typed-yaml.ts';
@@ -95,4 +96,16 @@ function makeRoom(document: Document, names: readonly string[]): boolean {
     else if (!isCollection(node)) return false;
   }
   return true;
+}
+
+/** Writes edits into the configuration file. Rejects with the first problem. */
+export async function applyEdits(
+  access: Pick<ConfigAccess, 'view' | 'apply'>,
+  edits: readonly ConfigEdit[],
+  how?: ApplyOptions,
+): Promise<void> {
+  // Without edits, `apply` would confirm rules that wait for a person.
+  if (edits.length === 0) return;
+  const [problem] = (await access.apply(access.view().version, edits, how)).problems;
+  if (problem !== undefined) throw errorOf(problem);
 }

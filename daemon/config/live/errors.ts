@@ -1,5 +1,6 @@
 // Errors of the configuration file as a whole, and all errors as the control API reports them.
 
+import { SyncerError } from '../../../proto/errors.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { findKey } from '../keys.ts';
@@ -46,4 +47,10 @@ export function configErrorOf(problem: ConfigProblem): ConfigError {
     key: findKey(key) === undefined ? '' : key,
     ...(expects === undefined ? {} : { expects }),
   };
+}
+
+/** Returns an error as an error. What the key may be stays a message, which each reader gets in their language. */
+export function errorOf({ code, parameters, expects }: ConfigError): SyncerError {
+  const message = expects === undefined ? {} : { expects: JSON.stringify(expects) };
+  return new SyncerError(code, { ...parameters, ...message });
 }

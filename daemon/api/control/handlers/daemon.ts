@@ -2,6 +2,7 @@
 
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
+import { errorOf } from '../../../config/live/errors.ts';
 import { because } from '../../../model/reason.ts';
 import { probeInvitation } from '../../../mesh/trust/invitation-probe.ts';
 import { sendTest } from '../../../monitor/notify/notifier.ts';
@@ -13,7 +14,7 @@ import { findRegistry } from '../../../../proto/probes/find-registry.ts';
 import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
 import { accountName } from '../../../../proto/control/caller.ts';
 import { demoActions } from '../../../../proto/control/demo.ts';
-import { editsOf, errorOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
+import { editsOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
 import { audit } from './audit.ts';
