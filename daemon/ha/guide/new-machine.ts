@@ -4,6 +4,7 @@
 import { rmSync } from 'node:fs';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { applyEdits } from '../../config/live/edit.ts';
 import { isOfRules } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
@@ -25,7 +26,6 @@ import {
   siteFilesFolder,
   siteKeyRemovals,
 } from './site-settings.ts';
-import { applyEdits } from './switch.ts';
 
 /** Joins `site` as a replica, with the site's settings, and restarts. After a failure, the same code can be tried again. */
 export async function joinSite(

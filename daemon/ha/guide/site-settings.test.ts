@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createConfigAccess } from '../../config/live/access.ts';
+import { applyEdits } from '../../config/live/edit.ts';
 import { loadConfig } from '../../config/load.ts';
 import { defaultRuleValues } from '../../config/rule-values.ts';
 import {
@@ -13,7 +14,6 @@ import {
   siteSettingsOf,
   withRulesInForce,
 } from './site-settings.ts';
-import { applyEdits } from './switch.ts';
 
 function folder(): string {
   const made = mkdtempSync(path.join(tmpdir(), 'site-settings-'));

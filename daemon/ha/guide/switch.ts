@@ -2,9 +2,9 @@
 // syncer goes back to single mode if it does not become a working replica, even after a crash.
 
 import { errorMessage } from '../../../proto/error-message.ts';
-import { SyncerError } from '../../../proto/errors.ts';
 import type { SwitchFailure } from '../../../proto/gen/syncer/control/v1/replicas.ts';
-import type { ApplyOptions, ConfigAccess, ConfigEdit } from '../../config/live/types.ts';
+import { applyEdits } from '../../config/live/edit.ts';
+import type { ConfigAccess } from '../../config/live/types.ts';
 import { removeDataFile } from '../../store/data-dir/files.ts';
 import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -113,16 +113,4 @@ export class ModeSwitch {
     writeJson(this.#options.dataDir, 'switch.json', record);
     this.#record = record;
   }
-}
-
-/** Writes edits into the configuration file. Rejects with the first problem. */
-export async function applyEdits(
-  access: Pick<ConfigAccess, 'view' | 'apply'>,
-  edits: readonly ConfigEdit[],
-  how?: ApplyOptions,
-): Promise<void> {
-  // Without edits, `apply` would confirm rules that wait for a person.
-  if (edits.length === 0) return;
-  const [problem] = (await access.apply(access.view().version, edits, how)).problems;
-  if (problem !== undefined) throw new SyncerError(problem.code, problem.parameters);
 }
