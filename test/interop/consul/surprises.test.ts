@@ -93,11 +93,13 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     const { SecretID } = JSON.parse(made.text) as { SecretID: string };
     const foundWith = (token: string) =>
       driverAt(consul.url, { credentials: { token } }).driver.builtIn!.otherContent(never);
-    await at('/kv/vault/key', {});
+    const named = (kind: string, ...names: string[]) => names.map((name) => ({ kind, name }));
     expect(await foundWith(SecretID)).toEqual([]);
+    await at('/kv/myapp/db.url', {});
+    expect(await foundWith(SecretID)).toEqual(named('unreadable', 'kv'));
     await at('/kv/config/billing/data', {});
-    expect(await foundWith(SecretID)).toEqual([{ kind: 'unreadable', name: 'config/' }]);
-    expect(await foundWith(management)).toEqual([{ kind: 'configuration', name: 'config/' }]);
+    expect(await foundWith(SecretID)).toEqual(named('unreadable', 'config/', 'kv'));
+    expect(await foundWith(management)).toEqual(named('configuration', 'config/', 'myapp/'));
   });
 
   it('a Consul with too many connections is reported as failing until it answers again', async () => {

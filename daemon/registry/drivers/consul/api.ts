@@ -92,7 +92,7 @@ export interface ConsulApi {
   token(): Promise<Result<'valid' | 'off'>>;
   /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
   nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
-  /** Returns the keys of the key/value store with this prefix. Needs no permission if there are none. */
+  /** Returns the keys of the key/value store with this prefix; without one, its top level. Needs no permission if there are none. */
   keys(prefix: string, signal: AbortSignal): Promise<Result<readonly string[]>>;
   /** Returns the names of all namespaces. Only Consul Enterprise has any. */
   namespaces(signal: AbortSignal): Promise<Result<readonly string[]>>;
@@ -260,7 +260,7 @@ export function createApi(
     },
 
     async keys(prefix, signal) {
-      const path = url(`/v1/kv/${prefix}`, { keys: '' });
+      const path = url(`/v1/kv/${prefix}`, { keys: '', ...(prefix === '' && { separator: '/' }) });
       const listed = await read({ path, signal }, (body) => stringsIn(body, 'keys'));
       if (listed.ok) return { ok: true, value: listed.value.value };
       return isNotFound(listed.error) ? { ok: true, value: [] } : listed;

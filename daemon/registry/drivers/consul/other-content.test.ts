@@ -8,6 +8,7 @@ it('names the namespaces of Consul Enterprise with applications or configuration
     const namespace = searchParams.get('ns');
     const body = {
       '/v1/namespaces': ['default', 'empty', 'prod'].map((Name) => ({ Name })),
+      '/v1/kv/': namespace === null ? ['config/', 'leader'] : ['config/'],
       '/v1/kv/config/': namespace === 'prod' ? ['config/orders/data'] : ['config/'],
       '/v1/catalog/services': namespace === 'empty' ? { consul: [] } : undefined,
     }[pathname];
@@ -15,6 +16,7 @@ it('names the namespaces of Consul Enterprise with applications or configuration
     return body !== undefined;
   };
   expect(await started(url).driver.builtIn!.otherContent(new AbortController().signal)).toEqual([
+    { kind: 'configuration', name: 'leader' },
     { kind: 'instances', name: 'prod' },
     { kind: 'configuration', name: 'prod:config/' },
   ]);

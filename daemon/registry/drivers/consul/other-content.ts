@@ -1,4 +1,4 @@
-// Finds what a Consul holds beside the services that the syncer reads: configuration, and the other namespaces of
+// Finds what a Consul holds beside the services that the syncer reads: keys and locks, and the other namespaces of
 // Consul Enterprise.
 
 import type { Tools } from '../../assemble.ts';
@@ -11,6 +11,8 @@ import { isPlain, type ConsulInstance } from './wire.ts';
 
 /** The default of Spring Cloud Consul. */
 const configPrefix = 'config/';
+/** The name for keys that the token may not list. */
+const wholeStore = 'kv';
 
 interface Sources {
   /** Without a namespace, returns the API for the driver's own. */
@@ -22,22 +24,33 @@ interface Sources {
 
 export async function otherContent(sources: Sources): Promise<readonly OtherContent[]> {
   const { apiIn, namespace, signal } = sources;
-  const configuration = async (of: string | undefined, name: string) => {
-    const keys = unlessDenied(await apiIn(of).keys(configPrefix, signal), name);
-    // A key that ends with a slash is a folder.
-    const isUsed = keys?.some((key) => !key.endsWith('/'));
-    return contentAt('configuration', name, isUsed);
-  };
-  const found = [...(await configuration(namespace, configPrefix))];
+  const found = await keysIn(apiIn(namespace), '', signal);
   const namespaces = unlessDenied(await apiIn(undefined).namespaces(signal), 'namespaces');
   if (namespaces === undefined) return [...found, { kind: 'unreadable', name: 'namespaces' }];
   for (const other of namespaces.filter((each) => each !== (namespace ?? 'default'))) {
     found.push(
       ...contentAt('instances', other, await hasApplications(sources, other)),
-      ...(await configuration(other, `${other}:${configPrefix}`)),
+      ...(await keysIn(apiIn(other), `${other}:`, signal)),
     );
   }
   return found;
+}
+
+/** Names the top level of the key/value store, because configuration and locks may be anywhere. */
+async function keysIn(api: ConsulApi, label: string, signal: AbortSignal): Promise<OtherContent[]> {
+  const config = unlessDenied(await api.keys(configPrefix, signal), configPrefix);
+  const top = unlessDenied(await api.keys('', signal), wholeStore);
+  const others = (top ?? [wholeStore]).filter((key) => key !== configPrefix);
+  const kind = top === undefined ? 'unreadable' : 'configuration';
+  return [
+    // A key that ends with a slash is a folder.
+    ...contentAt(
+      'configuration',
+      label + configPrefix,
+      config?.some((key) => !key.endsWith('/')),
+    ),
+    ...others.map((key): OtherContent => ({ kind, name: label + key })),
+  ];
 }
 
 async function hasApplications(

@@ -43,6 +43,7 @@ export class ClusterWatches {
   /** By scope. */
   readonly #services = new Map<string, ResourceWatch<ServiceObject>>();
   readonly #slices = new Map<string, ResourceWatch<SliceObject>>();
+  readonly #exports: () => ReadonlyMap<string, unknown>;
   #isStarted = false;
 
   constructor(client: Client, settings: Settings, environment: DriverEnvironment) {
@@ -50,7 +51,7 @@ export class ClusterWatches {
     this.#client = client;
     this.#settings = settings;
     this.#environment = environment;
-    const exports = this.#onDemand(
+    this.#exports = this.#onDemand(
       scopes.map((scope) => ({
         shape: serviceExportShape,
         async path() {
@@ -62,8 +63,7 @@ export class ClusterWatches {
     this.view = new View({
       interpret: settings.interpret,
       selection: settings.selection,
-      leftOut: (service) =>
-        leftOut(service, settings.selection, () => exports().has(objectKey(service.metadata))),
+      leftOut: (service) => leftOut(service, settings.selection, () => this.hasExport(service)),
       addressContext: {
         mode: options.address,
         nodeAddress: options.nodeAddress,
@@ -95,6 +95,11 @@ export class ClusterWatches {
 
   slices(namespace: string): ResourceWatch<SliceObject> | undefined {
     return this.#slices.get(this.#settings.scopeOf(namespace));
+  }
+
+  /** Whether the Service has a ServiceExport. */
+  hasExport({ metadata }: ServiceObject): boolean {
+    return this.#exports().has(objectKey(metadata));
   }
 
   start(): void {

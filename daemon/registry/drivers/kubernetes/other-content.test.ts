@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Client } from './client.ts';
-import { never, putPods, server, start, useApiServer } from './index.fixture.ts';
+import { never, putPods, putService, server, start, useApiServer } from './index.fixture.ts';
 import { listAll } from './resource-watch.ts';
 import { serviceExportShape } from './wire.ts';
 
@@ -20,6 +20,19 @@ it.for([{}, { namespaces: ['shop'] }])('names no namespace that is read: %j', as
   putPods('orders', { a: {} });
   expect(await start(options).driver.builtIn!.otherContent(never)).toEqual([]);
 });
+
+it.for([{ labels: ['tier=shared'] }, { export: 'annotated' }])(
+  'names a Service that %j leaves out',
+  async (options) => {
+    putService('orders');
+    putPods('orders', { a: {} });
+    putService('idle');
+    const { otherContent } = start(options).driver.builtIn!;
+    await expect
+      .poll(() => otherContent(never))
+      .toEqual([{ kind: 'instances', name: 'shop/orders' }]);
+  },
+);
 
 it('starts a list again if its next page has expired, and does not take it for empty', async () => {
   const page = (name: string, next: string) => ({

@@ -1,9 +1,10 @@
-// Finds the namespaces that the option `namespaces` leaves out, although Services there have ready endpoints.
+// Finds the namespaces and Services with ready endpoints that the options `namespaces`, `labels` and `export` leave out.
 
 import type { OtherContent } from '../../driver.ts';
 import { unlessDenied } from '../../other-content.ts';
 import type { Client } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
+import { isHiddenByOptions } from './exporting/left-out.ts';
 import { listAll } from './resource-watch.ts';
 import { isSystemService } from './service-id.ts';
 import type { Settings } from './settings.ts';
@@ -18,7 +19,7 @@ import {
 
 interface Sources {
   readonly client: Client;
-  readonly watches: Pick<ClusterWatches, 'view'>;
+  readonly watches: Pick<ClusterWatches, 'view' | 'hasExport'>;
   readonly settings: Pick<Settings, 'selection'>;
 }
 
@@ -26,27 +27,25 @@ export async function otherContent(
   { client, watches, settings }: Sources,
   signal: AbortSignal,
 ): Promise<readonly OtherContent[]> {
-  const { namespaces } = settings.selection;
-  if (namespaces.length === 0) return [];
+  const { selection } = settings;
+  const { namespaces } = selection;
+  if (namespaces.length + selection.labels.length === 0 && selection.export === 'all') return [];
   const path = '/apis/discovery.k8s.io/v1/endpointslices';
   const slices = unlessDenied(await listAll(client, path, sliceShape, signal), 'namespaces');
   if (slices === undefined) return [{ kind: 'unreadable', name: 'namespaces' }];
-  const isLeftOut = ({ metadata: { namespace, labels }, endpoints }: SliceObject): boolean => {
+  const hiddenPlace = ({ metadata: { namespace, labels }, endpoints }: SliceObject): string[] => {
     const service = { namespace, name: labels[serviceLabel] ?? '' };
-    const watched = watches.view.group(objectKey(service))?.service;
-    // The annotation overrides the option. The syncer's own Service has it, too.
-    const isAnnotated = watched?.metadata.annotations.export !== undefined;
     const isOurs = labels[sliceManager]?.startsWith(owner) === true;
-    return (
-      !namespaces.includes(namespace) &&
-      !isAnnotated &&
-      !isSystemService(service) &&
-      !isOurs &&
-      endpoints.some(({ conditions }) => conditions.ready !== false)
-    );
+    const isReady = endpoints.some(({ conditions }) => conditions.ready !== false);
+    if (isOurs || !isReady || isSystemService(service)) return [];
+    const isElsewhere = namespaces.length > 0 && !namespaces.includes(namespace);
+    const watched = watches.view.group(objectKey(service))?.service;
+    const isHidden =
+      watched === undefined
+        ? isElsewhere
+        : isHiddenByOptions(watched, selection, () => watches.hasExport(watched));
+    return isHidden ? [isElsewhere ? namespace : objectKey(service)] : [];
   };
-  const used = [...slices.found.values()]
-    .filter(isLeftOut)
-    .map(({ metadata }) => metadata.namespace);
+  const used = [...slices.found.values()].flatMap(hiddenPlace);
   return Array.from(new Set(used), (name) => ({ kind: 'instances', name }));
 }

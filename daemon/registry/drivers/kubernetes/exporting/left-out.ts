@@ -43,6 +43,17 @@ export function leftOut(
   return isAlias ? { name, reason: because('kubernetes-external-name') } : undefined;
 }
 
+/** Whether only the options keep the Service from other sites, and nothing about the Service itself. */
+export function isHiddenByOptions(
+  service: ServiceObject,
+  selection: Selection,
+  hasExport: () => boolean,
+): boolean {
+  const isSelected = (by: Selection): boolean =>
+    whyNotSelected(service, by, hasExport) === undefined;
+  return !isSelected(selection) && isSelected({ export: 'all', namespaces: [], labels: [] });
+}
+
 /** Returns the entry of a selected Service without an address. Most Services of a cluster are not meant to have one. */
 export function withoutAddress(
   service: ServiceObject,
