@@ -18,11 +18,13 @@ const restarts = {
   /** The registry is empty halfway, which looks like a loss of its data. */
   allStopFirst: (share: number) => ({ stop: share / 2, start: (1 + share) / 2 }),
   rolling: (share: number) => ({ stop: share, start: share }),
+  /** Each stops within 3 s, and is back a second later. */
+  sudden: (share: number) => ({ stop: 0.6 * share, start: 0.6 * share + 0.2 }),
 };
 export type Restart = keyof typeof restarts;
 
-export function clientOf(url: string): LoadClient {
-  return new LoadClient(url, { domain: 'default', project: 'default', connections: 16 });
+export function clientOf(url: string, connections = 16): LoadClient {
+  return new LoadClient(url, { domain: 'default', project: 'default', connections });
 }
 
 export async function createServices(client: LoadClient): Promise<void> {

@@ -3,8 +3,14 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
+import { releasedProgram, third } from '../../support/released-program.ts';
 import { benchRegistryKind, chosenParts, goal, type BenchContext, type Step } from '../bench.ts';
-import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
+import {
+  isImported,
+  program as ownProgram,
+  startMeasuredDaemon,
+  type MeasuredDaemon,
+} from '../measured-daemon.ts';
 import { perInstance, processorMs } from '../process-load.ts';
 import { round } from '../statistics.ts';
 import {
@@ -18,6 +24,7 @@ import {
   type Restart,
 } from './applications.ts';
 import { mirror } from './bare-mirror.ts';
+import { startCountingProxy } from './counting-proxy.ts';
 import { Finder } from './finder.ts';
 
 /** Only the first restart stops instances whose age the syncer does not know, which makes their loss suspicious. */
@@ -26,21 +33,28 @@ const eachKind: readonly Restart[] = ['allStopFirst', 'rolling'];
 const lookEveryMs = 50;
 const limitMs = 60_000;
 const lastStateGoal = { atMost: 1 };
+/**
+ * Applications do not wait for each other. Through a few connections, a busy machine would stretch their restart, and
+ * the syncers would seem to keep up.
+ */
+const suddenCase = { connections: 500, quietMs: 10_000, goal: { atMost: 2 } };
 const figureNames: Readonly<Record<Restart, string>> = {
   allStopFirst:
     'restart of 2,000 instances in 5 s, all stop first: last state at the other site after',
   rolling: 'rolling restart of 2,000 instances in 5 s: last state at the other site after',
+  sudden: 'restart of 2,000 instances in 4 s, behind a proxy: last state at the other site after',
 };
 
-/** Runs the benchmark. Takes a minute. */
+/** Runs the benchmark. Takes three minutes. */
 export async function runStormBench(context: BenchContext): Promise<object> {
-  const parts = chosenParts(context, ['syncers', 'bare', 'checking']);
+  const parts = chosenParts(context, ['syncers', 'bare', 'checking', 'sudden']);
   const restarts = context.quick ? eachKind : [...eachKind, 'rolling' as const];
   const syncers = parts.includes('syncers') ? await withSyncers(context, restarts) : undefined;
   const bare = parts.includes('bare') ? await withBareMirror(context, restarts) : undefined;
   const checking = parts.includes('checking')
     ? await withBareMirror(context, restarts, true)
     : undefined;
+  const sudden = parts.includes('sudden') ? await compareSudden(context) : undefined;
   const limits = { 'bare mirror': bare, 'bare mirror that checks removals': checking };
   const figures = eachKind.flatMap((kind) =>
     Object.entries(limits).map(([of, limit]) => ({
@@ -59,7 +73,8 @@ export async function runStormBench(context: BenchContext): Promise<object> {
     syncers,
     bare,
     checking,
-    figures,
+    sudden: sudden?.runs,
+    figures: [...figures, ...(sudden?.figures ?? [])],
     goals: [
       goal('storm: writes per restarted instance', { atMost: 2 }, syncers?.writesPerInstance),
     ],
@@ -80,23 +95,47 @@ export const stormStep: Step = async (context) => [
   },
 ];
 
+async function compareSudden(context: BenchContext) {
+  const syncers = await withSyncers(context, ['sudden']);
+  const released = await withSyncers(context, ['sudden'], releasedProgram(third));
+  const checking = await withBareMirror(context, ['sudden'], true);
+  const limits = { 'version 0.3.0': released, 'bare mirror that checks removals': checking };
+  const figures = Object.entries(limits).map(([of, limit]) => ({
+    name: figureNames.sudden,
+    unit: 's',
+    measured: worstOf(syncers, 'sudden'),
+    limit: { of, value: worstOf(limit, 'sudden') },
+    goal: suddenCase.goal,
+  }));
+  return { runs: { syncers, released, checking }, figures };
+}
+
 function worstOf({ restarts }: Awaited<ReturnType<typeof withBareMirror>>, kind: Restart): number {
   const ofKind = restarts.filter(({ restart }) => restart === kind);
   return Math.max(...ofKind.map((each) => each.secondsToLastState));
 }
 
-async function withSyncers(context: BenchContext, restarts: readonly Restart[]) {
+async function withSyncers(
+  context: BenchContext,
+  restarts: readonly Restart[],
+  program = ownProgram,
+) {
   await using stack = new AsyncDisposableStack();
-  const sites = await startSites(context, stack);
+  const sites = await startSites(context, restarts, stack);
   const beijing = stack.use(
-    await startMeasuredDaemon(context, { cluster: 'beijing', registries: [sites.origin.url] }),
+    await startMeasuredDaemon(context, {
+      cluster: 'beijing',
+      registries: [sites.originUrl],
+      program,
+    }),
   );
   const join = [beijing.daemon.gossip];
   const shanghai = stack.use(
     await startMeasuredDaemon(context, {
       cluster: 'shanghai',
-      registries: [sites.other.url],
+      registries: [sites.otherUrl],
       join,
+      program,
     }),
   );
   await shanghai.until(
@@ -105,34 +144,46 @@ async function withSyncers(context: BenchContext, restarts: readonly Restart[]) 
   );
   const sinceMs = Date.now();
   const pids = { originSyncer: beijing.daemon.pid, otherSyncer: shanghai.daemon.pid };
-  const measured = await sites.measure('syncers', restarts, pids);
+  const measured = await sites.measure(program === ownProgram ? 'syncers' : 'released', pids);
   const writes = await writesSince(shanghai, sinceMs);
   return { restarts: measured, writesPerInstance: round(writes / restarts.length / instances, 2) };
 }
 
 async function withBareMirror(context: BenchContext, restarts: readonly Restart[], checks = false) {
   await using stack = new AsyncDisposableStack();
-  const sites = await startSites(context, stack);
+  const sites = await startSites(context, restarts, stack);
   const ended = new AbortController();
   const [measured] = await Promise.all([
-    sites.measure(checks ? 'checking' : 'bare', restarts, {}).finally(() => ended.abort()),
-    mirror(sites.origin.url, sites.other.url, checks, ended.signal),
+    sites.measure(checks ? 'checking' : 'bare', {}).finally(() => ended.abort()),
+    mirror(sites.originUrl, sites.otherUrl, checks, ended.signal),
   ]);
   return { restarts: measured };
 }
 
 /** Starts two registries, with the applications in the first. */
-async function startSites({ signal, say }: BenchContext, stack: AsyncDisposableStack) {
+async function startSites(
+  { signal, say }: BenchContext,
+  restarts: readonly Restart[],
+  stack: AsyncDisposableStack,
+) {
   const start = async (): Promise<TestRegistry> =>
     stack.adopt(await startRegistry(benchRegistryKind()), (registry) => registry.close());
   const [origin, other] = await Promise.all([start(), start()]);
-  const client = stack.adopt(clientOf(origin.url), (each) => each.close());
+  const sudden = restarts.includes('sudden') ? suddenCase : undefined;
+  const proxy = sudden && stack.use(await startCountingProxy(other.url));
+  const client = stack.adopt(clientOf(origin.url, sudden?.connections), (each) => each.close());
   await createServices(client);
   await startAll(client);
 
-  const measure = async (name: string, restarts: readonly Restart[], more: Pids) => {
-    const pids = { originRegistry: origin.pid, otherRegistry: other.pid, ...more };
+  const measure = async (name: string, more: Pids) => {
+    const pids = {
+      originRegistry: origin.pid,
+      otherRegistry: other.pid,
+      benchmark: process.pid,
+      ...more,
+    };
     await untilFound(other.url, 0, signal);
+    await wait(sudden?.quietMs ?? 0, undefined, { signal });
     const results = [];
     for (const [index, restart] of restarts.entries()) {
       const used = watchProcessors(pids);
@@ -143,11 +194,17 @@ async function startSites({ signal, say }: BenchContext, stack: AsyncDisposableS
       const secondsToLastState = round((performance.now() - restartedMs) / 1000, 2);
       const restartSeconds = round((restartedMs - beganMs) / 1000, 2);
       say(`${name}, ${restart} in ${restartSeconds} s: last state after ${secondsToLastState} s`);
-      results.push({ restart, restartSeconds, secondsToLastState, processorMsPerInstance: used() });
+      results.push({
+        restart,
+        restartSeconds,
+        secondsToLastState,
+        processorMsPerInstance: used(),
+        callsEachSecond: proxy?.timeline(beganMs),
+      });
     }
     return results;
   };
-  return { origin, other, measure };
+  return { originUrl: origin.url, otherUrl: (proxy ?? other).url, measure };
 }
 
 type Pids = Readonly<Record<string, number>>;
