@@ -3,7 +3,8 @@
 
 import { because, type Reason } from '../model/reason.ts';
 import type { Clock } from '../support/clock.ts';
-import type { WriteJob, WriteQueue } from './apply/write-queue.ts';
+import type { WriteJob } from './apply/write-job.ts';
+import type { WriteQueue } from './apply/write-queue.ts';
 import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import type { DownWatch } from './measure/down-watch.ts';

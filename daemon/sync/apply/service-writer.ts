@@ -10,7 +10,7 @@ import type { Contribution } from '../plan/desired.ts';
 import type { DirtySet } from '../plan/dirty-set.ts';
 import type { SyncState } from '../plan/state.ts';
 import { priorities } from './write-lanes.ts';
-import type { WriteJob } from './write-queue.ts';
+import type { WriteJob } from './write-job.ts';
 
 export interface ServiceWriterOptions {
   readonly driver: RegistryDriver;

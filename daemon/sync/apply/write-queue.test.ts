@@ -5,8 +5,9 @@ import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { refillIntervalMs, bucketSize } from './rate-limiter.ts';
+import type { WriteJob, WriteWork } from './write-job.ts';
 import { priorities } from './write-lanes.ts';
-import { WriteQueue, type WriteJob, type WriteWork } from './write-queue.ts';
+import { WriteQueue } from './write-queue.ts';
 
 const ok: WriteResult<void> = { ok: true, value: undefined };
 const down: WriteFailure = { code: 'unreachable', retry: true, detail: 'no answer' };

@@ -9,7 +9,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import type { WriteEvent } from './write-event.ts';
-import type { WriteJob } from './write-queue.ts';
+import type { WriteJob } from './write-job.ts';
 
 export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
   const instance = event.ref.instanceId;

@@ -25,7 +25,7 @@ import { isReplaced } from './replaced.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { WriteEvent } from './write-event.ts';
 import { priorities } from './write-lanes.ts';
-import type { WriteJob } from './write-queue.ts';
+import type { WriteJob } from './write-job.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
