@@ -3,7 +3,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import { releasedProgram, third } from '../../support/released-program.ts';
 import { benchRegistryKind, chosenParts, goal, type BenchContext, type Step } from '../bench.ts';
 import {
   isImported,
@@ -12,6 +11,7 @@ import {
   type MeasuredDaemon,
 } from '../measured-daemon.ts';
 import { perInstance, processorMs } from '../process-load.ts';
+import { release } from '../release.ts';
 import { round } from '../statistics.ts';
 import {
   clientOf,
@@ -97,9 +97,9 @@ export const stormStep: Step = async (context) => [
 
 async function compareSudden(context: BenchContext) {
   const syncers = await withSyncers(context, ['sudden']);
-  const released = await withSyncers(context, ['sudden'], releasedProgram(third));
+  const released = await withSyncers(context, ['sudden'], release.program());
   const checking = await withBareMirror(context, ['sudden'], true);
-  const limits = { 'version 0.3.0': released, 'bare mirror that checks removals': checking };
+  const limits = { [release.name]: released, 'bare mirror that checks removals': checking };
   const figures = Object.entries(limits).map(([of, limit]) => ({
     name: figureNames.sudden,
     unit: 's',
