@@ -11,7 +11,7 @@ export interface WriteJob {
   readonly key: string;
   readonly priority: number;
   readonly cluster: string;
-  /** Names of what is written, for people. `instance` is empty for the service itself. */
+  /** Names of what is written. `instance` is empty for the service itself. */
   readonly service: string;
   readonly instance: string;
   /** Identifies the content. Writing the same repeatedly slows down, unless it had vanished (`add`, `fill`). */

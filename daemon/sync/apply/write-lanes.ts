@@ -2,6 +2,7 @@
 // faster than the registry takes them, so lanes that have waited for too long get a fixed share of the writes.
 
 import { FifoSet } from '../../support/fifo-set.ts';
+import type { WriteJob } from './write-job.ts';
 
 /**
  * Lower numbers are written first. `prepare` and `fill` are for the services and copies of a snapshot, of which there may
@@ -38,6 +39,9 @@ const shortQueue = 3_000;
 /** More than ordinary churn leaves waiting. */
 const urgentRemovals = 32;
 
+/** More removals at once would make other services wait. */
+const maxBatch = 32;
+
 /** How many of the newest instances are remembered for their turn. */
 const latestKept = 1_000;
 
@@ -46,7 +50,11 @@ export class WriteLanes {
   readonly #sinceMs: (key: string) => number;
   /** The keys that were added to the lane `add` last. They may have left it. */
   readonly #latest: string[] = [];
+  /** The keys of the lane `remove`, by service. */
+  readonly #removals = new Map<string, Set<string>>();
   #turn = 0;
+  /** How many removals began before their turn. As many turns of removals are skipped. */
+  #early = 0;
   #wasPreparing = false;
 
   /** `sinceMs` returns since when a key has been waiting. */
@@ -54,13 +62,17 @@ export class WriteLanes {
     this.#sinceMs = sinceMs;
   }
 
-  add(priority: number, key: string): void {
+  add({ key, priority, service }: WriteJob): void {
     this.#lanes[priority]?.add(key);
+    if (priority === remove)
+      this.#removals.set(service, (this.#removals.get(service) ?? new Set<string>()).add(key));
     if (priority === add && this.#latest.push(key) > 2 * latestKept)
       this.#latest.splice(0, latestKept);
   }
-  delete(priority: number, key: string): void {
+  delete({ key, priority, service }: WriteJob): void {
     this.#lanes[priority]?.delete(key);
+    const removals = this.#removals.get(service);
+    if (removals?.delete(key) === true && removals.size === 0) this.#removals.delete(service);
   }
 
   /** Whether the queue is short, or has so many dead copies that these matter more than the registry's latency. */
@@ -82,11 +94,30 @@ export class WriteLanes {
     return (due === add ? this.#newest() : undefined) ?? this.#lanes[due ?? first]?.first;
   }
 
-  /** Begins the write that `next` returned, and passes the turn on. */
-  take(priority: number, key: string): void {
-    this.delete(priority, key);
-    this.#turn = (this.#turn + 1) % turns.length;
+  /**
+   * Returns the writes that begin together with the next one, itself first. The removals of a service do: one read can
+   * then check the owners of all, and the service is not planned and read again for each of them.
+   */
+  batchOf({ key, priority, service }: WriteJob, maxSize: number): readonly string[] {
+    const removals = priority === remove ? this.#removals.get(service) : undefined;
+    if (removals === undefined) return [key];
+    const batch: string[] = [];
+    for (const each of removals) if (batch.push(each) >= Math.min(maxSize, maxBatch)) break;
+    return batch;
+  }
+
+  /** Passes the turn on, because a batch of this priority and size begins. */
+  began(priority: number, size: number): void {
+    if (priority === remove) this.#early = size - 1;
     if (priority === prepare || priority === fill) this.#wasPreparing = priority === prepare;
+    this.#passTurn();
+  }
+
+  #passTurn(): void {
+    this.#turn = (this.#turn + 1) % turns.length;
+    if (this.#early === 0 || turns[this.#turn]?.[0] !== remove) return;
+    this.#early -= 1;
+    this.#passTurn();
   }
 
   /** In a long backlog, the oldest new instances are about to leave again. Only the newest give consumers a provider. */

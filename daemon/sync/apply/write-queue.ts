@@ -142,7 +142,8 @@ export class WriteQueue {
   put(job: WriteJob): void {
     const state = this.#state(job.key);
     if (state.job === undefined) this.#waiting++;
-    if (state.job?.priority !== job.priority) this.#unlist(job.key, state);
+    if (state.job?.priority !== job.priority || state.job.service !== job.service)
+      this.#unlist(state);
     if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
     state.job = job;
     // Several sites may ask for the same service, or take over each other's copies.
@@ -163,7 +164,7 @@ export class WriteQueue {
     state.repeats = false;
     if (state.job === undefined) return;
     this.#options.settled?.(key);
-    this.#unlist(key, state);
+    this.#unlist(state);
     state.job = undefined;
     this.#duplicates.delete(key);
     this.#waiting--;
@@ -243,11 +244,11 @@ export class WriteQueue {
     const dueMs = Math.max(state.notBeforeMs, paceMs);
     const nowMs = this.#options.clock.monotonicMs();
     if (dueMs <= nowMs) {
-      this.#lanes.add(job.priority, key);
+      this.#lanes.add(job);
       if (state.dueAmong === undefined) this.#beginDue(state, job.cluster);
       state.listed = true;
     } else {
-      this.#unlist(key, state);
+      this.#unlist(state);
       if (state.laterMs !== undefined && state.laterMs <= dueMs) return;
       state.laterMs = dueMs;
       this.#later.put(dueMs, key);
@@ -261,9 +262,9 @@ export class WriteQueue {
     this.#due.set(site, state.dueAmong);
   }
 
-  #unlist(key: string, state: KeyState): void {
+  #unlist(state: KeyState): void {
     if (!state.listed) return;
-    if (state.job !== undefined) this.#lanes.delete(state.job.priority, key);
+    if (state.job !== undefined) this.#lanes.delete(state.job);
     state.listed = false;
   }
 
@@ -282,11 +283,15 @@ export class WriteQueue {
   /** Starts jobs in order. If the next one has to wait for its limiter, all others wait behind it. */
   #begin(nowMs: number): void {
     for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
-      const state = this.#state(key);
-      const { job } = state;
-      if (job === undefined || this.#inFlight >= this.#limitOf(job, nowMs)) return;
-      this.#lanes.take(job.priority, key);
-      void this.#run(key, state, job);
+      const { job } = this.#state(key);
+      if (job === undefined) return;
+      const limit = this.#limitOf(job, nowMs);
+      if (this.#inFlight >= limit) return;
+      const batch = this.#lanes.batchOf(job, limit);
+      // A batch waits until half of it fits, so that the limit holds on average.
+      if (this.#inFlight + batch.length / 2 > limit) return;
+      this.#lanes.began(job.priority, batch.length);
+      for (const each of batch) void this.#run(each);
     }
   }
 
@@ -295,11 +300,14 @@ export class WriteQueue {
     return this.#lanes.isUrgent ? this.#urgent.raise(limit, nowMs) : limit;
   }
 
-  async #run(key: string, state: KeyState, job: WriteJob): Promise<void> {
+  async #run(key: string): Promise<void> {
+    const state = this.#state(key);
+    const { job } = state;
+    if (job === undefined || !state.listed) return;
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();
+    this.#unlist(state);
     state.job = undefined;
-    state.listed = false;
     state.running = job;
     state.repeats = true;
     this.#waiting--;
