@@ -74,7 +74,7 @@ export async function runStormBench(context: BenchContext): Promise<object> {
     bare,
     checking,
     sudden: sudden?.runs,
-    figures: [...figures, ...(sudden?.figures ?? [])],
+    figures: [...((syncers ?? bare ?? checking) ? figures : []), ...(sudden?.figures ?? [])],
     goals: [
       goal('storm: writes per restarted instance', { atMost: 2 }, syncers?.writesPerInstance),
     ],
