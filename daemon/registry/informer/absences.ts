@@ -12,6 +12,12 @@ export interface Gone<E> {
   readonly proof: RemovalProof;
 }
 
+/** How many were listed at one time, and how many of those were natives. */
+export interface Counts {
+  readonly listed: number;
+  readonly natives: number;
+}
+
 /** `W` is what the confirmation read has found. */
 export interface Absence<E, W> {
   readonly entry: E;
@@ -39,6 +45,8 @@ export interface MissingEntry {
   /** Whether its lease cannot have ended yet. Then it has deregistered, unless most of the others are missing, too. */
   readonly isYoung?: boolean | undefined;
   readonly isNative?: boolean;
+  /** The counts before the read that missed it, which may also have brought successors. */
+  readonly countsBefore?: Counts | undefined;
   /** The site that it is a copy from; `undefined`: native, or judged like one. */
   readonly from?: string | undefined;
 }
@@ -46,7 +54,7 @@ export interface MissingEntry {
 export class Absences<E extends MissingEntry, W extends string = 'absent'> {
   readonly #items = new Map<string, Absence<E, W>>();
   readonly #losses = lossWindow();
-  readonly #nativeLosses = lossWindow();
+  readonly #highest = { listed: lossWindow(), natives: lossWindow() };
   /** How many are there now. */
   listed = 0;
   /** How many of them are natives, if some may be copies. */
@@ -89,12 +97,11 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
     const mayBeLost = ({ deregistered, lossless, from }: E): boolean =>
       deregistered !== true && lossless !== true && from === undefined;
     const lost = entries.filter((entry) => mayBeLost(entry) && entry.isYoung !== true);
-    const before =
-      lost.length === 0 ? this.listed : this.#losses.add(nowMs, lost.length, this.listed);
-    const lostNatives = lost.filter(({ isNative }) => isNative === true).length;
-    const nativesBefore =
-      lostNatives === 0 ? 0 : this.#nativeLosses.add(nowMs, lostNatives, this.natives);
-    const isMass = emptied || isMassLoss(before, this.listed);
+    const withNew = lost.length === 0 ? 0 : this.#losses.add(nowMs, this.listed + lost.length);
+    const isMass = emptied || isMassLoss(withNew, this.listed);
+    const before = this.#mostBefore('listed', lost, nowMs) ?? this.listed;
+    const lostNatives = lost.filter(({ isNative }) => isNative === true);
+    const nativesBefore = this.#mostBefore('natives', lostNatives, nowMs) ?? 0;
     for (const entry of entries) {
       const { lastPresentMs = -Infinity, from } = entry;
       const missing = { lastPresentMs, sinceMs: nowMs, suspicious: isMass && mayBeLost(entry) };
@@ -148,6 +155,19 @@ export class Absences<E extends MissingEntry, W extends string = 'absent'> {
     return [...this.#items.values()].flatMap(({ entry, hold }) =>
       hold && isMeant(entry) ? hold : [],
     );
+  }
+
+  /**
+   * Returns how many have to be listed again after this loss. Successors that came in the same read never ran beside the
+   * lost ones. Counting both would give a number that a restart never reaches.
+   */
+  #mostBefore(count: keyof Counts, lost: readonly E[], nowMs: number): number | undefined {
+    if (lost.length === 0) return undefined;
+    const together = lost.reduce(
+      (most, { countsBefore }) => Math.max(most, countsBefore?.[count] ?? Infinity),
+      lost.length,
+    );
+    return this.#highest[count].add(nowMs, Math.min(together, this[count] + lost.length));
   }
 
   /** A loss is no longer suspicious once there are as many entries as before. Copies replace no native. */

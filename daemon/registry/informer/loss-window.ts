@@ -7,18 +7,18 @@ import { isSuspiciousLoss } from './trust.ts';
 const windowMs = 10_000;
 
 export interface LossWindow {
-  /** Notes that `lost` have left and `left` are still there; returns the most that were there within the window. */
-  add(nowMs: number, lost: number, left: number): number;
+  /** Notes how many were there before a loss; returns the most that were there within the window. */
+  add(nowMs: number, before: number): number;
 }
 
 /** Returns an empty window. */
 export function lossWindow(): LossWindow {
   let losses: { readonly atMs: number; readonly before: number }[] = [];
   return {
-    add(nowMs, lost, left) {
+    add(nowMs, before) {
       losses = losses.filter(({ atMs }) => atMs > nowMs - windowMs);
-      losses.push({ atMs: nowMs, before: left + lost });
-      return Math.max(...losses.map(({ before }) => before));
+      losses.push({ atMs: nowMs, before });
+      return Math.max(...losses.map((loss) => loss.before));
     },
   };
 }

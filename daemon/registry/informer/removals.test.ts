@@ -149,6 +149,17 @@ describe.each([
     expect(registry.removed).toEqual(as('tombstone', twenty));
   });
 
+  it.each([1, 5, 12])('a restart ends, too, if %i successors came with the loss', async (early) => {
+    const registry = await started(twenty);
+    const successors = numbered('a/new', 19);
+    registry.remove(...twenty);
+    await registry.add(successors.slice(0, early)).pass();
+    await registry.add(successors.slice(early)).pass();
+    expect([registry.removed, registry.condition]).toEqual([[], 'suspicious-loss']);
+    await registry.add(['a/last']).pass();
+    expect([registry.removed, registry.condition]).toEqual([as('tombstone', twenty), 'answering']);
+  });
+
   it('new copies make up for no lost native', async () => {
     const registry = await started(ten);
     registry.remove(...ten);

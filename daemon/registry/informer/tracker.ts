@@ -10,6 +10,7 @@ import {
 } from '../../model/service.ts';
 import { hasSameContent, instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
+import type { Counts } from './absences.ts';
 import {
   InstanceRecord,
   unreadHash,
@@ -68,6 +69,8 @@ export class Tracker<Data> {
   /** Missing since a gap in which the registry may have lost data. No later proof covers that. */
   readonly #maybeLost = new WeakSet<Missing<unknown>>();
   #pages = 0;
+  /** The counts at the last `drain`. */
+  #reported: Counts | undefined;
   #instances: Instance[] = [];
   /** Real services that have changed, or derived ones whose instances have. */
   #dirtyServices = new Set<ServiceRecord<Data>>();
@@ -227,6 +230,7 @@ export class Tracker<Data> {
       removedInstances,
       removedServices: this.#removedServices,
     };
+    this.#reported = { listed: this.cache.listed, natives: this.cache.listedNatives };
     this.#dirtyServices = new Set();
     this.#instances = [];
     this.#removedInstances = [];
@@ -333,6 +337,7 @@ export class Tracker<Data> {
       key,
       leaseMs: isJudgedCopy ? Math.min(leaseMs, copyWaitMs) : leaseMs,
       isNative: origin === undefined,
+      countsBefore: this.#reported,
       from: isJudgedCopy ? undefined : origin,
       lastPresentMs,
       deregistered: deregistered || (isJudgedCopy && this.cache.isCanary(item)),

@@ -84,6 +84,18 @@ describe('what a driver may remove', () => {
     expect(guard.held()).toBeUndefined();
   });
 
+  it('all at once, also if the first of as many others came in the same change', () => {
+    const guard = guardOf(10);
+    const others = ids(20).slice(10).map(instanceOf);
+    const changes = [
+      { ...removalOf(ids(10)), instances: others.slice(0, 3) },
+      changeOf({ instances: others.slice(3, 9) }),
+      changeOf({ instances: others.slice(9) }),
+    ];
+    const removed = changes.map((change) => guard.take(change, at(1_000)).removedInstances.length);
+    expect(removed).toEqual([0, 0, 10]);
+  });
+
   it('all at once, if as many others come: their applications were restarted', () => {
     const guard = guardOf(10);
     expect(guard.take(removalOf(ids(10)), at(1_000)).removedInstances).toEqual([]);

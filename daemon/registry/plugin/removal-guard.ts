@@ -8,7 +8,7 @@ import { leaseSecondsOf, type Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, ServiceRef } from '../driver.ts';
-import { Absences, type MissingEntry } from '../informer/absences.ts';
+import { Absences, type Counts, type MissingEntry } from '../informer/absences.ts';
 import { summariseHolds, type Held, type Hold } from '../informer/condition.ts';
 import { serviceLeaseMs } from '../informer/services.ts';
 import { copyWaitMs, leaseSlackMs, unseen } from '../informer/trust.ts';
@@ -118,25 +118,30 @@ export function createRemovalGuard(): RemovalGuard {
     }
   };
 
+  const countListed = (without?: ReadonlyMap<string, Reported>): Counts => {
+    const counted = { listed: 0, natives: 0 };
+    for (const each of instances.values()) {
+      if (without?.has(each.key) === true || absences.of(each)) continue;
+      counted.listed += 1;
+      if (each.from === undefined) counted.natives += 1;
+    }
+    return counted;
+  };
+
   const guardInstances = (
     removals: readonly RemovedInstance[],
     { nowMs, unknownSinceMs = Infinity }: ChangeContext,
+    countsBefore: Counts | undefined,
   ): RemovedInstance[] => {
     const removed = new Map<string, Reported>();
     for (const { proof, ...ref } of removals) {
       const reported = instances.get(instanceKey(ref));
       if (reported === undefined || absences.of(reported)?.where === 'removed') continue;
       absences.forget(reported);
-      removed.set(reported.key, { ...reported, proof });
+      removed.set(reported.key, { ...reported, proof, countsBefore });
     }
     absences.listed = instances.size - absences.size - removed.size;
-    if (removed.size + absences.size > 0) {
-      absences.natives = 0;
-      for (const each of instances.values()) {
-        if (each.from === undefined && !removed.has(each.key) && !absences.of(each))
-          absences.natives += 1;
-      }
-    }
+    if (removed.size + absences.size > 0) absences.natives = countListed(removed).natives;
     absences.addLost([...removed.values()], 'removed', nowMs);
     // The driver has already waited for these, while its condition was unknown.
     const waitedFor = [...removed.values()]
@@ -182,10 +187,12 @@ export function createRemovalGuard(): RemovalGuard {
         services.set(serviceId, { domain, project, serviceId });
         heldServices.delete(serviceId);
       }
+      const hasSuccessors = change.instances.length > 0 && change.removedInstances.length > 0;
+      const countsBefore = hasSuccessors ? countListed() : undefined;
       for (const instance of change.instances) put(instance);
       if (context.complete && hadInstances) holdOmitted(change, context.nowMs);
       const removedInstances = [
-        ...guardInstances(change.removedInstances, context),
+        ...guardInstances(change.removedInstances, context, countsBefore),
         ...change.removedInstances.filter((ref) => canaries.delete(instanceKey(ref))),
       ];
       const removedServices = change.removedServices.filter((ref) =>
