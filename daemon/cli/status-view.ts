@@ -20,14 +20,10 @@ import {
   timeOfDay,
 } from '../../proto/status/health.ts';
 import { readLoadValues } from '../../proto/status/read-load.ts';
-import {
-  ownRouteText,
-  siteStates,
-  type SiteState,
-  type SiteTone,
-} from '../../proto/status/site-state.ts';
+import { ownRouteText, siteStates, type SiteState } from '../../proto/status/site-state.ts';
 import { plainReason } from '../../proto/text/system-reason.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import type { SiteTone } from '../../proto/status/site-kinds.ts';
 import { printCalls } from './calls/view.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';

@@ -4,6 +4,7 @@ import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import { causeKey } from '../../proto/status/causes.ts';
+import { factsOf } from '../../proto/status/conditions.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -23,14 +24,11 @@ const gathersMs = 45_000;
 /** A notification is replaced when other sites are affected, once they have been the same for this long. */
 const replacesMs = 60_000;
 
-/** Returns the category of a condition of proto/status/health.ts; `undefined`: not for a notification. */
-function categoryOf({ code, severity }: Condition): Category | undefined {
-  // No fault, but it waits for a person here.
-  if (code === 'calls-requested') return 'peers';
-  if (severity !== 'warning' && severity !== 'error') return undefined;
-  if (code === 'held-removals') return 'held';
-  if (/^(?:peer|join|pool|name|clock|replica|no-peers|calls)\b/.test(code)) return 'peers';
-  return 'registry';
+/** Returns `undefined` for a condition that is not worth a notification. */
+function categoryOf(condition: Condition): Category | undefined {
+  const { badge, notice = 'registry' } = factsOf(condition);
+  // A request is no fault, but it waits for a person here.
+  return condition.severity !== 'info' || badge === 'requested' ? notice : undefined;
 }
 
 /** Why a daemon does not work although nobody has stopped it with this program. */

@@ -8,14 +8,14 @@ import { siteStates } from '../../proto/status/site-state.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import {
-  chooseAction,
   faultHeadline,
   heldVerdict,
-  routeOfAction,
   siteHeadline,
   stoppedHeadline,
   warningHeadline,
 } from '../../proto/status/verdict.ts';
+import { chooseAction, routeOfAction } from '../../proto/status/actions.ts';
+import { factsOf } from '../../proto/status/conditions.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
 import type { Cause } from './notice-policy.ts';
 
@@ -71,7 +71,7 @@ export function chooseWords(
     const body = detail.map((text) => renderText(text, t, nowMs)).join(' ');
     return { title: renderText(headline, t, nowMs), body };
   }
-  if (key.startsWith('registry-')) {
+  if (factsOf(first).area === 'registry') {
     const title = renderText(faultHeadline(first), t, nowMs);
     return { title, body: t('desktop.notice.registry-body', { time }) };
   }
@@ -116,16 +116,17 @@ function subjectsOf(conditions: readonly Condition[], t: Translate): string {
 
 /** Returns the page that explains the problem and offers a solution. */
 export function routeOf({ category, conditions: [first, ...others] }: Cause): string {
+  const area = first && factsOf(first).area;
   switch (category) {
     case 'held':
       return 'held';
     case 'peers':
-      if (others.length > 0 || first?.code.startsWith('calls-') === true) return 'overview';
-      return first?.code.startsWith('peer-') === true
+      if (others.length > 0 || area === 'calls') return 'overview';
+      return first !== undefined && area === 'peer'
         ? routeOfAction({ do: 'site', site: first.subject })
         : 'clusters';
     case 'registry': {
-      if (first === undefined || first.code.startsWith('registry-')) return 'diagnostics';
+      if (first === undefined || area === 'registry') return 'diagnostics';
       const action = others.length === 0 ? chooseAction(first) : undefined;
       return action === undefined ? 'overview' : routeOfAction(action);
     }

@@ -4,7 +4,7 @@ import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { formatDuration, renderText, textArgument } from '../../proto/status/health.ts';
 import { worstFirst, type SiteState } from '../../proto/status/site-state.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { routeOfAction } from '../../proto/status/verdict.ts';
+import { routeOfAction } from '../../proto/status/actions.ts';
 import { item, submenu, type TrayEntry } from './tray-entry.ts';
 
 const maxLines = 6;

@@ -2,7 +2,7 @@
 
 import type { PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { UpdateStep } from '../../proto/ipc/update.ts';
-import type { SiteTone } from '../../proto/status/site-state.ts';
+import type { SiteTone } from '../../proto/status/site-kinds.ts';
 
 /** One shape each (build/icons/shapes.ts). */
 export type TrayIcon =

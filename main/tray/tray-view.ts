@@ -8,7 +8,8 @@ import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
-import { routeOfAction, judgeStatus, type Action } from '../../proto/status/verdict.ts';
+import { judgeStatus } from '../../proto/status/verdict.ts';
+import { routeOfAction, type Action } from '../../proto/status/actions.ts';
 import { midSentence, siteEntries } from './site-entries.ts';
 import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 

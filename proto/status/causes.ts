@@ -2,7 +2,7 @@
 
 import type { Condition, Peer } from '../gen/syncer/control/v1/control.ts';
 import type { Translate } from '../text/translate.ts';
-import { outageCodes } from './health.ts';
+import { factsOf } from './conditions.ts';
 import { compareNames } from './site-state.ts';
 
 export type Group<Item> = readonly [Item, ...Item[]];
@@ -12,17 +12,9 @@ const minGroupSize = 3;
 
 /** The cause of all sites that cannot be heard. */
 export const outageKey = 'outage';
-const silenceCodes = [
-  'peer-silent',
-  'peer-connecting',
-  'peer-stale',
-  'peer-overdue',
-  'peer-unheard',
-];
 
-export function causeKey({ code }: Condition): string {
-  if (silenceCodes.includes(code)) return outageKey;
-  return outageCodes.includes(code) ? 'service-down' : code;
+export function causeKey(condition: Condition): string {
+  return factsOf(condition).cause ?? condition.code;
 }
 
 /** Returns the conditions in their order, with those together that many sites have for the same cause. */

@@ -1,7 +1,8 @@
 // Services with nothing up, in the words of the verdict and of notifications.
 
 import type { Condition, Text } from '../gen/syncer/control/v1/control.ts';
-import { outageCodes, textArgument, textOf } from './health.ts';
+import { having } from './conditions.ts';
+import { textArgument, textOf } from './health.ts';
 
 /** More would not fit below a headline, or into a notification. */
 const maxNamed = 3;
@@ -17,7 +18,7 @@ export interface OutageWords {
 /** Names the newest outage, so that each new one changes the headline. */
 export function outageWords(conditions: readonly Condition[]): OutageWords | undefined {
   const all = conditions
-    .filter(({ code }) => outageCodes.includes(code))
+    .filter(having('area', 'outage'))
     .sort((a, b) => (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
   const [newest] = all;
   if (newest === undefined) return undefined;

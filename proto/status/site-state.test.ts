@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Peer } from '../gen/syncer/control/v1/control.ts';
-import { renderText, type HealthCode } from './health.ts';
+import type { HealthCode } from './condition-table.ts';
+import { renderText } from './health.ts';
 import { siteStates } from './site-state.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 import { createTranslator } from '../text/translate.ts';

@@ -9,46 +9,10 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
+import { having, preventsSync } from './conditions.ts';
+import { siteTones, type SiteKind, type SiteTone } from './site-kinds.ts';
 import { oldDelay, type OldDelay } from './delay.ts';
-import {
-  isPausedReason,
-  stopsWriting,
-  textArgument,
-  textOf,
-  uncallableCodes,
-  type TextValue,
-} from './health.ts';
-
-/** The states with their tones, in the order of lists: what waits for a person comes first. */
-const tones = {
-  held: 'held',
-  refused: 'bad',
-  silent: 'silent',
-  unreachable: 'silent',
-  unheard: 'silent',
-  stopped: 'warn',
-  'registry-down': 'warn',
-  'registry-incomplete': 'warn',
-  'registry-unknown': 'warn',
-  'refused-there': 'warn',
-  'one-way': 'warn',
-  foreign: 'warn',
-  differs: 'warn',
-  'differs-there': 'warn',
-  paused: 'paused',
-  'paused-there': 'paused',
-  unknown: 'unknown',
-  connecting: 'busy',
-  'catching-up': 'busy',
-  away: 'off',
-  left: 'off',
-  expelled: 'off',
-  retired: 'off',
-  'in-sync': 'good',
-} as const;
-
-type SiteKind = keyof typeof tones;
-export type SiteTone = (typeof tones)[SiteKind];
+import { isPausedReason, textArgument, textOf, type TextValue } from './health.ts';
 
 export interface Syncer {
   readonly name: string;
@@ -101,24 +65,24 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
   const outward = new Map(streams.map((stream) => [stream.to, stream]));
   const members = Map.groupBy(state.members?.members ?? [], ({ cluster }) => cluster);
   const peers = new Map(state.peers?.peers.map((peer) => [peer.cluster, peer]));
-  const foreign = conditions.filter(({ code }) => code === 'peer-foreign-version');
+  const foreign = conditions.filter(having('siteState', 'foreign'));
   const names = new Set([...peers.keys(), ...foreign.map(({ subject }) => subject)]);
   const relayOf = (name: string): string | undefined => {
     const relay = peers.get(peers.get(name)?.relay ?? '');
     return relay?.relay === undefined ? relay?.cluster : undefined;
   };
   const behind = Map.groupBy(names, relayOf);
-  const isWritten = !conditions.some(stopsWriting);
+  const isWritten = !conditions.some(preventsSync);
   // A registry that waits for its applications is read and written all the same.
-  const isWaiting = conditions.some(isWait);
-  const isCrossing = conditions.every((one) => isWait(one) || !stopsWriting(one));
-  const hasUnexported = conditions.some(({ code }) => code === 'unexported-services');
+  const isWaiting = conditions.some(having('effect', 'doubts'));
+  const isCrossing = !conditions.some(having('effect', 'stops'));
   const isAllPaused = state.figures?.pausedAll === true;
 
   return [...names].sort(compareNames).map((name) => {
     const peer = peers.get(name);
     const out = outwardLink(state, peer, outward.get(name));
-    const facts = { out, conditions: about.get(name) ?? [], isAllPaused, hasUnexported };
+    const concerning = [name, ''].flatMap((subject) => about.get(subject) ?? []);
+    const facts = { out, conditions: concerning, isAllPaused };
     const found: Finding = isOutdated
       ? { kind: 'unknown' }
       : peer === undefined
@@ -127,7 +91,7 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
     const { kind, sinceMs, values } = found;
     const isConnected = !isOutdated && peer?.link === 'connected';
     const isPaused = isConnected && (peer.paused || isAllPaused || hasPausedExport(peer));
-    const isStale = facts.conditions.some(({ code }) => code === 'peer-stale');
+    const isStale = facts.conditions.some(having('siteState', 'unknown'));
     const isOpen =
       isConnected &&
       (kind !== 'unknown' || (isWaiting && isCrossing && !isStale)) &&
@@ -137,7 +101,7 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
     return {
       name,
       kind,
-      tone: tones[kind],
+      tone: siteTones[kind],
       word: textOf(`health.site.word.${kind}`),
       text: values === undefined ? textOf(`health.site.word.${kind}`) : detailed(kind, values),
       sinceMs,
@@ -158,10 +122,6 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       ),
     };
   });
-}
-
-function isWait({ code }: Condition): boolean {
-  return code === 'registry-waiting-for-owners' || code === 'registry-suspicious-loss';
 }
 
 export interface SiteWay {
@@ -205,7 +165,7 @@ export function isCounted({ kind }: Pick<SiteState, 'kind'>): boolean {
   return kind !== 'expelled' && kind !== 'retired';
 }
 
-const order = Object.keys(tones);
+const order = Object.keys(siteTones);
 
 /** Orders sites for a list. Sites in the same state keep their order. */
 export function worstFirst<Site extends Pick<SiteState, 'kind'>>(sites: readonly Site[]): Site[] {
@@ -249,20 +209,19 @@ interface OwnSiteFacts {
   readonly out: Outward | undefined;
   readonly conditions: readonly Condition[];
   readonly isAllPaused: boolean;
-  /** Whether this site has services that it cannot export. */
-  readonly hasUnexported: boolean;
 }
 
 function findWorst(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding {
-  const has = (code: string) => facts.conditions.find((one) => one.code === code);
-  if (has('peer-too-large') !== undefined) return { kind: 'refused', values: {} };
-  if (has('peer-foreign-version') !== undefined) return { kind: 'foreign' };
-  if (has('clocks-apart') !== undefined) return { kind: 'unreachable' };
+  const has = (kind: SiteKind) => facts.conditions.find(having('siteState', kind));
+  if (has('refused') !== undefined) return { kind: 'refused', values: {} };
+  if (has('foreign') !== undefined) return { kind: 'foreign' };
+  // Whatever the stream last said, the clocks keep it from coming back.
+  if (has('unreachable')?.code === 'clocks-apart') return { kind: 'unreachable' };
   const absence = absenceOf(peer, has);
-  if (absence !== undefined && tones[absence.kind] === 'silent') return absence;
+  if (absence !== undefined && siteTones[absence.kind] === 'silent') return absence;
   if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };
   if (absence !== undefined) return absence;
-  if (has('peer-stale') !== undefined) return { kind: 'unknown' };
+  if (has('unknown') !== undefined) return { kind: 'unknown' };
   if (peer.originHealth !== 'healthy' && !hasPausedExport(peer)) return originOf(peer.originReason);
   if (peer.paused || facts.isAllPaused) {
     const { pausedSinceMs: sinceMs, pausedUntilMs: atMs } = peer;
@@ -276,47 +235,47 @@ function findWorst(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding
   if (!isWritten) return { kind: 'unknown' };
   const { state, sinceMs } = facts.out ?? {};
   if (state === 'refused') return { kind: 'refused-there', values: {} };
-  if (state === 'silent' || has('export-unread') !== undefined)
+  if (state === 'silent' || has('one-way')?.code === 'export-unread')
     return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
-  const isRefused = ['writes-refused', ...uncallableCodes].some(has);
-  if (isRefused || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)
+  if (has('differs') !== undefined || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)
     return { kind: 'differs', values: {} };
-  if (['impaired-there', 'calls-unlisted'].some(has) || facts.hasUnexported) {
-    return { kind: 'differs-there', values: {} };
-  }
-  const isBehind = peer.catchingUp === true || has('backlog-there') !== undefined;
+  if (has('differs-there') !== undefined) return { kind: 'differs-there', values: {} };
+  const isBehind = peer.catchingUp === true || has('catching-up') !== undefined;
   return { kind: isBehind ? 'catching-up' : 'in-sync' };
 }
 
 /** The times are those of the conditions, so that one silence has one length everywhere. */
-function absenceOf(peer: Peer, has: (code: string) => Condition | undefined): Finding | undefined {
+function absenceOf(
+  peer: Peer,
+  has: (kind: SiteKind) => Condition | undefined,
+): Finding | undefined {
   if (peer.link === 'connected') return undefined;
   const lasting = (kind: SiteKind, sinceMs = peer.sinceMs): Finding => ({
     kind,
     sinceMs,
     values: { since: { elapsedSinceMs: sinceMs } },
   });
-  if (has('peer-away') !== undefined && peer.awayUntilMs !== undefined) {
+  if (has('away') !== undefined && peer.awayUntilMs !== undefined) {
     return { kind: 'away', values: { end: { atMs: peer.awayUntilMs } } };
   }
-  const silence = has('peer-silent') ?? has('peer-overdue');
+  const silence = has('silent');
   if (silence !== undefined || peer.link === 'silent') return lasting('silent', silence?.sinceMs);
-  const stop = has('peer-stopped');
+  const stop = has('stopped');
   if (stop !== undefined) {
     const { sinceMs = peer.sinceMs } = stop;
     return { kind: 'stopped', sinceMs, values: { time: { atMs: sinceMs } } };
   }
-  const expulsion = has('peer-expelled');
+  const expulsion = has('expelled');
   if (expulsion !== undefined) return { kind: 'expelled', sinceMs: expulsion.sinceMs };
-  const departure = has('peer-left');
+  const departure = has('left');
   if (departure !== undefined || peer.link === 'left') {
     const kind = textArgument(departure?.text, 'retired') === 'true' ? 'retired' : 'left';
     return { kind, sinceMs: departure?.sinceMs };
   }
-  const unheard = has('peer-unheard');
+  const unheard = has('unheard');
   if (unheard !== undefined) return { kind: 'unheard', sinceMs: unheard.sinceMs };
-  const attempt = has('peer-connecting') ?? has('unknown-copies');
+  const attempt = has('unreachable');
   return attempt === undefined ? { kind: 'connecting' } : lasting('unreachable', attempt.sinceMs);
 }
 

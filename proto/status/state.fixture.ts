@@ -1,7 +1,9 @@
 // States of the daemon for the tests of what is derived from them.
 
 import { Condition, Link, Member, Peer, State } from '../gen/syncer/control/v1/control.ts';
-import { healthTable, textOf, type HealthCode } from './health.ts';
+import { conditionTable, type HealthCode } from './condition-table.ts';
+import { having } from './conditions.ts';
+import { textOf } from './health.ts';
 
 /** 16:52 by the clock of this machine. */
 export const nowMs = new Date(2026, 0, 5, 16, 52).getTime();
@@ -18,7 +20,7 @@ export function conditionOf(code: HealthCode, subject = ''): Condition {
   return Condition.fromPartial({
     code,
     subject,
-    severity: healthTable[code],
+    severity: conditionTable[code].severity,
     sinceMs: nowMs - 252_000,
     text: textOf('reason.verbatim', { text: `${code} ${subject}`.trim() }),
   });
@@ -39,7 +41,7 @@ export function stateOf({
   outward = {},
   members = [],
 }: Situation): State {
-  const fault = conditions.find(({ code }) => code.startsWith('registry-'));
+  const fault = conditions.find(having('area', 'registry'));
   return State.fromPartial({
     nowMs,
     identity: { cluster: 'beijing', node: 'beijing-1' },

@@ -2,6 +2,7 @@
 // already gets the state needs no further request.
 
 import type { State, Topology, TopologyCluster } from '../gen/syncer/control/v1/control.ts';
+import { having } from './conditions.ts';
 
 /** Returns the topology. Figures that only other sites know are absent. */
 export function deriveTopology(state: State): Topology {
@@ -57,6 +58,6 @@ export function deriveTopology(state: State): Topology {
 }
 
 function refusedSites({ summary }: State): ReadonlySet<string> {
-  const refusals = summary?.conditions.filter(({ code }) => code === 'peer-too-large');
+  const refusals = summary?.conditions.filter(having('siteState', 'refused'));
   return new Set(refusals?.map(({ subject }) => subject));
 }

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { healthTable, renderText, type HealthCode } from './health.ts';
+import { renderText } from './health.ts';
 import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fixture.ts';
 import { createTranslator, locales } from '../text/translate.ts';
 import { judgeStatus } from './verdict.ts';
+import { conditionTable, type HealthCode } from './condition-table.ts';
 
 const t = createTranslator('en');
 const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
 const silent = (name: string) => peerOf(name, { link: 'silent' });
 const left = (name: string) => peerOf(name, { link: 'left' });
-const codes = Object.keys(healthTable) as HealthCode[];
+const codes = Object.keys(conditionTable) as HealthCode[];
 
 function said(situation: Situation): string {
   const { tone, headline, action } = judgeStatus(stateOf(situation));
@@ -106,7 +107,7 @@ describe('the verdict', () => {
   });
 
   it('is never good beside a warning or an error, and has words in both languages', () => {
-    for (const code of codes.filter((one) => healthTable[one] !== 'info')) {
+    for (const code of codes.filter((one) => conditionTable[one].severity !== 'info')) {
       const { tone, headline } = judgeStatus(
         stateOf({ peers: [a], conditions: [conditionOf(code, 'a')] }),
       );

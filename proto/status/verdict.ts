@@ -2,46 +2,12 @@
 // tray and the command line all show these words.
 
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
-import { oneWayCodes, textArgument, textOf, uncallableCodes } from './health.ts';
+import { chooseAction, type Action } from './actions.ts';
+import { concerns, factsOf, having } from './conditions.ts';
+import type { SiteTone } from './site-kinds.ts';
+import { textArgument, textOf } from './health.ts';
 import { outageWords } from './outages.ts';
-import {
-  hasProblem,
-  isCounted,
-  siteStates,
-  worstFirst,
-  type SiteState,
-  type SiteTone,
-} from './site-state.ts';
-
-/** What a person can do about a condition or a verdict. */
-export interface Action {
-  readonly do:
-    | 'review'
-    | 'resume'
-    | 'stop-waiting'
-    | 'diagnose'
-    | 'site'
-    | 'sites'
-    | 'service'
-    | 'services'
-    | 'dismiss'
-    | 'retire'
-    | 'expel'
-    | 'accept'
-    | 'reopen'
-    | 'allow-calls'
-    | 'confirm-rules'
-    | 'rules'
-    | 'add-rule'
-    | 'exclude'
-    | 'move'
-    | 'syncers'
-    | 'settings';
-  /** Empty: all sites, or none. */
-  readonly site: string;
-  /** The service, or the section of the settings. */
-  readonly query?: Readonly<Record<string, string>>;
-}
+import { hasProblem, isCounted, siteStates, worstFirst, type SiteState } from './site-state.ts';
 
 export interface StatusVerdict {
   readonly tone: SiteTone;
@@ -76,8 +42,8 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
     return { tone: 'busy', headline: textOf('health.verdict.starting'), detail };
   }
   const fault =
-    conditions.find(({ code }) => code.startsWith('registry-')) ??
-    conditions.find(({ code, severity }) => severity === 'error' && !code.startsWith('peer-'));
+    conditions.find(having('area', 'registry')) ??
+    conditions.find((one) => one.severity === 'error' && factsOf(one).area !== 'peer');
   if (fault !== undefined) {
     const verdict = about(fault, fault.severity === 'error' ? 'bad' : 'warn', faultHeadline(fault));
     if (fault.code !== 'registry-unreachable') return verdict;
@@ -100,95 +66,6 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
   return sitesVerdict(sites.filter(isCounted), conditions);
 }
 
-/** Returns what resolves or explains a condition, if the page or the tray has anything for it. */
-export function chooseAction({ code, subject, severity, text }: Condition): Action | undefined {
-  switch (code) {
-    case 'service-down': {
-      const parts = ['app', 'name', 'environment', 'tenant', 'id'].map(
-        (one) => [one, textArgument(text, one) ?? ''] as const,
-      );
-      return { do: 'service', site: '', query: Object.fromEntries(parts) };
-    }
-    case 'more-services-down':
-      return { do: 'services', site: '' };
-    case 'withdrawn':
-      return { do: 'reopen', site: '' };
-    case 'calls-unavailable':
-    case 'pool-expelled':
-    case 'pool-waiting':
-      return { do: 'sites', site: '' };
-    case 'invisible-copies':
-    case 'services-merged':
-      return { do: 'add-rule', site: '', query: { offer: subject } };
-    case 'peer-key-changed':
-      return { do: 'accept', site: subject, query: { peer: subject } };
-    case 'successor-not-granted':
-    case 'successor-without-rules':
-      return { do: 'rules', site: '' };
-    case 'second-daemon-down':
-    case 'second-daemon-trouble':
-      return { do: 'move', site: '' };
-    case 'notify-failing':
-      return { do: 'settings', site: '', query: { section: 'alerts' } };
-    case 'calls-requested':
-    case 'calls-unlisted':
-      return { do: 'allow-calls', site: subject };
-    case 'calls-no-ports':
-      return { do: 'settings', site: '', query: { key: 'calls.ports' } };
-    case 'calls-unbound':
-    case 'calls-loopback':
-      return { do: 'settings', site: '', query: { key: 'calls.advertise' } };
-    case 'calls-unsupported':
-    case 'calls-waiting':
-    case 'calls-down':
-    case 'calls-failing':
-    case 'calls-blocked':
-    case 'peer-stopped':
-    case 'unreachable-copies':
-      return { do: 'site', site: subject };
-    case 'held-removals':
-    case 'held-there':
-      return { do: 'review', site: '' };
-    case 'paused-all':
-    case 'peer-paused':
-      return { do: 'resume', site: subject };
-    case 'registry-waiting-for-owners':
-    case 'registry-suspicious-loss':
-      return { do: 'stop-waiting', site: '' };
-    case 'no-leader':
-    case 'leader-unstable':
-    case 'follower-view':
-    case 'etcd-away':
-    case 'waits-for-single':
-    case 'replica-failed':
-      return { do: 'syncers', site: '' };
-    case 'peer-origin-unknown':
-    case 'peer-too-large':
-    case 'peer-quarantined':
-    case 'peer-marked':
-    case 'refused-there':
-    case 'backlog-there':
-    case 'link-between':
-    case 'writes-refused':
-    case 'impaired-copies':
-    case 'impaired-there':
-    case 'renamed-copies':
-    case 'unexported-there':
-    case 'inside-only-there':
-      return { do: 'site', site: subject };
-    case 'unexported-services':
-    case 'inside-only-services':
-      return { do: 'site', site: '' };
-    case 'private-copies':
-      return subject === '' ? undefined : { do: 'site', site: subject };
-    default:
-      if (code.startsWith('calls-'))
-        return { do: subject === '' ? 'settings' : 'site', site: subject };
-      if (severity === 'info') return undefined;
-      return { do: code.startsWith('config-') ? 'settings' : 'diagnose', site: '' };
-  }
-}
-
 /** What a pause stops. */
 function directionOf(pause: Condition | undefined): { readonly direction: string } {
   return { direction: textArgument(pause?.text, 'direction') ?? 'import' };
@@ -203,43 +80,19 @@ function about(condition: Condition, tone: SiteTone, headline: Text): StatusVerd
   return { tone, headline, detail, action };
 }
 
-/** Branches of `health.verdict.fault`. Only one says that the registry does not answer. */
-const topics: readonly (readonly [RegExp, string])[] = [
-  [/^registry-unreachable$/, 'registry_down'],
-  [/^registry-refused-rights$/, 'registry_refuses'],
-  [/^registry-(waiting-for-owners|suspicious-loss|differing-nodes)$/, 'registry_incomplete'],
-  [/^registry-replaced$/, 'registry_replaced'],
-  [/^registry-/, 'registry'],
-  [/^no-leader$/, 'no_leader'],
-  [/^etcd-away$/, 'etcd'],
-  [/^join-/, 'join'],
-  [/^pool-expelled$/, 'expelled'],
-  [/^pool-waiting$/, 'invitation'],
-  [/^(peer-)?name-|^pool-name-conflict$/, 'name'],
-  [/^leases-late$/, 'leases'],
-  [/^store-trouble$/, 'store'],
-  [/^certificate-/, 'certificate'],
-];
-
-export function faultHeadline({ code }: Condition): Text {
-  const topic = topics.find(([pattern]) => pattern.test(code))?.[1] ?? 'other';
-  return textOf('health.verdict.fault', { topic });
+export function faultHeadline(condition: Condition): Text {
+  return textOf('health.verdict.fault', { topic: factsOf(condition).headline ?? 'other' });
 }
 
 /** Returns the headline of a warning that says more than how many sites are in sync. */
-export function warningHeadline({ code, subject, text }: Condition): Text | undefined {
-  switch (code) {
-    case 'leader-unstable':
-      return textOf('health.verdict.fault', { topic: 'leader_unstable' });
-    case 'follower-view':
-      return textOf('health.verdict.fault', { topic: 'leader_silent' });
-    case 'invisible-copies': {
-      const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
-      return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
-    }
-    default:
-      return undefined;
+export function warningHeadline(condition: Condition): Text | undefined {
+  const { code, severity, subject, text } = condition;
+  if (code === 'invisible-copies') {
+    const headline = textOf('health.verdict.invisible', { service: subject, others: 0 });
+    return { ...headline, arguments: [...headline.arguments, ...(text?.arguments ?? [])] };
   }
+  const hasHeadline = severity !== 'error' && factsOf(condition).headline !== undefined;
+  return hasHeadline ? faultHeadline(condition) : undefined;
 }
 
 export function heldVerdict(peers: readonly Peer[]): StatusVerdict {
@@ -307,32 +160,20 @@ function stoppedVerdict(sites: readonly SiteState[], good: number): StatusVerdic
   };
 }
 
-/** The conditions that explain the state of a site. Others about the same site, such as its clock, do not. */
-const causes: Partial<Record<SiteState['kind'], readonly string[]>> = {
-  refused: ['peer-too-large'],
-  silent: ['peer-silent', 'peer-overdue'],
-  unreachable: ['peer-connecting', 'unknown-copies', 'clocks-apart'],
-  unheard: ['peer-unheard'],
-  stopped: ['peer-stopped'],
-  'registry-down': ['peer-origin-unknown'],
-  'registry-incomplete': ['peer-origin-unknown'],
-  'registry-unknown': ['peer-origin-unknown'],
-  'refused-there': ['refused-there'],
-  'one-way': oneWayCodes,
-  foreign: ['peer-foreign-version'],
-  differs: [...uncallableCodes, 'writes-refused', 'impaired-copies', 'unexported-there'],
-  'differs-there': ['impaired-there', 'unexported-services', 'calls-unlisted'],
-  paused: ['peer-paused'],
-  'paused-there': ['paused-there'],
-  unknown: ['peer-stale'],
-};
+/** Whether the condition is why the site is in its state. Others about the same site, such as its clock, are not. */
+function explains(condition: Condition, { name, kind }: SiteState): boolean {
+  // The site's own report tells the states of its registry apart.
+  const declared =
+    kind === 'registry-down' || kind === 'registry-incomplete' ? 'registry-unknown' : kind;
+  return concerns(condition, name) && factsOf(condition).siteState === declared;
+}
 
 /** Returns the headline that a condition gives its site, if it explains the state of that site. */
-export function siteHeadline(
-  { code, subject }: Condition,
-  sites: readonly SiteState[],
-): Text | undefined {
-  const site = sites.find(({ name, kind }) => name === subject && causes[kind]?.includes(code));
+export function siteHeadline(condition: Condition, sites: readonly SiteState[]): Text | undefined {
+  const { subject } = condition;
+  const site = sites.find(
+    (one) => one.name === subject && hasProblem(one) && explains(condition, one),
+  );
   return (
     site && textOf('health.verdict.site', { site: subject, kind: site.kind.replaceAll('-', '_') })
   );
@@ -353,18 +194,16 @@ function problemVerdict(
   conditions: readonly Condition[],
 ): StatusVerdict {
   const { name: site, tone, kind } = worst;
-  const cause = conditions.find(
-    ({ subject, code }) => (subject === site || subject === '') && causes[kind]?.includes(code),
-  );
+  const cause = conditions.find((one) => explains(one, worst));
   // The page of this site lists what it cannot export.
-  const shown = cause?.code === 'unexported-services' ? '' : site;
+  const shown = cause?.subject ?? site;
   const action: Action =
     tone === 'silent'
       ? { do: 'diagnose', site: '' }
       : { do: kind === 'paused' ? 'resume' : 'site', site: shown };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
   if (kind === 'stopped') {
-    const stops = conditions.filter(({ code }) => code === 'peer-stopped');
+    const stops = conditions.filter(having('siteState', 'stopped'));
     if (stops.length > 2) {
       const since = textOf('health.sentence.whole', { clauses: stoppedHeadline(stops) });
       return { tone, headline: textOf('health.sentence.partly', counts), detail: [since] };
@@ -405,42 +244,4 @@ function inSyncDetail(sites: readonly SiteState[]): readonly Text[] {
     textOf('health.verdict.in-sync-detail', { missing }),
     ...(proven.length < sites.length ? [] : [textOf('health.verdict.compared', { since })]),
   ];
-}
-
-/** Returns the page for an action, as it stands after `#/`. The overview has the buttons of those that send a request. */
-export function routeOfAction(action: Action): string {
-  switch (action.do) {
-    case 'review':
-      return 'held';
-    case 'diagnose':
-      return 'diagnostics';
-    case 'site':
-      return `site?${new URLSearchParams({ name: action.site }).toString()}`;
-    case 'services':
-      return 'services?view=attention';
-    case 'syncers':
-      return 'replicas';
-    case 'add-rule':
-    case 'exclude':
-      return routeOfAction({ ...action, do: 'rules' });
-    case 'sites':
-      return 'clusters';
-    case 'service':
-    case 'settings':
-    case 'rules':
-    case 'move':
-      return action.query === undefined
-        ? action.do
-        : `${action.do}?${new URLSearchParams(action.query).toString()}`;
-    case 'dismiss':
-    case 'retire':
-    case 'expel':
-    case 'accept':
-    case 'reopen':
-    case 'allow-calls':
-    case 'confirm-rules':
-    case 'resume':
-    case 'stop-waiting':
-      return 'overview';
-  }
 }

@@ -1,7 +1,7 @@
 <!-- The button for the action of the verdict or of an incident. -->
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
-  import { routeOfAction, type Action } from '../../proto/status/verdict.ts';
+  import { routeOfAction, type Action } from '../../proto/status/actions.ts';
   import { callDialogs } from '../calls/dialogs.svelte.ts';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';

@@ -2,9 +2,10 @@
 
 import type { Condition, Peer, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { groupByCause, type Group } from '../../proto/status/causes.ts';
-import { outageCodes, textOf } from '../../proto/status/health.ts';
-import type { SiteState } from '../../proto/status/site-state.ts';
-import { chooseAction, type Action } from '../../proto/status/verdict.ts';
+import { textOf } from '../../proto/status/health.ts';
+import { chooseAction, type Action } from '../../proto/status/actions.ts';
+import { factsOf, severityOf } from '../../proto/status/conditions.ts';
+import { siteTones } from '../../proto/status/site-kinds.ts';
 import type { Tone } from '../components/tone.ts';
 
 export interface OpenIncident {
@@ -16,30 +17,22 @@ export interface OpenIncident {
   readonly action: Action | undefined;
 }
 
-/** Conditions that are shown like the state of a site. Others are shown by their severity. */
-const states: Readonly<Record<string, readonly [Tone, SiteState['kind']]>> = {
-  'held-removals': ['held', 'held'],
-  'held-there': ['held', 'held'],
-  'peer-silent': ['silent', 'silent'],
-  'peer-overdue': ['silent', 'silent'],
-  'peer-connecting': ['silent', 'unreachable'],
-  'peer-unheard': ['silent', 'unheard'],
-  'peer-stale': ['unknown', 'unknown'],
-  'peer-paused': ['paused', 'paused'],
-  'paused-all': ['paused', 'paused'],
-  'paused-there': ['paused', 'paused-there'],
-  'peer-away': ['off', 'away'],
-  'peer-stopped': ['warn', 'stopped'],
-  'peer-left': ['off', 'left'],
-  'peer-expelled': ['off', 'expelled'],
-};
+type Look = Pick<OpenIncident, 'tone' | 'word'>;
 
-/** These describe how a site is meant to run. They are no incidents. */
-const usualCodes = ['no-peers', 'pool-local', 'inside-only-services', 'inside-only-there'];
+/** By the badge of a condition, or else by its severity. */
+const looks = {
+  held: { tone: 'held', word: textOf('health.site.word.held') },
+  requested: { tone: 'held', word: textOf('ui.calls.requested') },
+  'nothing-up': { tone: 'bad', word: textOf('ui.overview.nothing-up-word') },
+  'link-broken': { tone: 'warn', word: textOf('ui.overview.link-broken') },
+  error: { tone: 'bad', word: textOf('ui.state.error') },
+  warning: { tone: 'warn', word: textOf('ui.state.warning') },
+  info: { tone: 'off', word: textOf('ui.state.info') },
+} satisfies Record<string, Look>;
 
 /** Returns what the overview lists as open. The empty place in its topology already says that this site is alone. */
 export function openConditions({ summary }: State): readonly Condition[] {
-  return (summary?.conditions ?? []).filter(({ code }) => !usualCodes.includes(code));
+  return (summary?.conditions ?? []).filter((one) => factsOf(one).listing !== 'usual');
 }
 
 /** Returns errors first, then what waits for a decision, silent sites, services, and the rest in the daemon's order. */
@@ -48,14 +41,6 @@ export function openIncidents(
   peers: readonly Pick<Peer, 'cluster'>[],
 ): readonly Group<OpenIncident>[] {
   const names = new Set(peers.map(({ cluster }) => cluster));
-  const rank = ({ code, severity }: Condition): number =>
-    [
-      severity === 'error',
-      code.startsWith('held-') || code === 'calls-requested',
-      states[code]?.[0] === 'silent',
-      outageCodes.includes(code),
-      true,
-    ].indexOf(true);
   const rowOf = (condition: Condition): OpenIncident => {
     const site = names.has(condition.subject) ? condition.subject : '';
     return { condition, site, action: chooseAction(condition), ...lookOf(condition) };
@@ -69,14 +54,14 @@ export function openIncidents(
   ]);
 }
 
-function lookOf({ code, severity }: Condition): Pick<OpenIncident, 'tone' | 'word'> {
-  const state = states[code];
-  if (state !== undefined) return { tone: state[0], word: textOf(`health.site.word.${state[1]}`) };
-  if (outageCodes.includes(code))
-    return { tone: 'bad', word: textOf('ui.overview.nothing-up-word') };
-  if (code === 'calls-requested') return { tone: 'held', word: textOf('ui.calls.requested') };
-  if (code === 'link-between') return { tone: 'warn', word: textOf('ui.overview.link-broken') };
-  if (severity === 'error') return { tone: 'bad', word: textOf('ui.state.error') };
-  if (severity === 'warning') return { tone: 'warn', word: textOf('ui.state.warning') };
-  return { tone: 'off', word: textOf('ui.state.info') };
+function rank(condition: Condition): number {
+  const { tone } = lookOf(condition);
+  const isError = condition.severity === 'error';
+  return [isError, tone === 'held', tone === 'silent', tone === 'bad', true].indexOf(true);
+}
+
+function lookOf(condition: Condition): Look {
+  const { badge = severityOf(condition), siteState = 'unknown' } = factsOf(condition);
+  if (badge !== 'site') return looks[badge];
+  return { tone: siteTones[siteState], word: textOf(`health.site.word.${siteState}`) };
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import english from '../../proto/locales/en.json' with { type: 'json' };
 import chinese from '../../proto/locales/zh-CN.json' with { type: 'json' };
-import type { HealthCode } from '../../proto/status/health.ts';
+import { chooseAction } from '../../proto/status/actions.ts';
+import type { HealthCode } from '../../proto/status/condition-table.ts';
 import { conditionOf } from '../../proto/status/state.fixture.ts';
-import { chooseAction } from '../../proto/status/verdict.ts';
 import { remedyActions } from './remedy-actions.ts';
 
 type Code = HealthCode & keyof typeof english.health.remedy;

@@ -1,7 +1,7 @@
 // Finds the buttons for the commands that a remedy names. Commands are the same in all languages.
 
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-import { chooseAction, type Action } from '../../proto/status/verdict.ts';
+import { chooseAction, type Action } from '../../proto/status/actions.ts';
 
 /** The first match counts. The last entry is the section of the settings. */
 const commands: readonly (readonly [RegExp, Action['do'], string?])[] = [

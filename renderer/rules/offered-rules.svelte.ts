@@ -4,7 +4,7 @@
 import { untrack } from 'svelte';
 import { readRules } from '../../proto/rules/rules-text.ts';
 import { parametersOf } from '../../proto/status/health.ts';
-import { chooseAction } from '../../proto/status/verdict.ts';
+import { chooseAction } from '../../proto/status/actions.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
 import { rulesDraft } from './draft.svelte.ts';

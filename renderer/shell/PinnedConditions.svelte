@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
+  import { having } from '../../proto/status/conditions.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
@@ -29,13 +30,13 @@
       : [],
   );
 
-  const isPause = (code: string): boolean => code === 'paused-all' || code === 'peer-paused';
+  const isPause = having('siteState', 'paused');
   /** Whether a button resolves the condition, so that its command is not shown. */
-  const hasWay = (code: string): boolean =>
-    isPause(code) || code === 'config-restart' || code === 'config-waits';
-  function endOf({ code, subject }: Condition): number | undefined {
+  const hasWay = (one: Condition): boolean =>
+    isPause(one) || one.code === 'config-restart' || one.code === 'config-waits';
+  function endOf({ subject }: Condition): number | undefined {
     const { figures, peers } = daemonState.state ?? {};
-    if (code === 'paused-all') return figures?.pausedUntilMs;
+    if (subject === '') return figures?.pausedUntilMs;
     return peers?.peers.find(({ cluster }) => cluster === subject)?.pausedUntilMs;
   }
 </script>
@@ -43,16 +44,16 @@
 {#snippet list(some: readonly Condition[])}
   {#each some as condition (`${condition.code} ${condition.subject}`)}
     {@const { code, subject, severity, text, remedy } = condition}
-    {@const word = isPause(code) ? 'paused' : severity}
+    {@const word = isPause(condition) ? 'paused' : severity}
     <div class="line" data-tone={toneOf(word)}>
       <StateBadge tone={toneOf(word)} word={stateLabel(word)} compact />
       <p>
         {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
-        {#if !hasWay(code) && remedy !== undefined}
+        {#if !hasWay(condition) && remedy !== undefined}
           <span class="second">{renderText(remedy, t, clock.daemonMs)}</span>
         {/if}
       </p>
-      {#if isPause(code)}
+      {#if isPause(condition)}
         <div class="tools">
           {#if access.may('pause')}
             <PauseEnd cluster={subject} untilMs={endOf(condition)} />

@@ -30,6 +30,7 @@
   import Directions from './Directions.svelte';
   import Impact from './Impact.svelte';
   import { connectedSinceMs } from '../../proto/status/site-periods.ts';
+  import { having } from '../../proto/status/conditions.ts';
   import ReadLoad from './ReadLoad.svelte';
   import SiteActions from './SiteActions.svelte';
   import SiteFacts from './SiteFacts.svelte';
@@ -38,7 +39,7 @@
   const { t } = language;
   const { daemon } = getHost();
   const refreshMs = 15_000;
-  const unexportedCodes = ['unexported-services', 'inside-only-services'];
+  const isOfOwnSite = having('area', 'registry', 'export');
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
   const own = $derived(current?.identity?.cluster ?? '');
@@ -54,11 +55,9 @@
   const isKnown = $derived(current !== undefined && (isOwn || site !== undefined));
   const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
   const problems = $derived(
-    passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter(({ code, subject }) =>
+    passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter((one) =>
       // The card with the rule says the same as `private-copies`.
-      isOwn
-        ? code.startsWith('registry-') || unexportedCodes.includes(code)
-        : subject === name && code !== 'private-copies',
+      isOwn ? isOfOwnSite(one) : one.subject === name && one.code !== 'private-copies',
     ),
   );
   const members = $derived(

@@ -3,6 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { isErrorCode } from '../../proto/errors.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
+  import { having } from '../../proto/status/conditions.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -49,9 +50,7 @@
   );
   /** Members that could not be decrypted, merged or understood. What concerns one site is on its page. */
   const problems = $derived(
-    passingOf(current?.summary?.conditions ?? []).filter(({ code }) =>
-      /^(pool|name)-|same-registry$/.test(code),
-    ),
+    passingOf(current?.summary?.conditions ?? []).filter(having('area', 'pool')),
   );
   const pool = $derived(current?.pool);
   /** A member that hears nobody may need a new address of its pool, or another pool. */

@@ -3,6 +3,7 @@
 import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/status/health.ts';
 import type { Translate } from '../../proto/text/translate.ts';
+import { factsOf } from '../../proto/status/conditions.ts';
 import type { Tone } from '../components/tone.ts';
 import type { Failure } from '../lib/failure.ts';
 
@@ -35,14 +36,11 @@ type Judge = (state: State, facts: ChecklistFacts, t: Translate) => Finding;
 
 const found = (tone: Tone, text: string): Finding => ({ tone, text, remedy: '' });
 
-/** The conditions that explain why a line is not ticked off. Any other one is said at the last line. */
-const causes: Readonly<Record<TickId, RegExp>> = {
-  registry: /^(registry-|same-registry)/,
-  ports: /^$/,
-  pool: /^(join-|pool-|name-|peer-(connecting|unheard|silent|name-refused))/,
-  copy: /^(?!registry-|same-registry|join-|pool-|name-|peer-(connecting|unheard|silent|name-refused))/,
-  replica: /^etcd-/,
-};
+/** Whether the condition explains why that line is not ticked off. One without a line is said at the last line. */
+function explains(condition: Condition, id: TickId): boolean {
+  const { step = 'copy' } = factsOf(condition);
+  return step === id || (step === 'replica' && id === 'copy');
+}
 
 const judges: Readonly<Record<TickId, Judge>> = {
   registry({ registry, figures }, { registryName: name }, t) {
@@ -122,10 +120,10 @@ function findingOf(id: TickId, facts: ChecklistFacts, t: Translate): Finding {
   if (state === undefined) return found('unknown', t('ui.wizard.tick.later'));
   const finding = judges[id](state, facts, t);
   const cause = state.summary?.conditions.find(
-    ({ code, severity }) =>
-      causes[id].test(code) &&
+    (one) =>
+      explains(one, id) &&
       // A warning about a third site does not take a tick away.
-      (severity === 'error' || (severity === 'warning' && finding.tone !== 'good')),
+      (one.severity === 'error' || (one.severity === 'warning' && finding.tone !== 'good')),
   );
   return cause === undefined ? finding : explained(cause, state.nowMs, t);
 }

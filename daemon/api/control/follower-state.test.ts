@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { renderText, type HealthCode } from '../../../proto/status/health.ts';
+import { renderText } from '../../../proto/status/health.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
+import type { HealthCode } from '../../../proto/status/condition-table.ts';
 import type { ReplicaCalls } from '../../ha/replica-calls.ts';
 import { condition } from '../../monitor/health/condition.ts';
 import { fixtureBackend } from './backend.fixture.ts';

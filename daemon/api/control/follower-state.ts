@@ -3,7 +3,8 @@
 
 import { asSyncerError } from '../../../proto/errors.ts';
 import type { Condition, State, Summary } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { strictCodes, textOf } from '../../../proto/status/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
+import { factsOf, having } from '../../../proto/status/conditions.ts';
 import { worstFirst } from '../../monitor/health/assess.ts';
 import { condition } from '../../monitor/health/condition.ts';
 import { siteCalls } from './calls/state.ts';
@@ -12,8 +13,8 @@ import { viewState } from './state-view.ts';
 
 /** By then a frozen leader has usually been replaced. */
 const leaderTimeoutMs = 3_000;
-/** Conditions about one machine. */
-const ofMachine = /^(store|state|certificate|join)-|^calls-unbound$/;
+const isOfMachine = having('isOfMachine', true);
+const isOfConfig = having('area', 'config', 'rules');
 
 /** Returns the same state of the site at every replica. A follower whose leader does not answer says so. */
 export async function viewSiteState(
@@ -71,16 +72,17 @@ function mergeStates(own: State, leading: State, strict: boolean): State {
 function mergeSummaries(own: State, leading: State): Summary | undefined {
   if (own.summary === undefined || leading.summary === undefined) return own.summary;
   // The buttons of a condition about the configuration act on the file of this machine.
-  const theirs = leading.summary.conditions.filter(({ code }) => !code.startsWith('config-'));
+  const theirs = leading.summary.conditions.filter((one) => !isOfConfig(one));
   const ours = own.summary.conditions
-    .filter(({ code }) => !strictCodes.includes(code))
+    .filter(having('view', 'all'))
     .filter(
-      ({ code, subject }) =>
-        ofMachine.test(code) || !theirs.some((one) => one.code === code && one.subject === subject),
+      (one) =>
+        isOfMachine(one) ||
+        !theirs.some(({ code, subject }) => one.code === code && one.subject === subject),
     );
   const conditions = [
-    ...theirs.map((one) => (ofMachine.test(one.code) ? withNode(one, leading) : one)),
-    ...ours.map((one) => (one.code.startsWith('peer-') ? withNode(one, own) : one)),
+    ...theirs.map((one) => (isOfMachine(one) ? withNode(one, leading) : one)),
+    ...ours.map((one) => (factsOf(one).area === 'peer' ? withNode(one, own) : one)),
   ].sort(worstFirst);
   const isWorse =
     own.registry?.state !== 'answering' ||

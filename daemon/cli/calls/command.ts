@@ -6,6 +6,7 @@ import { isConfirmed } from '../confirm.ts';
 import { printProblems } from '../problem-list.ts';
 import { printCondition } from '../status-view.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
+import { having } from '../../../proto/status/conditions.ts';
 import { printCalls, printCallsPlan } from './view.ts';
 
 const statusCommand: CommandSpec = {
@@ -17,7 +18,7 @@ const statusCommand: CommandSpec = {
     const client = await session.connect();
     const { peers, summary, nowMs } = await client.call('getState', { strict: true });
     const calls = peers?.calls ?? { sites: [], address: '', openHere: 0, missingReplicas: [] };
-    const conditions = summary?.conditions.filter(({ code }) => code.startsWith('calls-')) ?? [];
+    const conditions = summary?.conditions.filter(having('area', 'calls')) ?? [];
     if (session.json) {
       session.printJson({ ...calls, conditions });
       return;

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { strictCodes } from '../../../proto/status/health.ts';
+import { factsOf } from '../../../proto/status/conditions.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
@@ -54,10 +54,10 @@ export const statusCommand: CommandSpec = {
 /** One code for each thing that a script can do: nothing, call a person, try again later. */
 function checkCode({ summary }: State): number {
   const conditions = summary?.conditions ?? [];
-  const needsPerson = conditions.some(
-    ({ severity, code }) =>
-      severity === 'error' || code === 'held-removals' || strictCodes.includes(code),
-  );
+  const needsPerson = conditions.some((one) => {
+    const { effect, view } = factsOf(one);
+    return one.severity === 'error' || effect === 'holds' || view === 'strict';
+  });
   if (needsPerson) return exitCodes.failure;
   const isUnsettled =
     summary?.overall === 'starting' || conditions.some(({ severity }) => severity === 'warning');

@@ -1,11 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  healthTable,
-  renderSentence,
-  renderText,
-  type HealthCode,
-} from '../../../proto/status/health.ts';
+import { renderSentence, renderText } from '../../../proto/status/health.ts';
+import { conditionTable, type HealthCode } from '../../../proto/status/condition-table.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
 import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';
@@ -240,7 +236,7 @@ describe('conditions', () => {
     );
   });
 
-  it.each(Object.entries(healthTable).filter(([, severity]) => severity === 'error'))(
+  it.each(Object.entries(conditionTable).filter(([, { severity }]) => severity === 'error'))(
     '%s has a place in the summary',
     (code) => {
       expect(condition(code as HealthCode, { subject: 'x' }).clause).toBeDefined();
@@ -355,7 +351,7 @@ describe('conditions', () => {
         const ranks = found.map(({ severity }) => rank[severity]);
         expect(ranks).toEqual([...ranks].sort());
         for (const { code, severity, text, remedy, clause } of found) {
-          expect(severity).toBe(healthTable[code]);
+          expect(severity).toBe(conditionTable[code].severity);
           for (const part of [text, remedy, ...(clause === undefined ? [] : [clause])]) {
             for (const translate of [english, chinese]) {
               expect(renderText(part, translate, nowMs)).not.toMatch(/[{}%]\w|undefined|NaN/);

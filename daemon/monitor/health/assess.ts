@@ -8,7 +8,9 @@ import type { HealthInput } from './input.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
-import { strictCodes, type Severity, type TextValue } from '../../../proto/status/health.ts';
+import type { TextValue } from '../../../proto/status/health.ts';
+import type { Severity } from '../../../proto/status/condition-facts.ts';
+import { factsOf } from '../../../proto/status/conditions.ts';
 import { callConditions, withCallOffer, withoutCalled } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
@@ -98,7 +100,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ]
-    .filter(({ code }) => input.isStrict === true || !strictCodes.includes(code))
+    .filter((found) => input.isStrict === true || factsOf(found).view === 'all')
     .map((found) => withCallOffer(found, input))
     .sort(worstFirst);
 }

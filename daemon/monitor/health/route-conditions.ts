@@ -1,13 +1,16 @@
 // What the routes add to the conditions: copies in a private network of another site, and the remedy for an absent site.
 
-import { textOf, type HealthCode } from '../../../proto/status/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
+import type { HealthCode } from '../../../proto/status/condition-table.ts';
+import { having } from '../../../proto/status/conditions.ts';
 import { isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput, PrivateCopies } from './input.ts';
+import { isPresent } from './summary.ts';
 
 /** More sites share one condition, or a hub would list hundreds. */
 const maxSeparate = 3;
@@ -27,19 +30,21 @@ export function privateCopiesConditions(found: readonly PrivateCopies[]): readon
   );
 }
 
-const unreached: readonly HealthCode[] = [
-  'peer-silent',
-  'peer-connecting',
-  'peer-unheard',
-  'unknown-copies',
-];
-const stopped: readonly HealthCode[] = ['peer-left', 'peer-stopped', 'peer-away', 'peer-overdue'];
+const isAbsence = having(
+  'siteState',
+  'silent',
+  'unreachable',
+  'unheard',
+  'stopped',
+  'left',
+  'away',
+);
 const dayMs = 86_400_000;
 
 /** Returns the condition of an absent peer with what the directory knows of the cause. */
 export function withCause(found: Condition, peer: PeerStatus, input: HealthInput): Condition {
   const { code, subject } = found;
-  if (!unreached.includes(code) && !stopped.includes(code)) return found;
+  if (!isAbsence(found)) return found;
   const { routes = noRoutes } = input;
   const clocks = clocksApart(subject, routes, input.sync.cluster);
   if (clocks !== undefined) return clocks;
@@ -69,7 +74,7 @@ function chooseRemedy(
   if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {
     return 'health.route-remedy.outside';
   }
-  if (stopped.includes(code))
+  if (!isPresent(peer))
     return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
   if (isCutOff) return 'health.route-remedy.cut-off';
   if (

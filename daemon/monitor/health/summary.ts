@@ -6,13 +6,8 @@ import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import {
-  oneWayCodes,
-  stopsWriting,
-  strictCodes,
-  textOf,
-  type Overall,
-} from '../../../proto/status/health.ts';
+import { textOf, type Overall } from '../../../proto/status/health.ts';
+import { concerns, factsOf, having, preventsSync } from '../../../proto/status/conditions.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isRetired, isStale } from './peer-conditions.ts';
 
@@ -26,7 +21,7 @@ const clauseLimit = 2;
 const catchingUpAfterMs = 1_000;
 
 /** The conditions under which their site does not get what this one offers. */
-const lackingCodes = ['refused-there', 'backlog-there', 'impaired-there', ...oneWayCodes];
+const isLack = having('siteState', 'refused-there', 'catching-up', 'differs-there', 'one-way');
 
 /** Returns the overall state. Good states require recent figures. */
 export function assessOverall(
@@ -39,26 +34,18 @@ export function assessOverall(
   if (conditions.some(({ severity }) => severity === 'error')) return 'degraded';
   if (sync.pausedAll || sync.withdrawn === true) return 'paused';
   const present = sync.peers.filter(isPresent);
-  const held = conditions.some(({ code }) => code === 'held-removals');
-  const backlog = conditions.some(({ code }) => isBacklog(code));
-  if (conditions.some(({ code, severity }) => severity === 'warning' && isDegrading(code))) {
-    return 'degraded';
-  }
+  if (conditions.some(isDegrading)) return 'degraded';
   if (present.some(isImpaired)) return 'degraded';
-  if (held) return 'holding';
+  if (conditions.some(having('effect', 'holds'))) return 'holding';
   if (present.length === 0) return 'alone';
   if (present.some((peer) => peer.paused || hasPausedExport(peer))) return 'paused';
-  if (backlog || !present.every((peer) => isInSync(peer, nowMs))) return 'catching-up';
+  const isDelayed = conditions.some(having('effect', 'delays'));
+  if (isDelayed || !present.every((peer) => isInSync(peer, nowMs))) return 'catching-up';
   return 'in-sync';
 }
 
-/** Warnings that have their own overall state do not count as degraded. */
-function isDegrading(code: Condition['code']): boolean {
-  return code !== 'held-removals' && !isBacklog(code) && !/^(config|notify)-/.test(code);
-}
-
-function isBacklog(code: Condition['code']): boolean {
-  return code === 'queue-backlog' || code === 'backlog-there';
+function isDegrading(found: Condition): boolean {
+  return factsOf(found).effect === 'degrades' || (found.severity !== 'info' && preventsSync(found));
 }
 
 /** Sites that were stopped on purpose do not count as missing. */
@@ -101,7 +88,7 @@ export function sentence(
   nowMs: number,
 ): readonly Text[] {
   // These warnings have clauses, but do not change how far the running sites are in sync.
-  const ofSync = conditions.filter(({ code }) => !strictCodes.includes(code));
+  const ofSync = conditions.filter(having('view', 'all'));
   const overall = assessOverall(sync, ofSync, nowMs);
   const spoken = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
   const rest = conditions.filter(
@@ -125,15 +112,14 @@ function main(
   const present = sync.peers.filter(isPresent);
   const lacksOurs = ({ cluster }: PeerStatus): boolean =>
     conditions.some(
-      ({ code, subject }) =>
-        code === 'unexported-services' || (lackingCodes.includes(code) && subject === cluster),
+      (one) => concerns(one, cluster) && isLack(one) && one.code !== 'calls-unlisted',
     );
-  const good = conditions.some(stopsWriting)
+  const good = conditions.some(preventsSync)
     ? 0
     : present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
   const hasEnded = (peer: PeerStatus): boolean =>
     isRetired(peer) ||
-    conditions.some(({ code, subject }) => code === 'peer-expelled' && subject === peer.cluster);
+    conditions.some((one) => concerns(one, peer.cluster) && factsOf(one).siteState === 'expelled');
   const total = sync.peers.filter((peer) => isPresent(peer) || !hasEnded(peer)).length;
   switch (overall) {
     case 'in-sync':

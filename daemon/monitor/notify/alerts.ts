@@ -1,7 +1,7 @@
 // Decides which conditions people are notified of, and when: those that last, once when they start and once when they
 // are over, combined into few messages. Pure: the caller brings the time and the conditions.
 
-import { outageCodes, type HealthCode } from '../../../proto/status/health.ts';
+import { factsOf, having } from '../../../proto/status/conditions.ts';
 import type { Condition } from '../health/condition.ts';
 
 /** A condition of daemon/monitor/health, as far as a message needs it. */
@@ -16,9 +16,6 @@ export interface Notification {
   /** When it was written, if it may be sent later. Milliseconds since 1970. */
   readonly atMs?: number;
 }
-
-/** Conditions that end without anybody's help. */
-const needNobody: ReadonlySet<HealthCode> = new Set(['queue-backlog', 'registry-starting']);
 
 /** The least time between two messages. Each message doubles it, so that flapping is no flood. */
 const firstGapMs = 60_000;
@@ -76,7 +73,7 @@ export class AlertTracker {
   #check(conditions: readonly Alert[], nowMs: number): void {
     const present = new Set<string>();
     for (const alert of conditions) {
-      if (alert.severity === 'info' || needNobody.has(alert.code)) continue;
+      if (alert.severity === 'info' || factsOf(alert).endsByItself === true) continue;
       const identity = identityOf(alert);
       present.add(identity);
       const seen = this.#seen.get(identity);
@@ -87,11 +84,11 @@ export class AlertTracker {
       seen.alert = alert;
       if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
     }
-    const isUnknown = conditions.some(({ code }) => code.startsWith('registry-'));
+    const isUnknown = conditions.some(having('area', 'registry'));
     for (const [identity, seen] of this.#seen) {
       if (present.has(identity) || !seen.lasts) continue;
       // Without the registry, nobody knows whether a service is up again.
-      if (isUnknown && seen.told && outageCodes.includes(seen.alert.code)) continue;
+      if (isUnknown && seen.told && factsOf(seen.alert).area === 'outage') continue;
       // Nobody was notified that it began, so nobody needs to know that it has ended.
       if (!seen.told) this.#seen.delete(identity);
       else Object.assign(seen, { lasts: false, changedMs: nowMs });
