@@ -1,6 +1,7 @@
 // The buttons of a condition, and the pages that they open.
 
 import type { Condition } from '../gen/syncer/control/v1/control.ts';
+import type { MessageKey } from '../text/translate.ts';
 import type { Button, Verb } from './condition-facts.ts';
 import { factsOf } from './conditions.ts';
 import { textArgument } from './health.ts';
@@ -18,6 +19,29 @@ export interface Action {
 export function chooseAction(condition: Condition): Action | undefined {
   const [main] = factsOf(condition).actions;
   return main === undefined ? undefined : actionOf(main, condition, condition.subject);
+}
+
+/** The buttons of the remedies that replace the usual one, once the routes show why a site is absent. */
+const ofRemedy: Readonly<Record<string, readonly Button[]>> = {
+  'health.remedy.peer-unheard': ['sites', 'expel'],
+  'health.route-remedy.edge': ['sites', 'expel'],
+  'health.route-remedy.cut-off': ['sites'],
+  'health.route-remedy.open': ['sites'],
+  'health.route-remedy.hub-left': ['sites', 'retire'],
+  'health.route-remedy.outside': ['sites', 'retire'],
+  'health.route-remedy.no-relay': [],
+} satisfies Record<RouteRemedy, readonly Button[]>;
+
+export type RouteRemedy = Extract<
+  MessageKey,
+  `health.route-remedy.${string}` | 'health.remedy.peer-unheard'
+>;
+
+/** Returns the actions below the remedy. `site` is the subject if that is another site, or empty. */
+export function remedyActions(condition: Condition, site: string): readonly Action[] {
+  const [, ...usual] = factsOf(condition).actions;
+  const buttons = ofRemedy[condition.remedy?.key ?? ''] ?? usual;
+  return buttons.flatMap((button) => actionOf(button, condition, site) ?? []);
 }
 
 function actionOf(button: Button, condition: Condition, site: string): Action | undefined {

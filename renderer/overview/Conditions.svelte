@@ -9,6 +9,7 @@
     textArgument,
     timeOfDay,
   } from '../../proto/status/health.ts';
+  import { remedyActions } from '../../proto/status/actions.ts';
   import CallsButton from '../calls/CallsButton.svelte';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
@@ -23,7 +24,6 @@
   import SiteName from '../topology/SiteName.svelte';
   import ActionButton from './ActionButton.svelte';
   import { openIncidents, type OpenIncident } from './open-incidents.ts';
-  import { remedyActions } from './remedy-actions.ts';
 
   interface Props {
     conditions: readonly Condition[];
@@ -58,7 +58,7 @@
 {#snippet row({ condition, tone, word, site, action }: OpenIncident, isOfGroup = false)}
   {@const { code, subject, sinceMs, remedy, incident } = condition}
   {@const advice = remedy === undefined ? '' : renderText(remedy, t, clock.todayMs)}
-  {@const others = code === 'config-waits' ? [] : remedyActions(condition, advice, site)}
+  {@const others = remedyActions(condition, site)}
   {@const dismissal = others.find((one) => one.do === 'dismiss' || one.do === 'exclude')}
   <li>
     <span class="first">

@@ -1,7 +1,7 @@
 // What the routes add to the conditions: copies in a private network of another site, and the remedy for an absent site.
 
 import { textOf } from '../../../proto/status/health.ts';
-import type { MessageKey } from '../../../proto/text/translate.ts';
+import type { RouteRemedy } from '../../../proto/status/actions.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { HealthCode } from '../../../proto/status/condition-table.ts';
 import { having } from '../../../proto/status/conditions.ts';
@@ -68,7 +68,7 @@ function chooseRemedy(
   peer: PeerStatus,
   routes: Routes,
   { pool }: HealthInput,
-): MessageKey | undefined {
+): RouteRemedy | undefined {
   const route = routes.sites.get(peer.cluster);
   const isCutOff = routes.dialsOut === true && !isLinked(routes);
   if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {

@@ -1,16 +1,15 @@
 import { expect, it } from 'vitest';
-import english from '../../proto/locales/en.json' with { type: 'json' };
-import chinese from '../../proto/locales/zh-CN.json' with { type: 'json' };
-import { chooseAction } from '../../proto/status/actions.ts';
-import type { HealthCode } from '../../proto/status/condition-table.ts';
-import { conditionOf } from '../../proto/status/state.fixture.ts';
-import { remedyActions } from './remedy-actions.ts';
+import english from '../locales/en.json' with { type: 'json' };
+import { chooseAction, remedyActions } from './actions.ts';
+import type { HealthCode } from './condition-table.ts';
+import { textOf } from './health.ts';
+import { conditionOf } from './state.fixture.ts';
 
 type Code = HealthCode & keyof typeof english.health.remedy;
 
-function buttonsOf(code: Code, site: string, { health } = english): string {
+function buttonsOf(code: Code, site: string): string {
   const condition = conditionOf(code, site);
-  const others = remedyActions(condition, health.remedy[code], site).map((action) => action.do);
+  const others = remedyActions(condition, site).map((action) => action.do);
   return [chooseAction(condition)?.do ?? [], others.sort()].flat().join(' ');
 }
 
@@ -31,7 +30,15 @@ it('leaves no command without a button, unless it is for another site', () => {
   const codes = Object.keys(english.health.remedy) as Code[];
   const named = codes.filter((code) => english.health.remedy[code].includes('“syncer '));
   expect(named.filter((code) => buttonsOf(code, 'shanghai') === '')).toEqual(['paused-there']);
-  for (const code of named) {
-    expect(buttonsOf(code, 'shanghai', chinese), code).toBe(buttonsOf(code, 'shanghai'));
-  }
+});
+
+it('follows a remedy that replaces the usual one', () => {
+  const silent = {
+    ...conditionOf('peer-silent', 'shop'),
+    remedy: textOf('health.route-remedy.edge'),
+  };
+  expect(remedyActions(silent, 'shop')).toEqual([
+    { do: 'sites', site: '' },
+    { do: 'expel', site: 'shop' },
+  ]);
 });
