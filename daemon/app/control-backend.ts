@@ -17,6 +17,7 @@ import { followKinds } from './last-kinds.ts';
 import { startMoves } from './move/moves.ts';
 import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
+import { formerView } from '../api/control/former-view.ts';
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
 export function onePerAddress({ failures, ...join }: JoinState): JoinState {
@@ -83,7 +84,9 @@ export function controlBackend(
     exportStatuses: () => exportStatuses(cluster, replication.streams(), engine.exportSource),
     importStatuses: () => replication.streams().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.builtIn?.consumersOf,
-    moves: startMoves(context, parts, () => sites.status().peers.map((peer) => peer.cluster)),
+    moves: startMoves(context, parts, () =>
+      formerView.status(sites.status()).peers.map((peer) => peer.cluster),
+    ),
     moveFacts: (name, request, timeoutMs) =>
       name === cluster
         ? parts.moveFacts(request, 'here')
@@ -93,7 +96,7 @@ export function controlBackend(
         node,
         securityMode: parts.poolAdmin.view().standing,
         hadAdvertised,
-        sync: sites.status(),
+        sync: formerView.status(sites.status()),
         routes: sites.routes(),
         through: directory.resolve(pinnedRelays(config)),
         members: directory.members(),

@@ -10,6 +10,7 @@ import { condition } from '../../monitor/health/condition.ts';
 import { siteCalls } from './calls/state.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewState } from './state-view.ts';
+import { type View, viewFor } from './former-view.ts';
 
 /** By then a frozen leader has usually been replaced. */
 const leaderTimeoutMs = 3_000;
@@ -31,14 +32,15 @@ async function withLeader(backend: ControlBackend, strict: boolean): Promise<Sta
   const own = viewState(backend, strict);
   const leader = replicaCalls?.otherLeader();
   if (replicaCalls === undefined || leader === undefined) return own;
+  const view = viewFor(backend, strict);
   return replicaCalls.call(leader, 'getState', { strict }, leaderTimeoutMs).then(
-    (leading) => mergeStates(own, leading, strict),
+    (leading) => mergeStates(own, leading, view),
     (error: unknown) =>
-      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported', strict),
+      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported', view),
   );
 }
 
-function withoutLeader(own: State, subject: string, isOlder: boolean, strict: boolean): State {
+function withoutLeader(own: State, subject: string, isOlder: boolean, view: View): State {
   const { summary } = own;
   if (summary === undefined) return own;
   const { clause, ...note } = condition('follower-view', {
@@ -49,22 +51,22 @@ function withoutLeader(own: State, subject: string, isOlder: boolean, strict: bo
     ...summary.conditions,
     { ...note, severity, incident: [] },
   ];
-  if (isOlder || !strict) return { ...own, summary: { ...summary, conditions: withNote('info') } };
+  const noted = { ...summary, conditions: withNote('info') };
+  if (isOlder) return { ...own, summary: noted };
   // Nobody here knows whether that leader still writes.
   const warned = {
     overall: own.registry?.state === 'answering' ? 'degraded' : summary.overall,
     sentence: summary.sentence.concat(clause ?? []),
     conditions: withNote('warning').sort(worstFirst),
   };
-  return { ...own, summary: { ...summary, ...warned } };
+  return { ...own, summary: view.summaryAtFollower({ ...summary, ...warned }, noted) };
 }
 
-function mergeStates(own: State, leading: State, strict: boolean): State {
+function mergeStates(own: State, leading: State, view: View): State {
   const { identity, members, pool } = own;
   // The address of the registry may differ between the machines.
   const registry = leading.registry?.state === 'answering' ? own.registry : leading.registry;
-  // The summary decides the exit code of `status --check`, which up to 0.2.0 is about this replica alone.
-  const summary = strict ? mergeSummaries(own, leading) : own.summary;
+  const summary = view.summaryAtFollower(mergeSummaries(own, leading), own.summary);
   return { ...leading, identity, members, pool, registry, summary };
 }
 

@@ -15,11 +15,11 @@ import { compareStrings } from '../../support/compare-strings.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { askCallers, callersAmong, type CallerSources } from './callers.ts';
 import type { SiteViews } from './site-views.ts';
+import { type View, type ViewSetting, viewFor } from './former-view.ts';
 
-export interface ImpactSources extends CallerSources {
+export interface ImpactSources extends CallerSources, ViewSetting {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
   readonly sites: Pick<SiteViews, 'routes'>;
-  readonly isStrict?: boolean;
 }
 
 /** Each service costs the registry a request per version. The callers of later ones are unknown. */
@@ -44,7 +44,7 @@ interface Supply {
 /** Throws if the site is unknown. */
 export async function assessImpact(
   sources: ImpactSources,
-  { cluster, limit, strict = sources.isStrict === true }: ImpactRequest,
+  { cluster, limit, strict }: ImpactRequest,
   signal: AbortSignal,
 ): Promise<Impact> {
   const status = sources.engine.status();
@@ -52,7 +52,8 @@ export async function assessImpact(
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const supplies = collectSupplies(sources, status, cluster, strict);
+  const view = viewFor(sources, strict);
+  const supplies = collectSupplies(sources, status, cluster, view);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -66,7 +67,7 @@ export async function assessImpact(
     ...service,
     callers: callers.get(supply),
   }));
-  if (strict) services.sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
+  if (view.listsCalledFirst) services.sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
   const count = (outcome: string): number =>
     affected.filter(({ service }) => service.outcome === outcome).length;
   return {
@@ -86,7 +87,7 @@ function collectSupplies(
   sources: ImpactSources,
   status: SyncStatus,
   failing: string,
-  strict: boolean,
+  { listsLost }: View,
 ): Supply[] {
   const { through, only } = reachedThrough(sources.sites.routes(), failing);
   const unreliable = new Set([
@@ -96,7 +97,8 @@ function collectSupplies(
       .map(({ cluster }) => cluster),
   ]);
   const isCutOff =
-    strict && status.peers.some(({ cluster, link }) => cluster === failing && link !== 'connected');
+    listsLost &&
+    status.peers.some(({ cluster, link }) => cluster === failing && link !== 'connected');
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
     const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);

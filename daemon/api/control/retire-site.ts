@@ -29,7 +29,7 @@ export function closeSite(
 }
 
 function requireClosable({ engine, sites, identity }: ControlBackend, site: string): void {
-  const { peers, retired = [] } = sites.status(true);
+  const { peers, retired = [] } = sites.status();
   const peer = peers.find((each) => each.cluster === site);
   if (peer?.link === 'connected')
     throw new SyncerError('request.site-connected', { cluster: site });

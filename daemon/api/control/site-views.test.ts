@@ -20,6 +20,7 @@ import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixtu
 import { createSiteViews } from './site-views.ts';
 import { viewState } from './state-view.ts';
 import { why } from './why.ts';
+import { formerView } from './former-view.ts';
 
 interface Situation {
   readonly expected?: readonly string[];
@@ -259,6 +260,6 @@ describe('a site that dials out', () => {
 
 it('shows a pause during a withdrawal only if it is strict', () => {
   const { sites } = start({ withdrawn: true, peers: [{ suspendedPause: { sinceMs: 7 } }] }).backend;
-  expect(sites.status(true).peers).toMatchObject([{ paused: true, pausedSinceMs: 7 }]);
-  expect(sites.status().peers).toMatchObject([{ paused: false }]);
+  expect(sites.status().peers).toMatchObject([{ paused: true, pausedSinceMs: 7 }]);
+  expect(formerView.status(sites.status()).peers).toMatchObject([{ paused: false }]);
 });

@@ -13,11 +13,8 @@ import type { PeerStatus, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { networksOf, rewriteRuleLine } from './rewrite-proposal.ts';
 
 export interface SiteViews {
-  /**
-   * Returns the status of the engine, with the sites of a closed pool that it has not heard. Stopped ones need `isStrict`,
-   * and so do pauses during a withdrawal.
-   */
-  status(isStrict?: boolean): SyncStatus;
+  /** Returns the status of the engine, with the sites of a closed pool that it has not heard, and pauses during a withdrawal. */
+  status(): SyncStatus;
   routes(): Routes;
   admissions: Directory['admissions'];
   privateCopies(sync?: SyncStatus, routes?: Routes): readonly PrivateCopies[];
@@ -58,9 +55,9 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
   };
 
   const views: SiteViews = {
-    status(isStrict = false) {
-      const sync = withUnheard(withExpelled(engine.status(), sources), sources, isStrict);
-      return isStrict && sync.withdrawn === true
+    status() {
+      const sync = withUnheard(withExpelled(engine.status(), sources), sources);
+      return sync.withdrawn === true
         ? { ...sync, peers: sync.peers.map(withSuspendedPause) }
         : sync;
     },
@@ -98,11 +95,7 @@ function withExpelled(sync: SyncStatus, { directory }: SiteViewSources): SyncSta
 }
 
 /** These rows are for people only, so nothing is decided because of them. Retired sites get none. */
-function withUnheard(
-  sync: SyncStatus,
-  { directory, engine }: SiteViewSources,
-  withStopped: boolean,
-): SyncStatus {
+function withUnheard(sync: SyncStatus, { directory, engine }: SiteViewSources): SyncStatus {
   const known = new Set([...sync.peers.map(({ cluster }) => cluster), ...(sync.retired ?? [])]);
   const unknown = directory.expected.filter((name) => !known.has(name));
   if (unknown.length === 0) return sync;
@@ -126,7 +119,7 @@ function withUnheard(
       ? syncers.every(({ status }) => status === 'left')
       : away.some(({ cluster }) => cluster === name);
   const unheard = [...directory.sites().values()]
-    .filter((site) => unknown.includes(site.name) && (withStopped || !hasLeft(site)))
+    .filter((site) => unknown.includes(site.name))
     .map((site): PeerStatus => {
       const peer = unheardPeer(site.name, site.admission.sinceMs);
       if (!hasLeft(site)) return peer;

@@ -29,11 +29,13 @@ import { callFacts, viewCalls } from './calls/state.ts';
 import { viewTolerance } from './cluster-view.ts';
 import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
+import { viewFor } from './former-view.ts';
 
 /** Returns the whole present state. */
-export function viewState(backend: ControlBackend, isStrict = backend.isStrict): State {
+export function viewState(backend: ControlBackend, strict?: boolean): State {
+  const view = viewFor(backend, strict);
   const nowMs = backend.clock.nowMs();
-  const sync = backend.sites.status(isStrict);
+  const sync = view.status(backend.sites.status());
   const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
   const calls = callFacts(backend);
@@ -54,10 +56,10 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
       backend,
       sync,
       nowMs,
-      gatherConditions(backend, { isStrict, sync, nowMs, routes, calls }),
+      gatherConditions(backend, view, { sync, nowMs, routes, calls }),
     ),
     registry: viewRegistry(sync),
-    figures: viewFigures(backend, sync, isStrict),
+    figures: view.figures(viewFigures(backend, sync), sync, backend.engine),
     peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
     links: { links: viewStreams(backend, sync) },
     members: viewMembers(backend),
@@ -69,19 +71,18 @@ export function viewState(backend: ControlBackend, isStrict = backend.isStrict):
 /** Returns all problems, the worst first. */
 export function gatherConditions(
   backend: ControlBackend,
+  view = viewFor(backend),
   {
-    isStrict = backend.isStrict,
-    sync = backend.sites.status(isStrict),
+    sync = view.status(backend.sites.status()),
     nowMs = backend.clock.nowMs(),
     routes = backend.sites.routes(),
     calls = callFacts(backend),
   } = {},
 ): readonly Condition[] {
-  return assess({
+  const conditions = assess({
     nowMs,
     node: backend.identity.node,
-    isStrict,
-    outages: isStrict ? backend.engine.outages() : undefined,
+    outages: backend.engine.outages(),
     sync,
     ...sitesNotTaking(backend.exportStatuses()),
     exportStatuses: backend.exportStatuses(),
@@ -104,6 +105,7 @@ export function gatherConditions(
     webhooks: backend.failingWebhooks(),
     config: backend.config.status(),
   });
+  return view.conditions(conditions, sync);
 }
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
@@ -174,16 +176,12 @@ function viewRegistry(sync: SyncStatus): Registry {
   };
 }
 
-function viewFigures(
-  { engine, history }: ControlBackend,
-  sync: SyncStatus,
-  isStrict: boolean,
-): Figures {
-  const outages = isStrict ? engine.outages() : undefined;
+function viewFigures({ engine, history }: ControlBackend, sync: SyncStatus): Figures {
+  const outages = engine.outages();
   const forgotten = outages?.filter(({ isForgotten }) => isForgotten === true).length ?? 0;
   return {
     services: sync.serviceNames === undefined ? undefined : sync.serviceNames + forgotten,
-    servicesDown: isStrict ? outages?.length : engine.servicesDown(),
+    servicesDown: outages?.length,
     copiesDayAgo: history.copiesDayAgo(),
     pausedAll: sync.pausedAll,
     exportPaused: sync.exportPaused,

@@ -22,9 +22,10 @@ import { presentFacts, withDecisions, type FactSource } from '../../sync/views/f
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
 import { sitesNotTaking } from './state-view.ts';
+import { formerView, type ViewSetting, viewFor } from './former-view.ts';
 
 /** The parts of the backend that the answer needs. */
-export interface WhySources {
+export interface WhySources extends ViewSetting {
   readonly engine: FactSource &
     Pick<Queries, 'trace' | 'rewrittenAt'> &
     Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
@@ -32,7 +33,6 @@ export interface WhySources {
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
-  readonly isStrict?: boolean;
   readonly lookup: ControlBackend['lookup'];
   readonly exportStatuses: ControlBackend['exportStatuses'];
 }
@@ -73,7 +73,6 @@ export async function why(
     ...(await withDecisions(present, audit, filters)),
     ...sitesNotTaking(sources.exportStatuses()),
     question,
-    isStrict: sources.isStrict,
     toolCopies: [...(engine.toolCopies?.() ?? [])],
     traces: tracesOf(engine, rows),
     rewritten: rewrittenTo(engine, question, rows),
@@ -86,7 +85,8 @@ export async function why(
       chainsOf: (row) => engine.callChains?.(row) ?? [],
       nowMs: sources.clock.nowMs(),
     }));
-  const { code, sentence, action } = answerWhy(facts, tried?.answer);
+  const { sentence, action, ...answer } = answerWhy(facts, tried?.answer);
+  const code = viewFor(sources).whyCode(answer.code);
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
   const target = action.target === '' ? 'none' : action.target;
   return {
@@ -123,7 +123,7 @@ function questionOf(engine: WhySources['engine'], subject: string): Question {
 }
 
 function sitesOf({ sites, clock }: WhySources): readonly Site[] {
-  const [status, routes] = [sites.status(), sites.routes()];
+  const [status, routes] = [formerView.status(sites.status()), sites.routes()];
   const apart = new Map(sites.privateCopies(status, routes).map((one) => [one.cluster, one]));
   return status.peers.map((peer) => ({
     ...peer,

@@ -22,8 +22,6 @@ export interface Site extends SiteFacts {
 /** Without an instance that fits the question, `instances` are those at its host. */
 export interface WhyFacts extends SubjectFacts {
   readonly question: Question;
-  /** `notify.strict`. */
-  readonly isStrict?: boolean | undefined;
   readonly sites: readonly Site[];
   /** For those of `instances` that have one. */
   readonly traces: ReadonlyMap<InstanceRow, Trace>;

@@ -16,8 +16,6 @@ it('says that no application finds the copy, and not to check the network', () =
   });
 });
 
-it('keeps its code for scripts, unless the site is strict', () => {
-  const codeIf = (isStrict: boolean) =>
-    answerWhy(factsOf('payments', { instances, isStrict })).code;
-  expect([codeIf(false), codeIf(true)]).toEqual(['here', 'invisible']);
+it('has a code of its own', () => {
+  expect(answerWhy(factsOf('payments', { instances })).code).toBe('invisible');
 });

@@ -3,11 +3,9 @@
 import type { InstanceRow } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
 
-/** Unless `isStrict`, it has the code `here`, as in earlier versions. */
 export function invisibleCopies(
   service: string,
   instances: readonly InstanceRow[],
-  isStrict = false,
 ): Answer | undefined {
   const differenceOf = ({ view }: InstanceRow) =>
     view?.differences.find(({ kind }) => kind === 'invisible');
@@ -18,6 +16,5 @@ export function invisibleCopies(
   const site = first.originCluster;
   // Only a warning offers a rule.
   const verb = hidden.isHiddenAtOrigin ? 'show-rules' : 'add-rule';
-  const found = answer('invisible', { service, site, reason: hidden.reason }, verb, site);
-  return isStrict ? found : { ...found, code: 'here' };
+  return answer('invisible', { service, site, reason: hidden.reason }, verb, site);
 }

@@ -150,7 +150,7 @@ function answerFor(
     case 'here':
       return (
         notShared(facts, service, instances) ??
-        invisibleCopies(service, instances, facts.isStrict) ??
+        invisibleCopies(service, instances) ??
         underOtherName(service, instances) ??
         answer('here', { service, count, address }, 'show-instances', name)
       );

@@ -339,8 +339,7 @@ describe('conditions', () => {
     expect(codes({}, { lead })).toEqual([]);
     expect(codes({}, { lead: { ...lead, leaderlessMs: 6_000 } })).toEqual(['no-leader']);
     const unstable = { ...lead, frequentChanges: { count: 11, withinMs: 600_000 } };
-    expect(codes({}, { lead: unstable })).toEqual([]);
-    expect(codes({}, { lead: unstable, isStrict: true })).toEqual(['leader-unstable']);
+    expect(codes({}, { lead: unstable })).toEqual(['leader-unstable']);
   });
 
   it('have a text and a remedy without holes in both languages, the worst first', () => {

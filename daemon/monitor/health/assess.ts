@@ -10,7 +10,6 @@ import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { TextValue } from '../../../proto/status/health.ts';
 import type { Severity } from '../../../proto/status/condition-facts.ts';
-import { factsOf } from '../../../proto/status/conditions.ts';
 import { callConditions, withCallOffer, withoutCalled } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
@@ -25,7 +24,7 @@ import {
 } from './name-conditions.ts';
 import { outageConditions } from './outage-conditions.ts';
 import { pauseConditions } from './pause-conditions.ts';
-import { linksBetween, peerConditions, withLongStop } from './peer-conditions.ts';
+import { linksBetween, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { privateCopiesConditions, withCause } from './route-conditions.ts';
 import { storageConditions } from './storage-conditions.ts';
@@ -58,13 +57,7 @@ export function assess(input: HealthInput): readonly Condition[] {
         withoutCalled(peer, input),
         input.nowMs,
         input.admissions?.get(peer.cluster),
-      ).map((found) =>
-        withCause(
-          input.isStrict === true ? withLongStop(found, peer, input.nowMs) : found,
-          peer,
-          input,
-        ),
-      ),
+      ).map((found) => withCause(found, peer, input)),
     ),
     ...outageConditions(input.outages ?? []),
     ...visibilityConditions(input.sync.invisible ?? []),
@@ -100,7 +93,6 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),
   ]
-    .filter((found) => input.isStrict === true || factsOf(found).view === 'all')
     .map((found) => withCallOffer(found, input))
     .sort(worstFirst);
 }

@@ -70,12 +70,11 @@ it('forgets old failures', () => {
 });
 
 it('offers calls to people in a closed pool', () => {
-  const offers = (isStrict: boolean, canCall: boolean) =>
+  const offers = (canCall: boolean) =>
     assess(
       input(
         { conflicts: 1, peers: [peer({ unreachable: 1, conflicts: 1 })] },
         {
-          isStrict,
           canCall,
           routes: { ...noRoutes, dialsOut: true },
           privateCopies: [{ cluster: 'shanghai', networks: ['10.0.0.0/16'], rule: '' }],
@@ -84,5 +83,5 @@ it('offers calls to people in a closed pool', () => {
     ).filter(({ remedy }) =>
       renderText(remedy, english, nowMs).includes('syncer calls request shanghai'),
     ).length;
-  expect([offers(true, true), offers(false, true), offers(true, false)]).toEqual([3, 0, 0]);
+  expect([offers(true), offers(false)]).toEqual([3, 0]);
 });

@@ -114,10 +114,9 @@ export function withoutCalled(peer: PeerStatus, { calls }: HealthInput): PeerSta
   return { ...peer, unreachable: Math.max(0, peer.unreachable - reported) };
 }
 
-/** Adds the offer to the remedy of a condition that calls through the pool would resolve. Scripts get the former remedy. */
+/** Adds the offer to the remedy of a condition that calls through the pool would resolve. */
 export function withCallOffer(found: Condition, input: HealthInput): Condition {
-  const site =
-    input.isStrict === true && input.canCall === true ? uncallableSite(found, input) : undefined;
+  const site = input.canCall === true ? uncallableSite(found, input) : undefined;
   if (site === undefined || input.routes?.sites.get(site)?.isOlder === true) return found;
   const values = { site, word: shellWord(site), remedy: found.remedy };
   return { ...found, remedy: textOf('health.calls-offer', values) };

@@ -29,8 +29,6 @@ export interface HealthInput {
   /** Our own node name. */
   readonly node: string;
   readonly sync: SyncStatus;
-  /** Whether to include `strictCodes`. */
-  readonly isStrict?: boolean;
   /** The oldest first. */
   readonly outages?: readonly Outage[] | undefined;
   /** Sites where a person has paused the import from here, if any. */

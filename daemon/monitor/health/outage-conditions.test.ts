@@ -14,10 +14,9 @@ function outage(name: string, instances = 0): Outage {
 const codesOf = (given: HealthInput) => assess(given).map(({ code }) => code);
 const stopped = { link: 'left', sinceMs: nowMs - 300_000 } as const;
 
-it('gives scripts the new warnings only if they are strict', () => {
+it('warns of a long stop, and of a service with nothing up', () => {
   const given = input({ peers: [peer(stopped)] }, { outages: [outage('orders')] });
-  expect(codesOf(given)).toEqual(['peer-left']);
-  expect(codesOf({ ...given, isStrict: true })).toEqual(['peer-stopped', 'service-down']);
+  expect(codesOf(given)).toEqual(['peer-stopped', 'service-down']);
 });
 
 it.each([
@@ -25,15 +24,13 @@ it.each([
   [{ awayUntilMs: nowMs + 60_000 }, 'peer-away'],
   [{ move: { from: 'shanghai', to: 'new', retired: 'shanghai' } }, 'peer-left'],
 ])('does not warn of a stop that is short, announced or the end of a move: %o', (more, code) => {
-  expect(codesOf(input({ peers: [peer({ ...stopped, ...more })] }, { isStrict: true }))).toEqual([
-    code,
-  ]);
+  expect(codesOf(input({ peers: [peer({ ...stopped, ...more })] }))).toEqual([code]);
 });
 
 it('names services with their time, and counts those beyond twenty', () => {
   const many = Array.from({ length: 30 }, (_, at) => outage(`job-${at}`));
   const outages = [outage('refunds', 3), outage('a¦!b'), ...many];
-  const texts = assess(input({}, { isStrict: true, outages })).map(({ text }) =>
+  const texts = assess(input({}, { outages })).map(({ text }) =>
     renderText(text, english, nowMs).replace(/\d\d:\d\d/, 'T'),
   );
   expect(texts).toHaveLength(21);

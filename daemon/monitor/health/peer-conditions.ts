@@ -129,7 +129,7 @@ function streamConditions(
         const isLate = nowMs - peer.sinceMs >= unheardAfterMs;
         return isLate ? [condition('peer-unheard', { subject, sinceMs: peer.sinceMs })] : [];
       }
-      if (hasLeft(peer)) return [departure(peer)];
+      if (hasLeft(peer)) return [stop(peer, nowMs)];
       if (nowMs - peer.sinceMs < connectTimeoutMs) return [];
       if (peer.wasHeard === false && peer.copies > 0) {
         const facts = { subject, sinceMs: peer.sinceMs, values: { count: peer.copies } };
@@ -143,7 +143,7 @@ function streamConditions(
         }),
       ];
     case 'left':
-      return [departure(peer)];
+      return [stop(peer, nowMs)];
     case 'connected':
       if (!isStale(peer, nowMs)) return [];
       return [condition('peer-stale', { subject, sinceMs: peer.lastHeardMs ?? peer.sinceMs })];
@@ -163,7 +163,8 @@ export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
   );
 }
 
-function departure(peer: PeerStatus): Condition {
+/** Returns the note that a site was stopped on purpose. */
+export function departure(peer: PeerStatus): Condition {
   return condition('peer-left', {
     subject: peer.cluster,
     sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
@@ -176,10 +177,11 @@ export function isRetired({ move, cluster }: PeerStatus): boolean {
   return move?.retired === cluster;
 }
 
-/** Replaces the note that a site was stopped by a warning, once that has lasted. */
-export function withLongStop(found: Condition, peer: PeerStatus, nowMs: number): Condition {
-  const { code, subject, sinceMs = nowMs } = found;
-  if (code !== 'peer-left' || nowMs - sinceMs < longStopMs || isRetired(peer)) return found;
+/** The note that a site was stopped becomes a warning once that has lasted. */
+function stop(peer: PeerStatus, nowMs: number): Condition {
+  const note = departure(peer);
+  const { subject, sinceMs = nowMs } = note;
+  if (nowMs - sinceMs < longStopMs || isRetired(peer)) return note;
   const values = { ...countdown(peer), time: { atMs: sinceMs } };
   return condition('peer-stopped', { subject, sinceMs, values });
 }

@@ -42,12 +42,9 @@ it("shows all of a driver's warnings, and calls them no problem of the sync", ()
   expect(renderText(found[0]!.text, english, nowMs)).toBe('One. Two. Three.');
 });
 
-it('warns the origin of removals that others hold, but not its earlier scripts', () => {
+it('warns the origin of removals that others hold', () => {
   const peers = [peer({ heldThere: 39 }), peer({ cluster: 'guangzhou', heldThere: 37 })];
-  expect(assess(input({ peers }))).toEqual([]);
-  expect(
-    assess(input({ peers }, { isStrict: true })).map(({ text }) => renderText(text, english, 0)),
-  ).toEqual([
+  expect(assess(input({ peers })).map(({ text }) => renderText(text, english, 0))).toEqual([
     '39 instances of this site are missing, and their removal waits at guangzhou and shanghai.',
   ]);
 });

@@ -96,7 +96,8 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state.view)],
-    presence: (isStrict) => computePresence(rows, isStrict === true ? deps.visibility : undefined),
+    presence: (countsInvisible) =>
+      computePresence(rows, countsInvisible === true ? deps.visibility : undefined),
     servicesDown: () => countServicesDown(state),
     outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),

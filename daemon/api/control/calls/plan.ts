@@ -33,7 +33,7 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
   const siteName = action === 'request' || action === 'cancel' ? site : '';
   const text = backend.config.rulesText();
   const inventory = backend.engine.ruleInventory();
-  const sites = backend.sites.status(true).peers.map((peer) => peer.cluster);
+  const sites = backend.sites.status().peers.map((peer) => peer.cluster);
   checkArguments(change);
   if (begins && backend.gateway === undefined) throw refused('pool', site);
   const unknownSite = new SyncerError('request.not-found', { kind: 'cluster', name: site });

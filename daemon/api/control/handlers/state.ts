@@ -22,6 +22,7 @@ import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
 import { requireText } from './arguments.ts';
+import { viewFor } from '../former-view.ts';
 
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
@@ -41,9 +42,9 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) => {
-      const isStrict = request.strict ?? backend.isStrict;
-      const outages = isStrict ? (engine.outages() ?? []) : [];
-      const presence = withLostServices(engine.presence(isStrict), outages);
+      const { listsLost, countsInvisible } = viewFor(backend, request.strict);
+      const outages = listsLost ? (engine.outages() ?? []) : [];
+      const presence = withLostServices(engine.presence(countsInvisible), outages);
       const matrix = serviceMatrix(presence, backend.exportStatuses(), request);
       const byId = new Map(outages.map((outage) => [outage.id, outage]));
       for (const row of matrix.rows) {

@@ -264,7 +264,7 @@ export interface Condition {
 
 export interface StateRequest {
   /**
-   * Whether the summary includes `strictCodes` of proto/status/health.ts, and `services_down` counts what those report.
+   * Whether the summary includes the conditions whose view is `strict`, and `services_down` counts what those report.
    * Absent: as the setting `notify.strict` says.
    */
   strict?: boolean | undefined;
