@@ -27,7 +27,7 @@ function bySeverity(condition: Coded): ConditionFacts {
     severity,
     view: 'all',
     effect: isNote ? undefined : 'degrades',
-    siteState: undefined,
+    siteState: isNote || condition.subject === '' ? undefined : severity,
     incident: undefined,
     clause: undefined,
     actions: isNote ? [] : ['diagnose'],

@@ -1,9 +1,13 @@
 // The states that another site can be in. Their words are below `health.site.word`.
 
-/** The states with their tones, in the order of lists: what waits for a person comes first. */
+/**
+ * The states with their tones, in the order of lists: what waits for a person comes first.
+ * `error` and `warning` are for conditions that no other state describes.
+ */
 export const siteTones = {
   held: 'held',
   refused: 'bad',
+  error: 'bad',
   silent: 'silent',
   unreachable: 'silent',
   unheard: 'silent',
@@ -16,6 +20,7 @@ export const siteTones = {
   foreign: 'warn',
   differs: 'warn',
   'differs-there': 'warn',
+  warning: 'warn',
   paused: 'paused',
   'paused-there': 'paused',
   unknown: 'unknown',

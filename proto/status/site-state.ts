@@ -9,7 +9,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
-import { having, preventsSync } from './conditions.ts';
+import { having, preventsSync, factsOf } from './conditions.ts';
 import { siteTones, type SiteKind, type SiteTone } from './site-kinds.ts';
 import { oldDelay, type OldDelay } from './delay.ts';
 import { isPausedReason, textArgument, textOf, type TextValue } from './health.ts';
@@ -221,6 +221,7 @@ function findWorst(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding
   if (absence !== undefined && siteTones[absence.kind] === 'silent') return absence;
   if (peer.held > 0) return { kind: 'held', values: { count: peer.held } };
   if (absence !== undefined) return absence;
+  if (has('error') !== undefined) return { kind: 'error' };
   if (has('unknown') !== undefined) return { kind: 'unknown' };
   if (peer.originHealth !== 'healthy' && !hasPausedExport(peer)) return originOf(peer.originReason);
   if (peer.paused || facts.isAllPaused) {
@@ -235,14 +236,20 @@ function findWorst(peer: Peer, facts: OwnSiteFacts, isWritten: boolean): Finding
   if (!isWritten) return { kind: 'unknown' };
   const { state, sinceMs } = facts.out ?? {};
   if (state === 'refused') return { kind: 'refused-there', values: {} };
-  if (state === 'silent' || has('one-way')?.code === 'export-unread')
+  if (state === 'silent' || has('one-way') !== undefined)
     return { kind: 'one-way', sinceMs, values: {} };
   if (state === 'paused') return { kind: 'paused-there', sinceMs, values: {} };
   if (has('differs') !== undefined || (peer.impaired ?? 0) + (peer.unexported ?? 0) > 0)
     return { kind: 'differs', values: {} };
   if (has('differs-there') !== undefined) return { kind: 'differs-there', values: {} };
-  const isBehind = peer.catchingUp === true || has('catching-up') !== undefined;
-  return { kind: isBehind ? 'catching-up' : 'in-sync' };
+  const declared = facts.conditions.flatMap((one) => factsOf(one).siteState ?? []);
+  const [worst] = worstFirst(declared.filter((kind) => !isAbsent(kind)).map((kind) => ({ kind })));
+  return worst ?? { kind: peer.catchingUp === true ? 'catching-up' : 'in-sync' };
+}
+
+/** These states need a stream that is down. A follower may miss a site that its leader hears. */
+function isAbsent(kind: SiteKind): boolean {
+  return kind === 'stopped' || siteTones[kind] === 'silent' || siteTones[kind] === 'off';
 }
 
 /** The times are those of the conditions, so that one silence has one length everywhere. */

@@ -195,6 +195,11 @@ function problemVerdict(
 ): StatusVerdict {
   const { name: site, tone, kind } = worst;
   const cause = conditions.find((one) => explains(one, worst));
+  if (cause !== undefined && unhealthy.length === 1 && (kind === 'error' || kind === 'warning')) {
+    const headline =
+      factsOf(cause).headline === undefined ? siteHeadline(cause, [worst]) : undefined;
+    return about(cause, tone, headline ?? faultHeadline(cause));
+  }
   // The page of this site lists what it cannot export.
   const shown = cause?.subject ?? site;
   const action: Action =
