@@ -44,3 +44,16 @@ it.each([
   expect(kindsWith(unknown)).toEqual([kind, 'in-sync']);
   expect(judgeStatus(stateWith(unknown)).tone).toBe(tone);
 });
+
+it.each<HealthCode>([
+  'peer-name-refused',
+  'same-registry',
+  'peers-same-registry',
+  'peer-key-changed',
+  'successor-not-granted',
+  'successor-without-rules',
+  'waits-for-single',
+])('%s leaves neither its site nor the verdict green', (code) => {
+  expect(kindsWith(conditionOf(code, 'a'))[0]).not.toBe('in-sync');
+  expect(judgeStatus(stateWith(conditionOf(code, 'a'))).tone).not.toBe('good');
+});

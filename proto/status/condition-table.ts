@@ -29,7 +29,7 @@ export const conditionTable = {
   ...area('peer', { notice: 'peers' }, {
     //                       severity   view      effect      siteState           incident   clause actions
     'peer-too-large':       ['error',   'all',    'degrades', 'refused',          _,         'own', ['site']],
-    'peer-name-refused':    ['error',   'all',    'degrades', _,                  _,         'own', ['diagnose'], { headline: 'name', step: 'pool' }],
+    'peer-name-refused':    ['error',   'all',    'degrades', 'error',            _,         'own', ['diagnose'], { headline: 'name', step: 'pool' }],
     'peer-silent':          ['warning', 'all',    'degrades', 'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
     'peer-connecting':      ['warning', 'all',    'degrades', 'unreachable',      _,         'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
     'peer-unheard':         ['warning', 'all',    'degrades', 'unheard',          _,         'own', ['diagnose', 'sites', 'expel'], { badge: 'site', cause: 'outage', step: 'pool' }],
@@ -38,7 +38,7 @@ export const conditionTable = {
     'peer-overdue':         ['warning', 'all',    'degrades', 'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage' }],
     'peer-origin-unknown':  ['warning', 'all',    'degrades', 'registry-unknown', _,         'own', ['site']],
     'peer-foreign-version': ['warning', 'all',    'degrades', 'foreign',          _,         _,     ['diagnose']],
-    'peer-key-changed':     ['warning', 'all',    'degrades', _,                  _,         'own', ['accept-key']],
+    'peer-key-changed':     ['warning', 'all',    'degrades', 'warning',          _,         'own', ['accept-key']],
     'peer-left':            ['info',    'all',    _,          'left',             'absence', _,     [_, 'retire'], { badge: 'site' }],
     'peer-expelled':        ['info',    'all',    _,          'expelled',         _,         _,     [_, 'retire'], { badge: 'site' }],
     'peer-away':            ['info',    'all',    _,          'away',             'away',    'own', [], { badge: 'site' }],
@@ -150,21 +150,21 @@ export const conditionTable = {
 
   // Members and names in the pool.
   ...area('pool', { notice: 'peers', step: 'pool' }, {
-    //                      severity   view   effect      siteState incident clause actions
-    'pool-expelled':       ['error',   'all', 'degrades', _,        _,       'own', ['sites'], { headline: 'expelled' }],
-    'pool-waiting':        ['error',   'all', 'degrades', _,        _,       'own', ['sites'], { headline: 'invitation' }],
-    'name-refused':        ['error',   'all', 'degrades', _,        _,       'own', ['diagnose', 'sites'], { headline: 'name' }],
-    'name-taken':          ['error',   'all', 'degrades', _,        _,       'own', ['diagnose', 'accept'], { headline: 'name' }],
-    'name-shared':         ['error',   'all', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'name' }],
-    'same-registry':       ['error',   'all', 'degrades', _,        _,       'own', ['diagnose'], { notice: 'registry', step: 'registry' }],
-    'pool-name-conflict':  ['error',   'all', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'name' }],
-    'pool-engine-crash':   ['error',   'all', 'degrades', _,        _,       'own', ['diagnose']],
-    'peers-same-registry': ['warning', 'all', 'degrades', _,        _,       _,     ['diagnose'], { notice: 'registry', step: 'copy' }],
-    'pool-key-mismatch':   ['warning', 'all', 'degrades', _,        _,       _,     ['diagnose', { section: 'security' }]],
-    'pool-refused-merge':  ['warning', 'all', 'degrades', _,        _,       _,     ['diagnose']],
-    'pool-flood':          ['warning', 'all', 'degrades', _,        _,       _,     ['diagnose']],
-    'pool-local':          ['info',    'all', _,          _,        _,       _,     [_, 'sites'], { listing: 'usual' }],
-    'pool-garbage':        ['info',    'all', _,          _,        _,       _,     []],
+    //                      severity   view   effect      siteState  incident clause actions
+    'pool-expelled':       ['error',   'all', 'degrades', _,         _,       'own', ['sites'], { headline: 'expelled' }],
+    'pool-waiting':        ['error',   'all', 'degrades', _,         _,       'own', ['sites'], { headline: 'invitation' }],
+    'name-refused':        ['error',   'all', 'degrades', _,         _,       'own', ['diagnose', 'sites'], { headline: 'name' }],
+    'name-taken':          ['error',   'all', 'degrades', _,         _,       'own', ['diagnose', 'accept'], { headline: 'name' }],
+    'name-shared':         ['error',   'all', 'degrades', _,         _,       'own', ['diagnose'], { headline: 'name' }],
+    'same-registry':       ['error',   'all', 'degrades', 'error',   _,       'own', ['diagnose'], { notice: 'registry', step: 'registry' }],
+    'pool-name-conflict':  ['error',   'all', 'degrades', _,         _,       'own', ['diagnose'], { headline: 'name' }],
+    'pool-engine-crash':   ['error',   'all', 'degrades', _,         _,       'own', ['diagnose']],
+    'peers-same-registry': ['warning', 'all', 'degrades', 'warning', _,       _,     ['diagnose'], { notice: 'registry', step: 'copy' }],
+    'pool-key-mismatch':   ['warning', 'all', 'degrades', _,         _,       _,     ['diagnose', { section: 'security' }]],
+    'pool-refused-merge':  ['warning', 'all', 'degrades', _,         _,       _,     ['diagnose']],
+    'pool-flood':          ['warning', 'all', 'degrades', _,         _,       _,     ['diagnose']],
+    'pool-local':          ['info',    'all', _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
+    'pool-garbage':        ['info',    'all', _,          _,         _,       _,     []],
   }),
 
   // The syncers of this site.
@@ -174,7 +174,7 @@ export const conditionTable = {
     'etcd-away':        ['error',   'all',    'stops',    _,        _,       'own', ['syncers'], { headline: 'etcd', step: 'replica' }],
     'replica-failed':   ['warning', 'all',    'degrades', _,        _,       'own', ['syncers'], { notice: 'peers' }],
     'leader-unstable':  ['warning', 'strict', 'degrades', _,        _,       'own', ['syncers'], { headline: 'leader_unstable' }],
-    'waits-for-single': ['info',    'all',    _,          _,        _,       'own', ['syncers']],
+    'waits-for-single': ['info',    'all',    'stops',    _,        _,       'own', ['syncers']],
     'follower-view':    ['info',    'all',    _,          _,        _,       'own', ['syncers'], { headline: 'leader_silent' }],
     'etcd-tls-waits':   ['info',    'all',    _,          _,        _,       _,     [_, 'sites', 'syncers']],
   }),
@@ -192,11 +192,11 @@ export const conditionTable = {
 
   // A move to another registry.
   ...area('move', {}, {
-    //                          severity   view   effect      siteState incident clause actions
-    'second-daemon-down':      ['error',   'all', 'degrades', _,        _,       'own', ['move']],
-    'successor-not-granted':   ['warning', 'all', 'degrades', _,        _,       'own', ['rules']],
-    'successor-without-rules': ['warning', 'all', 'degrades', _,        _,       'own', ['rules']],
-    'second-daemon-trouble':   ['warning', 'all', 'degrades', _,        _,       'own', ['move']],
+    //                          severity   view   effect      siteState  incident clause actions
+    'second-daemon-down':      ['error',   'all', 'degrades', _,         _,       'own', ['move']],
+    'successor-not-granted':   ['warning', 'all', 'degrades', 'warning', _,       'own', ['rules']],
+    'successor-without-rules': ['warning', 'all', 'degrades', 'warning', _,       'own', ['rules']],
+    'second-daemon-trouble':   ['warning', 'all', 'degrades', _,         _,       'own', ['move']],
   }),
 
   // Webhooks.

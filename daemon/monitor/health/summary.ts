@@ -20,9 +20,6 @@ const clauseLimit = 2;
  */
 const catchingUpAfterMs = 1_000;
 
-/** The conditions under which their site does not get what this one offers. */
-const isLack = having('siteState', 'refused-there', 'catching-up', 'differs-there', 'one-way');
-
 /** Returns the overall state. Good states require recent figures. */
 export function assessOverall(
   sync: SyncStatus,
@@ -110,20 +107,21 @@ function main(
   nowMs: number,
 ): Text {
   const present = sync.peers.filter(isPresent);
-  const lacksOurs = ({ cluster }: PeerStatus): boolean =>
-    conditions.some(
-      (one) => concerns(one, cluster) && isLack(one) && one.code !== 'calls-unlisted',
-    );
+  const faults = conditions.filter(
+    (one) => one.severity !== 'info' && factsOf(one).siteState !== undefined,
+  );
+  const hasFault = ({ cluster }: PeerStatus): boolean =>
+    faults.some((one) => concerns(one, cluster));
   const good = conditions.some(preventsSync)
     ? 0
-    : present.filter((peer) => isInSync(peer, nowMs) && !lacksOurs(peer)).length;
+    : present.filter((peer) => isInSync(peer, nowMs) && !hasFault(peer)).length;
   const hasEnded = (peer: PeerStatus): boolean =>
     isRetired(peer) ||
     conditions.some((one) => concerns(one, peer.cluster) && factsOf(one).siteState === 'expelled');
   const total = sync.peers.filter((peer) => isPresent(peer) || !hasEnded(peer)).length;
   switch (overall) {
     case 'in-sync':
-      return total === present.length
+      return good === total
         ? textOf('health.sentence.in-sync', { count: good })
         : textOf('health.sentence.partly', { good, total });
     case 'degraded':
