@@ -8,7 +8,7 @@ import { kinds } from '../../daemon/registry/catalog/kinds.ts';
 import { defaultLevel, formerDefaults, levels } from '../../proto/compatibility.ts';
 import { requests, routes } from '../../proto/control/requests.ts';
 import { errorTable, exitCodes } from '../../proto/errors.ts';
-import { healthTable } from '../../proto/status/health.ts';
+import { conditionTable } from '../../proto/status/condition-table.ts';
 import { listMetrics } from '../references/metrics.ts';
 import { commandCodeFacts, type RunnableCommand } from './command-code.ts';
 import { protobufFacts } from './protobuf.ts';
@@ -116,7 +116,7 @@ function* defaultFacts(subject: string, key: string, newest: unknown): Generator
 }
 
 function* codeFacts(): Generator<string> {
-  for (const code of Object.keys(healthTable)) yield `condition ${code}`;
+  for (const code of Object.keys(conditionTable)) yield `condition ${code}`;
   for (const [name, code] of Object.entries(exitCodes)) yield `exit ${name} ${code}`;
   for (const [code, { exit, grpc }] of Object.entries(errorTable)) {
     yield `error ${code} exits ${exitCodes[exit]}`;

@@ -5,8 +5,6 @@ import type { Argument, Text } from '../gen/syncer/control/v1/control.ts';
 import { redact } from '../text/redact.ts';
 import type { MessageKey, MessageParameters, Translate } from '../text/translate.ts';
 
-export { conditionTable as healthTable } from './condition-table.ts';
-
 /** The overall state in one word. Each has its own icon and text. */
 export type Overall =
   | 'starting'
