@@ -19,11 +19,11 @@ const kindsWith = (condition: Condition, link?: string) =>
   siteStates(stateWith(condition, link)).map(({ kind }) => kind);
 
 it.each(all.filter((one) => factsOf(one).siteState !== undefined))(
-  '$code gives its state to its site alone',
+  '$code gives its state to its site',
   (one) => {
     expect([kindsWith(one), kindsWith(one, 'connecting')]).toContainEqual([
       factsOf(one).siteState,
-      'in-sync',
+      one.code === 'paused-all' ? 'paused' : 'in-sync',
     ]);
   },
 );

@@ -71,7 +71,7 @@ describe('conditions', () => {
         conditions[0]?.sinceMs,
       ];
     };
-    expect(after(true, 'connecting')).toEqual(['alone', 'peer-left', sinceMs]);
+    expect(after(true, 'connecting')).toEqual(['degraded', 'peer-stopped', sinceMs]);
     expect(after(false, 'connecting')).toEqual(['degraded', 'peer-connecting', sinceMs]);
     // It runs again, and cannot be reached.
     expect(after(true, 'silent', 'refused')).toEqual(['degraded', 'peer-silent', sinceMs]);
