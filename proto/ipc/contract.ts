@@ -8,7 +8,6 @@ import {
   type ControlMethod,
   type requests,
   type ResponseOf,
-  type Route,
   type StreamMethod,
 } from '../control/requests.ts';
 import type { ProbeResult } from '../probes/result.ts';
@@ -20,6 +19,7 @@ import {
   type SystemSupport,
 } from './settings.ts';
 import { updateSteps, type UpdateState } from './update.ts';
+import type { Route } from '../control/request-spec.ts';
 
 const name = z.string().max(1024);
 const nothing = z.strictObject({});

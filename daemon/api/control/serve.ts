@@ -8,13 +8,14 @@ import type {
 } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import type { UnaryMethod } from '../../../proto/control/client.ts';
-import { requests, type ControlMethod, type RequestSpec } from '../../../proto/control/requests.ts';
+import { requests, type ControlMethod } from '../../../proto/control/requests.ts';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
 import { suffices, type Role } from '../../../proto/control/roles.ts';
 import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
+import type { RequestSpec } from '../../../proto/control/request-spec.ts';
 import { isAllowedInDemo } from './demo.ts';
 import type { ControlBackend } from './ports.ts';
 import type { RequestScheduler } from './scheduler.ts';

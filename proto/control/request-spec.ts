@@ -1,0 +1,34 @@
+// What a row of requests.ts declares.
+
+import type * as z from 'zod';
+import type { Role } from './roles.ts';
+
+/** One method of the HTTP API. Without `toRequest` and `toResponse`, body and answer are the messages of the RPC. */
+export interface Route<Body = unknown, Request = unknown, Response = unknown> {
+  readonly schema: z.ZodType<Body>;
+  /** `version` is that of the program that forwards the request. */
+  toRequest?(body: Body, version: string): Request;
+  toResponse?(response: Response): unknown;
+}
+
+export interface RequestSpec<Request = unknown, Response = unknown> {
+  /**
+   * A viewer can read everything but secrets. An operator can pause synchronisation and make decisions. An administrator
+   * can change the configuration and the members, read keys, and make the daemon read files or connect to addresses.
+   */
+  readonly role: Role;
+  /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
+  readonly stream?: boolean;
+  /**
+   * Set if it reads about the site and not about one machine. Only these requests may be sent from one replica to another.
+   * `leader`: a follower forwards it. `merged`: its handler joins the answers of several replicas.
+   */
+  readonly replicas?: 'leader' | 'merged';
+  /** By their names in the HTTP API. */
+  readonly routes?: Readonly<
+    Record<string, Route<Request, Request, Response> | MappedRoute<Request, Response>>
+  >;
+}
+
+export type MappedRoute<Request, Response> = Route<unknown, Request, Response> &
+  Required<Pick<Route<unknown, Request>, 'toRequest'>>;
