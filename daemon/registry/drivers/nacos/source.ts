@@ -302,6 +302,8 @@ export class NacosSource implements Source<Listing> {
   /** Returns whether every changed group was read. */
   async #readChanged(output: PageOutput<Listing>): Promise<boolean> {
     if (this.#changed.size === 0) return true;
+    // This read also serves the hints that still wait for these groups.
+    for (const group of this.#changed) this.#hinted.delete(group);
     const limit = Math.max(maxChanged.groups, maxChanged.share * (this.#counts?.size ?? 0));
     // The groups of an import have waited already, and a full read may have to wait again.
     if (this.#changed.size > limit && !this.#options.informer.importing) return false;
