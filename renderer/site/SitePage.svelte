@@ -159,7 +159,7 @@
     </div>
     <Differences cluster={name} />
   {/if}
-  {#if problems.some(({ code }) => unexportedCodes.includes(code))}
+  {#if problems.some(having('area', 'export'))}
     <Differences cluster={name} isOwn />
   {/if}
   {#if isOwn && current?.registry !== undefined}
