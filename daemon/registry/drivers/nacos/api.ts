@@ -15,6 +15,7 @@ import type { Call, NacosClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { readServices } from './service-filter.ts';
 import { withOwnGroup } from './service-id.ts';
+import { ServiceTypes } from './service-types.ts';
 import {
   type Address,
   type NacosInstance,
@@ -25,7 +26,10 @@ import {
 import { writesV1, writesV3, type Occupant, type WriteDialect } from './write-dialects.ts';
 
 /** Options of a read. */
-type ReadOptions = Pick<Call, 'signal' | 'address'>;
+interface ReadOptions extends Pick<Call, 'signal' | 'address'> {
+  /** A write cannot rely on the remembered type of a service: another replica converts one between two lists. */
+  readonly isForWrite?: boolean;
+}
 
 export interface NacosApi {
   /** Returns all instances in the namespace of a project. */
@@ -44,6 +48,11 @@ export interface NacosApi {
   services(
     locations: readonly ServiceLocation[],
     options?: ReadOptions,
+  ): Promise<Result<readonly NacosInstance[]>>;
+  /** Adds their types to instances that `read` has returned. */
+  withTypes(
+    listed: readonly NacosInstance[],
+    signal: AbortSignal,
   ): Promise<Result<readonly NacosInstance[]>>;
   /** Returns the applications that subscribe to a service. Those that only ask over HTTP are not recorded. */
   subscribers(location: ServiceLocation, signal: AbortSignal): Promise<Result<readonly Consumer[]>>;
@@ -159,6 +168,19 @@ export function createApi(
     return { ok: false, error: error };
   };
 
+  const types = new ServiceTypes();
+  const withTypes = async (
+    listed: readonly NacosInstance[],
+    remembered: ServiceTypes,
+    options?: ReadOptions,
+  ): Promise<Result<readonly NacosInstance[]>> => {
+    const { isEphemeral } = reads.current;
+    if (isEphemeral === undefined) return { ok: true, value: listed };
+    return remembered.addTo(listed, (at) =>
+      send(isEphemeral(at, namespaceOf(at.project)), options),
+    );
+  };
+
   const instances = async (
     filter: Pick<PageQuery, 'project' | 'name' | 'group'>,
     options?: ReadOptions,
@@ -170,10 +192,15 @@ export function createApi(
       options,
     );
     if (!read.ok) return read;
-    return { ok: true, value: read.value.map((each) => withOwnGroup(each, settings.group)) };
+    const listed = read.value.map((each) => withOwnGroup(each, settings.group));
+    return withTypes(listed, types, options);
   };
-  const services: NacosApi['services'] = (locations, options) =>
-    readServices(locations, (filter) => instances(filter, options));
+  const services: NacosApi['services'] = async (locations, options) => {
+    if (options?.isForWrite === true) for (const location of locations) types.forget(location);
+    const read = await readServices(locations, (filter) => instances(filter, options));
+    if (read.ok) types.forgetEmpty(locations, read.value);
+    return read;
+  };
 
   const known = new Set(['public']);
   /**
@@ -199,6 +226,7 @@ export function createApi(
     async all(project, options) {
       const read = await instances({ project, ...allServices }, options);
       if (!read.ok) return read;
+      types.forgetEmpty(project, read.value);
       // Applications can use a namespace that nobody has created, or that the server has lost.
       if (read.value.length > 0) known.add(namespaceOf(project));
       const problem = await namespaceProblem(namespaceOf(project));
@@ -208,6 +236,7 @@ export function createApi(
       pages(project, allServices, (dialect, query) => dialect.counts(query), options),
     services,
     service: (location, options) => services([location], options),
+    withTypes: (listed, signal) => withTypes(listed, new ServiceTypes(), { signal }),
 
     subscribers: (location, signal) =>
       ask((dialect) => dialect.subscribers(location, namespaceOf(location.project)), { signal }),
@@ -248,8 +277,12 @@ export function createApi(
     // These use the dialect in use, because their 404 says nothing about the version of the server.
     isConfigured: (location, signal) =>
       send(reads.current.isConfigured(location, namespaceOf(location.project)), { signal }),
-    deleteService: (location, signal) =>
-      send(reads.current.deleteService(location, namespaceOf(location.project)), { signal }),
+    async deleteService(location, signal) {
+      const request = reads.current.deleteService(location, namespaceOf(location.project));
+      const deleted = await send(request, { signal });
+      types.forget(location);
+      return deleted;
+    },
     members: () => send(reads.current.members()),
     read: (request, signal) => send(request(reads.current), { signal }),
     async interfacesOf(project, application) {

@@ -34,6 +34,8 @@ export interface FakeClusterOptions {
   readonly lagMs?: number;
   /** 2 has no `/v3`, 3 has `/v1` only for applications, 3.2 has no `/v1`. */
   readonly version?: 2 | 3 | 3.2;
+  /** The names of the persistent services. Only 2.x tells them. */
+  readonly persistent?: readonly string[];
   /** Removals are accepted, but have no effect. */
   readonly keepsRemoved?: boolean;
   /** Registrations take effect, but lists miss them until the next write without this option. */
@@ -170,7 +172,12 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       if (saved !== undefined) edited.set(key, { ...saved, metadata: {} });
       return data({ updated: [] });
     }
+    const ephemeral = cluster.options.persistent?.includes(text('serviceName')) !== true;
+    if (path === '/v2/ns/service') return { code: 0, data: { ephemeral } };
     if (!/^\/v(1|3\/client)\/ns\/instance(\/beat)?$/.test(path)) return missing;
+    if (!ephemeral && text('ephemeral') === 'true') {
+      return method === 'PUT' && !form.has('beat') ? { code: 20_404 } : 400;
+    }
     const client = `${text('ip')}:${text('port')}`;
     const at = api === 'v1' ? responsible(client) : here;
     const service = [namespace, text('groupName'), text('serviceName')].join('\n');

@@ -14,7 +14,7 @@ import { mcpGroup, type Address, type NacosInstance, type Page } from './wire.ts
 const clientConcurrency = 4;
 
 interface Sources {
-  readonly api: Pick<NacosApi, 'counts' | 'read'>;
+  readonly api: Pick<NacosApi, 'counts' | 'read' | 'withTypes'>;
   readonly settings: Pick<NacosSettings, 'namespace' | 'projects' | 'pageSize'>;
   readonly tools: Tools;
   /** The addresses of our copies. */
@@ -74,7 +74,14 @@ async function instancesIn(
     namespace,
     (dialect, query) =>
       dialect.instances({ ...query, withMcp: true, ...(isRead && { name: '.', group: mcpGroup }) }),
-    (each) => isLive(each) && (!isRead || (each.group === mcpGroup && !each.ephemeral)),
+    async (listed) => {
+      if (isRead)
+        return listed.some((each) => isLive(each) && each.group === mcpGroup && !each.ephemeral);
+      const candidates = listed.filter(isLive);
+      if (candidates.some(({ healthy }) => healthy)) return true;
+      const typed = await sources.api.withTypes(candidates, sources.signal);
+      return (typed.ok ? typed.value : candidates).some(isLive);
+    },
   );
   const name = isRead && isUsed === true ? `${namespace}:${mcpGroup}` : namespace;
   return contentAt('instances', name, isUsed);
@@ -88,7 +95,7 @@ async function configurationIn(
     sources,
     namespace,
     (dialect, query) => dialect.configurations(query),
-    (each) => !isGenerated(each),
+    (listed) => !listed.every(isGenerated),
   );
   const name = isUsed === undefined ? `${namespace}:config` : namespace;
   return contentAt('configuration', name, isUsed);
@@ -99,19 +106,19 @@ function isGenerated({ group, dataId }: Configuration): boolean {
   return /^(mapping(-.+\..+)?|[\da-f]{32})$/i.test(group) || /:(provider|consumer):/.test(dataId);
 }
 
-/** Reads pages until an item matches. Returns `undefined` if the account may not. */
+/** Reads pages until one matches. Returns `undefined` if the account may not. */
 async function hasAny<T>(
   { api, settings, signal }: Sources,
   namespace: string,
   request: (dialect: ReadDialect, query: PageQuery) => ApiRequest<Pick<Page<T>, 'pages' | 'items'>>,
-  matches: (item: T) => boolean,
+  matches: (items: readonly T[]) => boolean | Promise<boolean>,
 ): Promise<boolean | undefined> {
   const all = { project: namespace, namespace, size: settings.pageSize, name: '', group: '' };
   for (let number = 1; ; number += 1) {
     const read = await api.read((dialect) => request(dialect, { ...all, number }), signal);
     const page = unlessDenied(read, `namespace ${namespace}`);
     if (page === undefined) return undefined;
-    if (page.items.some(matches)) return true;
+    if (await matches(page.items)) return true;
     if (number >= page.pages) return false;
   }
 }

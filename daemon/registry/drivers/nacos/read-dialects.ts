@@ -56,6 +56,8 @@ export interface ServerState {
 }
 
 export interface ReadDialect {
+  /** Asks for the type of a service. Only versions whose `instances` lack it have this. */
+  readonly isEphemeral?: (location: ServiceLocation, namespace: string) => ApiRequest<boolean>;
   instances(query: PageQuery): ApiRequest<Page<NacosInstance>>;
   counts(query: PageQuery): ApiRequest<Page<ServiceCount>>;
   subscribers(location: ServiceLocation, namespace: string): ApiRequest<readonly Consumer[]>;
@@ -171,6 +173,10 @@ const everything = { pageNo: '1', pageSize: '1000000' } as const;
 
 /** Nacos 2.2 to 2.5. */
 export const readsV2: ReadDialect = {
+  isEphemeral: ({ group, name }, namespaceId) => ({
+    call: read('/v2/ns/service', { namespaceId, groupName: group, serviceName: name }),
+    decode: (body) => objectOf(decodeData(body), 'service').ephemeral !== false,
+  }),
   instances: (query) => ({
     call: read('/v1/ns/catalog/services', {
       ...pageForm(query),

@@ -52,7 +52,7 @@ export class ServiceLists {
     const key = locationKey({ project, group, name });
     const read = async (): ListResult => {
       const start = this.#clock.monotonicMs();
-      const listed = await this.#api.service({ project, group, name });
+      const listed = await this.#api.service({ project, group, name }, { isForWrite: true });
       if (!listed.ok) return listed;
       const nowMs = this.#clock.monotonicMs();
       this.#listMs.add(nowMs - start, nowMs);

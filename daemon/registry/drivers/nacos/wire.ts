@@ -163,7 +163,7 @@ export function decodeNamespaces(data: unknown): readonly Namespace[] {
   });
 }
 
-/** Decodes an instance. 2.x returns its times only in the metadata. */
+/** Decodes an instance. 2.x returns its times only in the metadata, and not its type (service-types.ts). */
 function decodeHost(value: unknown, cluster: string, location: ServiceLocation): NacosInstance {
   const host = objectOf(value, 'host');
   // Over gRPC, a server accepts an instance without an address.
