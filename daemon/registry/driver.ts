@@ -133,7 +133,8 @@ export type WriteFailure =
   | { readonly code: 'service-gone'; readonly retry: true; readonly detail: string }
   | {
       readonly code: 'too-large' | 'invalid' | 'conflict';
-      readonly retry: false;
+      /** Drivers say `false`. The engine retries a removal all the same. */
+      readonly retry: boolean;
       readonly detail: string;
     }
   /** The target is not ours (no stamp, or another origin's): never touched. */

@@ -31,8 +31,19 @@ export function failedAs(code: WriteFailure['code'], detail: string): Failed {
 }
 
 /** Returns whether the registry works, and refuses a write until somebody changes its limits, permissions or policies. */
-export function isRefusal({ code }: WriteFailure): boolean {
-  return code === 'quota' || code === 'rights' || code === 'policy';
+export function isRefusal({ code, retry }: WriteFailure): boolean {
+  return (
+    code === 'quota' || code === 'rights' || code === 'policy' || (retry && permanent.has(code))
+  );
+}
+
+/**
+ * A rejected put waits for other content. A removal has none, and consumers get the copy meanwhile, so it is retried
+ * unless the copy is not ours to remove.
+ */
+export function failedRemoval(failure: WriteFailure): Failed {
+  if (failure.code === 'not-ours' || failure.code === 'fenced') return { ok: false, failure };
+  return { ok: false, failure: { ...failure, retry: true } };
 }
 
 export const serviceGone = (serviceId: string): Failed =>

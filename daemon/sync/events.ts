@@ -151,10 +151,14 @@ export class Events implements RegistryObserver {
 
   /** The registry has lost copies that the view still shows. */
   copiesLost(refs: readonly InstanceRef[]): void {
-    const { state, dirty, tamperDetector, driver } = this.#deps;
+    const { state, dirty, tamperDetector, driver, verifier } = this.#deps;
     for (const ref of refs) {
       const copy = state.view.copy(ref);
-      if (copy !== undefined) tamperDetector.lost(copy);
+      const local = state.view.byId(ref.serviceId);
+      if (copy !== undefined && local !== undefined) {
+        tamperDetector.lost(copy);
+        verifier.onLost(ref, local.service);
+      }
       const keyText = state.lose(ref);
       if (keyText !== undefined) dirty.mark(keyText);
     }

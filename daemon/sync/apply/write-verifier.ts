@@ -37,7 +37,7 @@ interface WriteVerifierOptions {
 interface Awaited {
   readonly ref: InstanceRef;
   readonly atMs: number;
-  /** For a removed copy: the service that it was in. */
+  /** For a removed or lost copy: the service that it was in. */
   readonly leftFrom?: Service;
   /** Its time until a reading shows it is typical, because nothing else was under way. */
   readonly isTimed?: boolean;
@@ -61,6 +61,11 @@ export class WriteVerifier {
     if (event.type === 'removed') this.#await({ ref, atMs, leftFrom: event.service });
     // If the copy was written before, the next reading may still show the earlier write.
     else this.#await({ ref, atMs, isTimed: isAlone() && !this.#awaited.has(instanceKey(ref)) });
+  }
+
+  /** A copy has left the view without a reading. If it is still there, no reading reports it, and it would never be removed. */
+  onLost(ref: InstanceRef, leftFrom: Service): void {
+    this.#await({ ref, atMs: this.#options.clock.monotonicMs(), leftFrom });
   }
 
   /** A reading has shown the copy, or that it is gone. */

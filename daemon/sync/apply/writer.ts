@@ -7,6 +7,7 @@ import { instanceRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampKeys } from '../../model/stamp.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
+import { failedRemoval } from '../../registry/write-failure.ts';
 import type { Clock } from '../../support/clock.ts';
 import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
 import type { LostCopy } from '../local/lost-copies.ts';
@@ -291,7 +292,7 @@ export class Writer {
     const ref = { ...refOf(local.service), instanceId: instance.instanceId };
     const wasApproved = held.isApproved(instance.instanceId);
     const result = await driver.removeInstance(ref, stamp.originCluster, signal);
-    if (!result.ok) return result;
+    if (!result.ok) return failedRemoval(result.failure);
     // Not earlier: a job may begin before the plan that made it is stored.
     const plan = this.#options.plans.of(local.keyText)?.plan;
     const wasDuplicate = hasDuplicate(local, copy, cause);

@@ -133,6 +133,10 @@ export class Plans {
   rejection(jobKey: string): Reason | undefined {
     return (this.#refusals.get(jobKey) ?? this.#rejections.get(jobKey))?.reason;
   }
+  /** The same, but only for a write that the queue still retries. */
+  refusal(jobKey: string): Reason | undefined {
+    return this.#refusals.get(jobKey)?.reason;
+  }
   noteRefusal(jobKey: string, refusal: Refusal): void {
     this.#refusals.set(jobKey, refusal);
   }

@@ -1,6 +1,7 @@
 // Lists where consumers here see something different from consumers at the origin, instance by instance, and why.
 
 import { because } from '../../model/reason.ts';
+import { copyJobKey } from '../apply/writer.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { LeftOut } from '../plan/desired.ts';
 import type { Unwanted } from '../plan/plan.ts';
@@ -75,15 +76,11 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
   for (const unwanted of plan.unwanted) {
     const row = unwantedRow(sources, local, unwanted);
     const id = unwanted.copy.instance.instanceId;
-    const kind =
-      row.state === 'held'
-        ? 'held'
-        : row.state === 'pending'
-          ? due(row)
-          : isDead(unwanted, peers)
-            ? 'dead-copy'
-            : undefined;
-    if (kind !== undefined) yield differs(kind, row, id);
+    const isRefused = sources.plans.refusal(copyJobKey(plan.keyText, id)) !== undefined;
+    if (row.state === 'held') yield differs('held', row, id);
+    else if (isRefused) yield differs('refused', row, id);
+    else if (row.state === 'pending') yield differs(due(row), row, id);
+    else if (isDead(unwanted, peers)) yield differs('dead-copy', row, id);
   }
 }
 

@@ -271,6 +271,7 @@ export function unwantedRow(
   const staying = isOut && copy.instance.status !== 'UP' ? 'quarantined' : 'kept';
   const rowState = held !== undefined ? 'held' : proven ? 'pending' : staying;
   const countsDown = peer?.lastHeardMs !== undefined && rowState === staying;
+  const refusal = sources.plans.refusal(copyJobKey(local.keyText, copy.instance.instanceId));
   return {
     key: local.service,
     instance: copy.instance,
@@ -278,7 +279,7 @@ export function unwantedRow(
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
-    stateReason: isKept ? because('person-keeps') : (held?.reason ?? cause.reason),
+    stateReason: isKept ? because('person-keeps') : (held?.reason ?? refusal ?? cause.reason),
     probe: sources.reachability.formerProbeOf(copy.instance),
     leaseUntilMs: leaseUntilMs(sources, copy),
     expiresAtMs: countsDown
