@@ -29,6 +29,7 @@ export interface Observed {
   readonly settings: PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
   readonly levels: Pick<DubboLevels, 'bypassedBy'>;
+  readonly oldVersion?: string | undefined;
 }
 
 /** Without `observed`, the view is that at an empty Nacos. */
@@ -139,15 +140,16 @@ function otherPorts({ endpoints, properties }: Instance, { name }: Service): Def
 function observedDefects(
   copy: Instance,
   location: ServiceLocation,
-  { settings, states, levels }: Observed,
+  { settings, states, levels, oldVersion: version }: Observed,
 ): readonly Defect[] {
   const state = states.get(locationKey(location));
   const name = groupedName(location);
   if (state?.persistent === 'with-natives' && !mayPersist(settings, location)) {
     return [unusable(because('view-nacos-persistent', { name }))];
   }
-  if (copy.status !== 'UP') return [];
-  const defects: Defect[] = [];
+  const defects =
+    version === undefined ? [] : [changed(because('view-nacos-old-version', { version }))];
+  if (copy.status !== 'UP') return defects;
   const own = state?.copies.get(copy.instanceId);
   if (own !== undefined) {
     defects.push((own === 'shared' ? changed : unusable)(because(`view-nacos-${own}`, { name })));

@@ -34,6 +34,8 @@ export interface FakeClusterOptions {
   readonly lagMs?: number;
   /** 2 has no `/v3`, 3 has `/v1` only for applications, 3.2 has no `/v1`. */
   readonly version?: 2 | 3 | 3.2;
+  /** The version that the console of a server without `/v3` reports. */
+  readonly release?: string;
   /** The names of the persistent services. Only 2.x tells them. */
   readonly persistent?: readonly string[];
   /** Removals are accepted, but have no effect. */
@@ -135,7 +137,7 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
 
   const answer = (here: number, call: FakeRequest): unknown => {
     const { method, path, form } = call;
-    const { version = 3, namespaces = {} } = cluster.options;
+    const { version = 3, release, namespaces = {} } = cluster.options;
     const [, api = ''] = path.split('/');
     if (api === 'v3' && version === 2) return missing;
     if (api !== 'v3' && version === 3.2) return 501;
@@ -146,6 +148,10 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       const mode = count > 1 ? 'cluster' : 'standalone';
       return data({ version: `${version}.0`, startup_mode: mode });
     }
+    if (path === '/v1/console/server/state' && release !== undefined) return { version: release };
+    // A heartbeat at 1.x looks only in the cluster that it names.
+    if (release?.startsWith('1.') === true && text('clusterName') === 'syncer')
+      return { code: 20_404 };
     if (path === '/v3/admin/core/namespace/list' || path === '/v1/console/namespaces') {
       const list = Object.entries({ public: 'public', ...namespaces }).map(([name, id]) => ({
         namespace: id,

@@ -113,7 +113,7 @@ export function createDriver(
         onRemovalReplicated: (copy) => source.verifyRemoval(copy),
       });
       const converter: Converter = new Converter({ api, registrar, background, clock });
-      const observed = { settings, states, levels };
+      const observed = () => ({ settings, states, levels, oldVersion: observations.oldVersion });
       return {
         source,
         sink: createSink({
@@ -124,13 +124,14 @@ export function createDriver(
           lists,
           settings,
           states,
+          observations,
           converter,
           context,
         }),
         traits: { longestLeaseSeconds: settings.longestSilenceSeconds },
         normalise: normaliseInstance,
         losses: losses(settings),
-        consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed),
+        consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed()),
         scopeOf: (service) => scopeAt(service, settings),
         blindSpots: () => ({ unexported: levels.unexported() }),
         async consumersOf({ serviceId }, signal) {

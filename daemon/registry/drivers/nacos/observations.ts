@@ -4,6 +4,7 @@ import type { ServiceKey } from '../../../model/service.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type { Group, InformerContext } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
+import { isTooOld } from './cluster-state.ts';
 import { DubboLevels } from './dubbo-levels.ts';
 import { DubboMappings } from './dubbo-mappings.ts';
 import type { Listing } from './entries.ts';
@@ -19,6 +20,8 @@ export interface ObservationOptions {
 }
 
 export class Observations {
+  /** The server's version, if it is too old. */
+  oldVersion: string | undefined;
   readonly states = new ServiceStates();
   readonly levels = new DubboLevels();
   readonly #options: ObservationOptions;
@@ -51,10 +54,18 @@ export class Observations {
     }));
   }
 
-  afterRead(): void {
+  afterRead(version: string | undefined): void {
+    if (version !== undefined) this.#noteVersion(version);
     this.#announce();
     // The next read does not wait for the mappings. If reading them fails, it is repeated after that read.
     this.#readMappings().catch(() => undefined);
+  }
+
+  #noteVersion(version: string): void {
+    const oldVersion = isTooOld(version) ? version : undefined;
+    if (oldVersion === this.oldVersion) return;
+    this.oldVersion = oldVersion;
+    for (const group of this.#options.informer.cache.groups()) this.#changed.add(group);
   }
 
   async #readMappings(): Promise<void> {

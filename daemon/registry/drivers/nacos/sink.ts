@@ -6,7 +6,7 @@ import { dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { failedAs, tooLarge, type Failed } from '../../write-failure.ts';
-import type { RegistryError, Result } from '../../result.ts';
+import { badAnswer, type RegistryError, type Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import {
   decodeInstance,
@@ -23,6 +23,7 @@ import type { Converter } from './conversion.ts';
 import { isParkingAddress } from './endpoints.ts';
 import type { Listing } from './entries.ts';
 import { contentKeys, lengthOf, metadataLimit } from './metadata-keys.ts';
+import type { Observations } from './observations.ts';
 import type { NacosSettings } from './options.ts';
 import {
   mayPersist,
@@ -60,6 +61,7 @@ export interface SinkOptions {
   > &
     PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
+  readonly observations: Pick<Observations, 'oldVersion'>;
   readonly converter: Pick<Converter, 'convert'>;
   readonly context: DriverContext<Found, Listing>;
 }
@@ -171,10 +173,18 @@ async function putCopy(
 }
 
 async function renewAll(
-  { api, registrar, history, context, settings, states, converter, ids }: SinkOptions,
+  { api, registrar, history, context, settings, states, observations, converter, ids }: SinkOptions,
   refs: readonly InstanceRef[],
   signal: AbortSignal,
 ): Promise<Result<readonly InstanceRef[]>> {
+  const { oldVersion = '' } = observations;
+  // Our heartbeats find nothing at 1.x. Copies that consumers still get must not count as missing.
+  if (oldVersion.startsWith('1.')) {
+    return {
+      ok: false,
+      error: badAnswer(`Nacos ${oldVersion} cannot renew copies; upgrade it to 2.2 or later`),
+    };
+  }
   const targetOf = ({ serviceId, instanceId }: InstanceRef) => {
     const location = ids.parseServiceId(serviceId)?.location;
     if (location === undefined) return undefined;
