@@ -8,7 +8,7 @@ import { copyOf, native } from '../registry/writer/writer.fixture.ts';
 import { overrideKeys } from '../store/overrides.ts';
 import type { StateStore } from '../store/ports.ts';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { copyInstanceId } from '../sync/rules/copy.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 

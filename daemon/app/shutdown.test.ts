@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { Shutdown } from './shutdown.ts';
 
 it('does not wait for a step that hangs, but keeps the data directory until that has ended', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PoolEvent, PoolMember } from '../mesh/gossip/pool.ts';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { GoMembers } from './go-members.ts';
 
 function member(name: string, kind: 'go' | 'ours', status = 'alive', site = 'north'): PoolMember {

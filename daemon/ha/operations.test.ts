@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { GossipPool, PoolMember } from '../mesh/gossip/pool.ts';
 import { writeTags } from '../mesh/directory/tags.ts';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
 import { LeaderChanges } from './leader-changes.ts';

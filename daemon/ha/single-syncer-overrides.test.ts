@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { GossipPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { followSingleSyncerOverrides, serveOverrides } from './single-syncer-overrides.ts';
 
 it('replicas know the pauses of the single syncer before it stops, and which have ended', async () => {

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { GossipPool, IncomingQuery } from '../mesh/gossip/pool.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import { silentLogger as logger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import type { Coordinator, CoordinatorContext } from './coordinator.ts';
 import { answerStartingSingle, awaitingReplicas } from './single-syncer-start.ts';
 

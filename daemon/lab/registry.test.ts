@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { dumpCache } from './dump.ts';
 import { ApiError } from './errors.ts';
 import { batchFind, findInstances, listInstances, type FindOptions } from './find.ts';

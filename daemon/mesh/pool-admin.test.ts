@@ -5,7 +5,7 @@ import { makeSiteKey } from './trust/site-key.ts';
 import { consentText } from './trust/statement.ts';
 import { silentLogger } from '../support/logger.ts';
 import { seededRandom } from '../support/random.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { createPoolAdmin } from './pool-admin.ts';
 import { setupWith, tokens } from './security-mode.fixture.ts';
 import { transportOf } from './trust/transport.fixture.ts';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Instance } from '../model/service.ts';
 import { isAdopted, readInstanceStamp, stampInstance } from '../model/stamp.ts';
 import { silentLogger } from '../support/logger.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { scriptedDriver } from './adoption.fixture.ts';
 import { adoptCopies } from './adoption.ts';
 import { key, native, refOf, signal } from './writer/writer.fixture.ts';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Instance } from '../model/service.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import { assembleDriver, type DriverContext, type Sink, type Source } from './assemble.ts';
 import { BackgroundWrites } from './background-writes.ts';
 import { copyOf, key, native, ok, refOf, signal } from './writer/writer.fixture.ts';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { systemRandom } from '../support/random.ts';
-import { describeHeldContract, sampleHeld } from './held-contract.ts';
+import { describeHeldContract, sampleHeld } from './held-contract.fixture.ts';
 import { openHeldList } from './held-list.ts';
 import type { Store } from './ports.ts';
 import { openSqliteStore } from './sqlite/store.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { deadline, sharedDeadlines } from './deadline.ts';
-import { VirtualClock } from './virtual-clock.ts';
+import { VirtualClock } from './virtual-clock.fixture.ts';
 
 describe('deadline', () => {
   it('ends after its time, with a TimeoutError', async () => {

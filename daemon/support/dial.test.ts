@@ -7,7 +7,7 @@ import { createTranslator } from '../../proto/text/translate.ts';
 import { dial, hasProxyFor, type DialError, type DialOptions } from './dial.ts';
 import { startProxy, useProxyVariables, useTestNames } from './proxy/proxy.fixture.ts';
 import type { TestProxy } from './proxy/proxy.fixture.ts';
-import { VirtualClock } from './virtual-clock.ts';
+import { VirtualClock } from './virtual-clock.fixture.ts';
 
 let proxy: TestProxy;
 let clock: VirtualClock;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { boundedMap, expiringMap } from './expiring-map.ts';
-import { VirtualClock } from './virtual-clock.ts';
+import { VirtualClock } from './virtual-clock.fixture.ts';
 
 it('drops the entry that was set longest ago', () => {
   const map = boundedMap<string, number>(2);

@@ -2,7 +2,7 @@
 // caller gets no answer. The caller's deadline runs on its own clock.
 
 import type { Random } from './random.ts';
-import type { VirtualClock } from './virtual-clock.ts';
+import type { VirtualClock } from './virtual-clock.fixture.ts';
 import type { ModelProcess } from './model-process.fixture.ts';
 
 /** The connection from one process to one server. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { sleep } from './clock.ts';
-import { VirtualClock } from './virtual-clock.ts';
+import { VirtualClock } from './virtual-clock.fixture.ts';
 
 describe('VirtualClock', () => {
   it('fires timers by due time, then in the order in which they were set', () => {

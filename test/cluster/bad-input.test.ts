@@ -13,7 +13,7 @@ import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/cli
 import type { EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import { leaderKey } from '../../daemon/ha/keys.ts';
 import { factsKey } from '../../daemon/store/etcd/mapping.ts';
-import { sampleMapping } from '../../daemon/store/store-contract.ts';
+import { sampleMapping } from '../../daemon/store/store-contract.fixture.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
 import { startLoneEtcd } from '../support/lone-etcd.ts';

@@ -13,7 +13,7 @@ import { readMappings } from '../../daemon/store/etcd/mapping-snapshot.ts';
 import { createEtcdStore, type EtcdStore } from '../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
-import { describeStoreContract, sampleMapping } from '../../daemon/store/store-contract.ts';
+import { describeStoreContract, sampleMapping } from '../../daemon/store/store-contract.fixture.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';

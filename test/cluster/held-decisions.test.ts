@@ -3,7 +3,7 @@ import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { because } from '../../daemon/model/reason.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { EtcdHeldList } from '../../daemon/store/etcd/held.ts';
 import type { HeldRemoval } from '../../daemon/store/ports.ts';
 

@@ -10,7 +10,7 @@ import type { EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
 import { heldKey, heldPrefix } from '../../daemon/store/etcd/held-value.ts';
 import { EtcdHeldList } from '../../daemon/store/etcd/held.ts';
 import type { EtcdGuard, EtcdKv } from '../../daemon/support/etcd/kv.ts';
-import { describeHeldContract, sampleHeld } from '../../daemon/store/held-contract.ts';
+import { describeHeldContract, sampleHeld } from '../../daemon/store/held-contract.fixture.ts';
 import type { HeldRemoval } from '../../daemon/store/ports.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';

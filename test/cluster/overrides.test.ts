@@ -2,7 +2,7 @@ import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { EtcdOverrides, overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { isOverride } from '../../daemon/store/overrides.ts';
 

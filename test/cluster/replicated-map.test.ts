@@ -8,7 +8,7 @@ import {
 import { sleep } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 
 const resyncMs = 5_000;
 /** Holds as long as nobody writes this key. */

@@ -7,7 +7,7 @@ import type { StateStore } from '../../daemon/store/ports.ts';
 import { openLocalValues, type LeaderValues } from '../../daemon/store/leader-values.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { SiteHistory, type ObservedSite } from '../../daemon/sync/measure/site-history.ts';
 
 const minuteMs = 60_000;

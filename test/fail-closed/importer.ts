@@ -11,7 +11,7 @@ import type { Store } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import type { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import type { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import { incidentText } from '../../daemon/sync/history/incident-text.ts';
 import type { SyncEngine } from '../../daemon/sync/types.ts';

@@ -23,7 +23,7 @@ import type { Neighbour } from '../../daemon/mesh/trust/pool-file.ts';
 import { handleRestore } from '../../daemon/store/data-dir/restore.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createConfigAccess } from '../../daemon/config/live/access.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';

@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { memberlistConfig } from '../../daemon/mesh/gossip/memberlist/config.ts';
 import { Memberlist } from '../../daemon/mesh/gossip/memberlist/memberlist.ts';
 import type { PoolEvent } from '../../daemon/mesh/gossip/pool.ts';

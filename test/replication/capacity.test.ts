@@ -2,7 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../daemon/support/logger.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { roomFor } from '../../daemon/sync/peers/capacity.ts';
 import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
 import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';

@@ -2,7 +2,7 @@
 // and a limit on how long a stalled stream counts as connected.
 
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
 import { absencePhase } from '../../daemon/sync/rules/absence.ts';
 import { MemoryExport } from './models/memory-export.ts';

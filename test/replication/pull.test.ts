@@ -1,7 +1,7 @@
 // Two real servers on loopback: what one exports the other holds.
 
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { poll } from '../support/poll.ts';
 import { fill, isEqual, newState, payload, startSite } from './models/site.ts';
 

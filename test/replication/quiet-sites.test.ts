@@ -6,7 +6,7 @@ import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { staleAfterMs } from '../../daemon/monitor/health/peer-conditions.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from '../simulation/application.ts';
 import { MemoryDisk, MemoryStore } from '../simulation/memory-store.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ImportReport } from '../../daemon/model/import-report.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';
 import { MemoryStream } from './models/memory-stream.ts';

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { MemoryExport } from './models/memory-export.ts';
 import { MemoryImport } from './models/memory-import.ts';
 import { MemoryStream } from './models/memory-stream.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CertificateError, watchCertificates } from '../../daemon/mesh/transport/certificates.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { testAuthority } from '../support/certificates.ts';
 import type { TestAuthority } from '../support/certificates.ts';

@@ -13,7 +13,7 @@ import * as nacos from '../../daemon/registry/drivers/nacos/codec.ts';
 import * as nacosId from '../../daemon/registry/drivers/nacos/service-id.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { buildCanary, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';

@@ -1,7 +1,7 @@
 // What must not happen when a clock is set.
 
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { instanceRecord, setUp } from './one-engine.ts';
 
 it('measures no delay with a clock offset from before our clock was set', async () => {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { decodeInstance } from '../../daemon/model/record-codec.ts';
 import { defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { Exporter } from '../../daemon/sync/export/exporter.ts';
 import { endedGap } from '../../daemon/sync/export/start-gap.fixture.ts';
 import { OfferingLog } from '../../daemon/sync/export/offers.ts';

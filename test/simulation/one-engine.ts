@@ -11,7 +11,7 @@ import type { Clock } from '../../daemon/support/clock.ts';
 import { hash52 } from '../../daemon/support/hash.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { SyncEngineOptions } from '../../daemon/sync/parts.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';

@@ -7,7 +7,7 @@ import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model
 import { foundHere } from '../../daemon/model/service-presence.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';

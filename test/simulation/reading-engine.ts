@@ -7,7 +7,7 @@ import { createSnapshotFeed } from '../../daemon/registry/informer/snapshot-feed
 import type { OverrideStore } from '../../daemon/store/overrides.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import type { Election } from '../../daemon/sync/role-elected.ts';
 import { MemoryStore, type MemoryDisk } from './memory-store.ts';

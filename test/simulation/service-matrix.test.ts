@@ -13,7 +13,7 @@ import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { defaultRules, type AbsencePolicy } from '../../daemon/model/rules.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { MemoryDisk } from './memory-store.ts';
 import { setUp } from './one-engine.ts';
 import { SiteClock } from './site-clock.ts';

@@ -6,7 +6,7 @@ import type { Instance, Service } from '../../daemon/model/service.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
 import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';

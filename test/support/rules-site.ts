@@ -17,7 +17,7 @@ import { EtcdOverrides } from '../../daemon/store/etcd/overrides.ts';
 import type { EtcdKv } from '../../daemon/support/etcd/kv.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createConfigAccess, type FollowedConfig } from '../../daemon/config/live/access.ts';
 import { followConfig } from '../../daemon/config/live/watcher.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';

@@ -11,7 +11,7 @@ import { withDialsOut } from '../../mesh/directory/tags.ts';
 import type { RoutingStatus, Member } from '../../mesh/directory/types.ts';
 import type { Incident } from '../../model/incident.ts';
 import { because } from '../../model/reason.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { compareSites } from './difference-list.ts';

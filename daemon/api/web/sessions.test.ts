@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { blockWrites } from '../../../proto/system/replace-file.fixture.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createSessions } from './sessions.ts';
 
 it('keeps a session over a restart until it expires, without its secret in the file', () => {

@@ -8,7 +8,7 @@ import { openLocalValues } from '../../store/leader-values.ts';
 import { openDatabase } from '../../store/sqlite/open-database.ts';
 import { operationWriter, readAudit, readState } from '../../store/sqlite/rows.ts';
 import { openSqlite } from '../../support/sqlite/open.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { DecisionLog } from '../../sync/history/decision-log.ts';
 import { Objectives } from '../../sync/measure/objectives.ts';
 import { SiteHistory } from '../../sync/measure/site-history.ts';

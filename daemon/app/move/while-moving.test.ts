@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { Emitter } from '../../../proto/system/emitter.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { whileMoving } from './while-moving.ts';
 
 it('checks only while a move is known', async () => {

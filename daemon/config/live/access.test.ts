@@ -17,7 +17,7 @@ import { describeProblem } from '../problems.ts';
 import type { Config } from '../schema.ts';
 import { createSealing, type Sealing } from '../sealing.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createConfigAccess } from './access.ts';
 import { followConfig } from './watcher.ts';
 import { editedText } from './edit.ts';

@@ -9,7 +9,7 @@ import { createTranslator } from '../../../proto/text/translate.ts';
 import { editsOf, viewConfig } from '../../api/control/config-view.ts';
 import { because } from '../../model/reason.ts';
 import type { AuditEntry } from '../../store/ports.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { inventoryOf, subjectAt } from '../../sync/views/rule-inventory.fixture.ts';
 import { loadConfig } from '../load.ts';
 import { readConfigText } from '../machine.ts';

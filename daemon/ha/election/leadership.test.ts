@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import { singleSyncerKey } from '../keys.ts';

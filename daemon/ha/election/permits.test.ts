@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { WritePermits } from './permits.ts';
 
 it('shows the end of the term to a write that only calls throwIfAborted', async () => {

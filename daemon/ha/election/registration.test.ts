@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import { register, type Registrant, type Registration } from './registration.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { IncomingQuery } from '../../mesh/gossip/pool.ts';
 import type { UnknownReason } from '../../registry/driver.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { isServed, watchRegistryHealth } from './registry-health.ts';
 
 /** Three replicas, with `one` as the first leader. The tests choose who reaches the registry. */

@@ -5,7 +5,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { admit, type Admission } from './admission.ts';
 import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 
 const joiner = { name: 'three', peerUrl: 'http://three:1', incarnation: 'a' };
 

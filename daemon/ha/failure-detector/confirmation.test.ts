@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import type { Liveness } from './tcp-probe.ts';
 import { createConfirmation, type LivenessVerdict } from './confirmation.ts';

@@ -7,7 +7,7 @@ import { encodeInstance, encodeService } from '../../model/record-codec.ts';
 import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { nullStore, OfferingLog } from '../../sync/export/offers.ts';
 import { PeerState } from '../../sync/peers/peer-state.ts';
 import type { PoolEvent } from '../gossip/pool.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { sleep } from '../../support/clock.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { LinkDialer, type WantedTarget } from './link-dialer.ts';
 
 /** `silent` never answers, `refusing` refuses at once, and any other site answers after 100 ms with all routes. */

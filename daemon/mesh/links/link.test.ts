@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { Duplex } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { encodeFrame, FrameSocket } from './frame-socket.ts';
 import { edgeHeartbeatSeconds, heartbeatSeconds } from './limits.ts';
 import { Link } from './link.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PoolEvent, PoolMember } from '../gossip/pool.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Claim } from './claim.ts';
 import { viewPool } from './peers.ts';
 import { writeTags, type SyncerTags } from '../directory/tags.ts';

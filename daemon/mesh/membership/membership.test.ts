@@ -3,7 +3,7 @@ import { directoryWith } from '../directory/directory.fixture.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createMembership } from './membership.ts';
 import { writeTags, type SyncerTags } from '../directory/tags.ts';
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { PoolMember } from '../gossip/pool.ts';
 import { hasDrifted, compareSamples, sampleOf } from '../../model/registry-sample.ts';
 import type { Instance } from '../../model/service.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { viewPool, type PoolView } from './peers.ts';
 import { RegistryComparer } from './registry-comparer.ts';
 import { writeTags } from '../directory/tags.ts';

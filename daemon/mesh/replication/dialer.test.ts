@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Dialer } from './dialer.ts';
 
 /** Returns a dialer whose attempts have failed for a minute, and the times of those that follow. */

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { HeartbeatPolicy } from './heartbeat-policy.ts';
 import { defaultLimits } from './limits.ts';
 

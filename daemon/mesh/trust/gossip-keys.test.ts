@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createPool } from './enrolment.ts';
 import { ClosedPool } from './closed-pool.ts';
 import { firstRing, keepRing } from './gossip-keys.ts';

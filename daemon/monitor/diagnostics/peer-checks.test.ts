@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { renderText } from '../../../proto/status/health.ts';
 import { toArray } from '../../../proto/system/to-array.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { CheckContext, OtherSites, OtherSite } from './check.ts';
 import { runChecks, type SharedRuns } from './run-checks.ts';
 

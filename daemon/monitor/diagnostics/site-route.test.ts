@@ -6,7 +6,7 @@ import { toArray } from '../../../proto/system/to-array.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SiteRoute } from '../../mesh/directory/types.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { CheckContext } from './check.ts';
 import type { OtherSite } from './check.ts';
 import { runChecks } from './run-checks.ts';

@@ -6,7 +6,7 @@ import { condition } from '../health/condition.ts';
 import { notifyConditions } from '../health/notify-conditions.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { Delivery } from './responses.ts';
 import type { Alert } from './alerts.ts';
 import { startNotifier, type Notifier } from './notifier.ts';

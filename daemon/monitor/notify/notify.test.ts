@@ -10,7 +10,7 @@ import { createTranslator } from '../../../proto/text/translate.ts';
 import { condition } from '../health/condition.ts';
 import { systemRandom } from '../../support/random.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { AlertTracker, type Alert } from './alerts.ts';
 import { formatOf, buildMessage } from './formats.ts';
 import { webhookFormats, type WebhookFormat } from '../../model/webhook-format.ts';

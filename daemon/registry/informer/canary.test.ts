@@ -5,7 +5,7 @@ import { canaryKey } from '../../model/canary.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance, stampKeys, stampService } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';
 import { createRemovalGuard } from '../plugin/removal-guard.ts';
 import { createSnapshotFeed } from './snapshot-feed.ts';

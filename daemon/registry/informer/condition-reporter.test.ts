@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { RegistryCondition } from '../driver.ts';
 import { deriveCondition } from './condition.ts';
 import { createConditionReporter } from './condition-reporter.ts';

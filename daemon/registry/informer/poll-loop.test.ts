@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { sleep } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createRoundLoop, type RoundLoop } from './poll-loop.ts';
 
 /** No jitter: 0.8 + 0.4 × 0.5 is 1. */

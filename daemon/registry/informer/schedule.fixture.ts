@@ -2,7 +2,7 @@
 
 import { sleep } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { SchedulePacing, Read } from './schedule-types.ts';
 import { createSchedule } from './schedule.ts';
 

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance, stampService } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { RegistryChange, RegistryCondition } from '../driver.ts';
 import { createSnapshotFeed, type SnapshotFeed } from './snapshot-feed.ts';
 

@@ -6,7 +6,7 @@ import type { Instance, Service } from '../../model/service.ts';
 import { stampInstance, stampKeys } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { serviceFrom } from '../codec/service-content.ts';
 import { defaultKey } from '../codec/service-ids.ts';
 import type { InstanceRef, RegistryChange, RegistryCondition, RegistryMemory } from '../driver.ts';

@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest';
 import { leaseSecondsOf, type Instance, type ServiceKey } from '../../model/service.ts';
 import { stampInstance } from '../../model/stamp.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { serviceFrom } from '../codec/service-content.ts';
 import type { InstanceRef } from '../driver.ts';
 import { done } from '../write-failure.ts';

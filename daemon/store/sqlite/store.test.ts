@@ -22,7 +22,7 @@ import type { Mapping, Store } from '../ports.ts';
 import { operationWriter, readMappings } from './rows.ts';
 import { openSqliteStore } from './store.ts';
 import type { SqliteStoreSettings } from './store.ts';
-import { describeStoreContract, sampleAudit, sampleMapping } from '../store-contract.ts';
+import { describeStoreContract, sampleAudit, sampleMapping } from '../store-contract.fixture.ts';
 import { WriteQueue } from './write-queue.ts';
 
 const context = { clock: systemClock, random: seededRandom(1), logger: silentLogger };

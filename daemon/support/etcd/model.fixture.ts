@@ -5,7 +5,7 @@ import { unheardMsOf, type EtcdClient } from './client.ts';
 import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv } from './kv.ts';
 import type { EtcdWatchListener, EtcdWrite } from './kv.ts';
 import type { Random } from '../random.ts';
-import type { VirtualClock } from '../virtual-clock.ts';
+import type { VirtualClock } from '../virtual-clock.fixture.ts';
 import { call, type Link } from '../model-network.fixture.ts';
 import { ModelProcess } from '../model-process.fixture.ts';
 

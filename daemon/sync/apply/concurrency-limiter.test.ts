@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createBatches, createStation } from './registry-latency.fixture.ts';
 import { UrgentLimit } from './urgent-limit.ts';
 import { priorities } from './write-lanes.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 
 const ref = (index: number): InstanceRef => ({

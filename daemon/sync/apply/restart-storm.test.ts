@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createStation } from './registry-latency.fixture.ts';
 import { priorities } from './write-lanes.ts';
 import { WriteQueue } from './write-queue.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import { TamperDetector } from './tamper-detector.ts';
 import { put, removed, restored } from './write-event.fixture.ts';

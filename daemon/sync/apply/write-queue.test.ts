@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import { sleep } from '../../support/clock.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { refillIntervalMs, bucketSize } from './rate-limiter.ts';
 import type { WriteJob, WriteWork } from './write-job.ts';
 import { priorities } from './write-lanes.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { put, removed } from './write-event.fixture.ts';
 import { WriteVerifier } from './write-verifier.ts';
 

@@ -11,7 +11,7 @@ import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
 import type { ExportSource, ImportSink } from '../../model/records.ts';
 import { defaultRules, type Rule, type Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { LocalView } from '../local/local-view.ts';
 import { canaryService } from '../measure/canary.ts';
 import { PeerState } from '../peers/peer-state.ts';

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogEntry, Position } from '../../model/records.ts';
 import { defaultRules } from '../../model/rules.ts';
 import { seededRandom } from '../../support/random.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { LocalView } from '../local/local-view.ts';
 import { compileRules } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';

@@ -1,6 +1,6 @@
 // For tests of an exporter that has been running for long.
 
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { StartGap } from './start-gap.ts';
 
 export function endedGap(): StartGap {

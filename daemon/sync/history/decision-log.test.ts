@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { because } from '../../model/reason.ts';
 import { overrideKeys } from '../../store/overrides.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Pauses } from '../peers/pauses.ts';
 import { DecisionLog } from './decision-log.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { instanceRow } from '../../api/control/samples.fixture.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Prober } from '../peers/prober.ts';
 import { createAddressTrial } from './address-trial.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { DetectionLag } from './detection-lag.ts';
 
 it('estimates when a change was registered from how long our own writes take to appear', () => {

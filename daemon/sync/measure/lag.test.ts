@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { LagMeter, orderStatistic } from './lag.ts';
 
 /** Delays of 40 to 60 ms behind a registry that is read every 200 ms, as two sites see them. */

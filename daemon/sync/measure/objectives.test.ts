@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseObjective } from '../../model/objective.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Objectives, type Observed } from './objectives.ts';
 
 const wanted = { share: 0.99, withinMs: 1_000, days: 30 };

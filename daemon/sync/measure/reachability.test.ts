@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Prober, type ProbeResult } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Instance } from '../../model/service.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { copyHash } from '../rules/copy.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { ReadBack } from './read-back.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { localOverrides } from '../../store/overrides.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Pauses } from './pauses.ts';
 
 describe('a pause', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { localOverrides } from '../../store/overrides.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { nullStore } from '../export/offers.ts';
 import { PeerRegistry } from './peer-registry.ts';
 

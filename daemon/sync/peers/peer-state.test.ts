@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ExportHealth, ExportRecord, Position } from '../../model/records.ts';
 import { hash52 } from '../../support/hash.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { DigestTable } from '../../model/digest.ts';
 import { PeerState } from './peer-state.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { sleep } from '../../support/clock.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Prober } from './prober.ts';
 
 /** A prober whose connections take 100 ms, and which may not probe 10.0.0.9. */

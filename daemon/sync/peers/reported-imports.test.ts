@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { PeerState } from './peer-state.ts';
 import { learnDepartures, reportImports } from './reported-imports.ts';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { DirtySet } from './dirty-set.ts';
 import type { Plans } from './plans.ts';
 import type { SyncState } from './state.ts';

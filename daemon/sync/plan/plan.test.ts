@@ -4,7 +4,7 @@ import { verbatim } from '../../model/reason.ts';
 import { defaultRules } from '../../model/rules.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { serviceKeyText } from '../../model/service.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { stampInstance, stampService } from '../../model/stamp.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import type { RemovalCause } from './guard.ts';

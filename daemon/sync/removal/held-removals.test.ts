@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { because } from '../../model/reason.ts';
 import type { HeldList, HeldRemoval } from '../../store/ports.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { HeldRemovals } from './held-removals.ts';
 
 it.each([

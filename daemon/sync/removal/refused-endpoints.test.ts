@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { Prober, type ProbeResult } from '../peers/prober.ts';
 import { RefusedEndpoints } from './refused-endpoints.ts';

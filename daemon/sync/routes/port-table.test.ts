@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { mergeHistory } from '../../app/move/merge-history.ts';
 import { openLocalValues } from '../../store/leader-values.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { PortTable, type PortEntry } from './port-table.ts';
 
 const stateOf = (entries: Record<number, PortEntry | 'damaged'>) =>

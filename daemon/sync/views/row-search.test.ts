@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { systemClock } from '../../support/clock.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { InstanceRow } from '../types.ts';
 import { LocalView } from '../local/local-view.ts';
 import { RowSearch } from './row-search.ts';

@@ -8,7 +8,7 @@ import { failedAs } from '../../../daemon/registry/write-failure.ts';
 import { InstanceWriter } from '../../../daemon/registry/writer/instances.ts';
 import type { Sink } from '../../../daemon/registry/writer/sink.ts';
 import type { Random } from '../../../daemon/support/random.ts';
-import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
+import type { VirtualClock } from '../../../daemon/support/virtual-clock.fixture.ts';
 import { call, type Link } from '../../../daemon/support/model-network.fixture.ts';
 import type { ModelProcess } from '../../../daemon/support/model-process.fixture.ts';
 

@@ -12,7 +12,7 @@ import { createEtcdStore, type EtcdStore } from '../../../daemon/store/etcd/stor
 import type { Mapping } from '../../../daemon/store/ports.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import type { Random } from '../../../daemon/support/random.ts';
-import type { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
+import type { VirtualClock } from '../../../daemon/support/virtual-clock.fixture.ts';
 import { HeldRemovals } from '../../../daemon/sync/removal/held-removals.ts';
 import { rebuildMappings } from '../../../daemon/sync/apply/mappings.ts';
 import { MemoryStore, type MemoryDisk } from '../../simulation/memory-store.ts';

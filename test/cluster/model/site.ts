@@ -7,7 +7,7 @@ import { factsPrefix, originalKey, originalPrefix } from '../../../daemon/store/
 import { readMappings } from '../../../daemon/store/etcd/mapping-snapshot.ts';
 import type { HeldRemoval, Mapping } from '../../../daemon/store/ports.ts';
 import { seededRandom, type Random } from '../../../daemon/support/random.ts';
-import { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../../daemon/support/virtual-clock.fixture.ts';
 import { MemoryDisk } from '../../simulation/memory-store.ts';
 import { ModelEtcd, type EtcdLink } from '../../../daemon/support/etcd/model.fixture.ts';
 import type { Link } from '../../../daemon/support/model-network.fixture.ts';

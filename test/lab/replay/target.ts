@@ -1,7 +1,7 @@
 // What a scenario is replayed against: the lab on a virtual clock, or a real ServiceCenter.
 
 import { startLabRegistry, type LabOptions } from '../../../daemon/lab/lab.ts';
-import { VirtualClock } from '../../../daemon/support/virtual-clock.ts';
+import { VirtualClock } from '../../../daemon/support/virtual-clock.fixture.ts';
 import { startServiceCenter } from '../../support/servicecenter.ts';
 import type { Scenario } from './transcript.ts';
 

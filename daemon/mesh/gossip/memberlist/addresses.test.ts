@@ -4,7 +4,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../support/clock.ts';
 import { seededRandom, systemRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { MemoryNetwork } from '../transport/memory-transport.ts';
 import { noLoopbackV6 } from '../transport/loopback-v6.ts';
 import { netTransport } from '../transport/net-transport.ts';

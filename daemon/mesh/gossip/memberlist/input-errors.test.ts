@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { InputErrorLog } from './input-errors.ts';
 
 it('reports the first at once, the size of a flood when it is over, and then one sum a minute', () => {

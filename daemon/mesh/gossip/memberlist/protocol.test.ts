@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { MemoryNetwork } from '../transport/memory-transport.ts';
 import type { Transport } from '../transport/transport.ts';
 import { compressMessage } from '../wire/compress.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { Awareness } from './awareness.ts';
 import {
   expectedConfirmations,

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { memberlistConfig } from '../memberlist/config.ts';
 import type { Delegate } from '../memberlist/delegate.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';

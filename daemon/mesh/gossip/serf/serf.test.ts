@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { memberlistConfig } from '../memberlist/config.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';
 import type { PoolEvent, PoolMember } from '../pool.ts';

@@ -3,8 +3,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { expectedConfirmations, suspicionTimeoutMs } from '../memberlist/suspicion.ts';
-import { runScenario } from './scenario.ts';
-import { World } from './world.ts';
+import { runScenario } from './scenario.fixture.ts';
+import { World } from './world.fixture.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);
 const limitMs = 300_000 + seeds * 2000;

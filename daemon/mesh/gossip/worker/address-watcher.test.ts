@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { Clock } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { watchAddress } from './address-watcher.ts';
 
 it('rejoins after a sleep that only the wall clock shows, until a member answers', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { sleep, systemClock } from '../../../support/clock.ts';
 import { systemRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { createBlockingWatch } from './blocking-watch.ts';
 
 it('notices at once that a snapshot was restored, which ends a query with its old index', async () => {

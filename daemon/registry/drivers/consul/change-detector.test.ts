@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { createSchedule } from '../../informer/schedule.ts';
 import type { Read } from '../../informer/source.ts';
 import { badAnswer, type RegistryError } from '../../result.ts';

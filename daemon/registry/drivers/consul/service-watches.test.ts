@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { Result } from '../../result.ts';
 import type { Indexed } from './api.ts';
 import { maxServiceWatches } from './client.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { EurekaApi } from './api.ts';
 import type { Cached, Entry } from '../../assemble.ts';
 import { createLookUp } from './lookup.ts';

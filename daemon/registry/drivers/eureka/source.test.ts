@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { RegistryChange } from '../../driver.ts';
 import { Informer } from '../../informer/informer.ts';
 import { ToolFilter } from '../../informer/tool-filter.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { sleep } from '../../../support/clock.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { fenced } from '../../background-writes.fixture.ts';
 import { createRegistrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';

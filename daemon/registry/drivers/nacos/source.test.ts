@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { Informer } from '../../informer/informer.ts';
 import { ToolFilter } from '../../informer/tool-filter.ts';
 import { badAnswer } from '../../result.ts';

@@ -6,7 +6,7 @@ import { newestLevel } from '../../../../proto/compatibility.ts';
 import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { fenced } from '../../background-writes.fixture.ts';
 import { requestTimeoutMs } from '../../default-options.ts';
 import type { RegistryChange, RegistryCondition } from '../../driver.ts';

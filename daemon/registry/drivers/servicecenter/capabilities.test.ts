@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Instance } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { Cache } from '../../informer/cache.ts';
 import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';

@@ -1,7 +1,7 @@
 // The whole driver on a virtual clock, with a function in place of its HTTP client.
 
 import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { Answer } from '../../http/answer.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import type { Call } from './client.ts';

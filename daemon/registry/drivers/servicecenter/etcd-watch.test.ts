@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import type { EtcdEntry, EtcdWatchListener } from '../../../support/etcd/kv.ts';
 import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { createEtcdWatcher } from './etcd-watch.ts';
 
 const tenant = { domain: 'default', project: 'default' };

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { copyOf, ok, refOf, signal } from '../../writer/writer.fixture.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { createOwnerReads } from './owner-reads.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../../support/logger.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { ServiceCenterApi } from './api.ts';
 import { ServerCheck, type ServerCheckOptions } from './server-check.ts';
 import { decodeService } from './wire.ts';

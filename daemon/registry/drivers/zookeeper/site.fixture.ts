@@ -4,7 +4,7 @@ import type { Instance, Service } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { assembleDriver } from '../../assemble.ts';
 import { BackgroundWrites } from '../../background-writes.ts';
 import { toolOf } from '../../codec/other-tools.ts';

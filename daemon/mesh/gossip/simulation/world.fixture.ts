@@ -2,10 +2,10 @@
 // clock and seeded random numbers. The seed determines everything that happens.
 
 import { seededRandom, type Random } from '../../../support/random.ts';
-import { VirtualClock } from '../../../support/virtual-clock.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { memberlistConfig, type MemberlistConfig } from '../memberlist/config.ts';
 import { MemoryNetwork } from '../transport/memory-transport.ts';
-import { SimulatedMember } from './simulated-member.ts';
+import { SimulatedMember } from './simulated-member.fixture.ts';
 
 export interface WorldOptions {
   readonly seed: number;

@@ -2,12 +2,12 @@
 // address. Like the layer above memberlist, it reconnects to members that it lost (serf.md §8).
 
 import { randomInt, type Random } from '../../../support/random.ts';
-import type { VirtualClock } from '../../../support/virtual-clock.ts';
+import type { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { MemberlistConfig } from '../memberlist/config.ts';
 import { Memberlist, type MemberlistStats } from '../memberlist/memberlist.ts';
 import { hostOf, type Node } from '../memberlist/node.ts';
 import type { MemoryNetwork } from '../transport/memory-transport.ts';
-import { ProcessClock } from './process-clock.ts';
+import { ProcessClock } from './process-clock.fixture.ts';
 
 /** What a member needs of the simulated world. */
 interface Environment {

@@ -3,8 +3,8 @@
 
 import { randomInt } from '../../../support/random.ts';
 import { idealConditions } from '../transport/memory-transport.ts';
-import type { SimulatedMember } from './simulated-member.ts';
-import { World, type WorldOptions } from './world.ts';
+import type { SimulatedMember } from './simulated-member.fixture.ts';
+import { World, type WorldOptions } from './world.fixture.ts';
 
 /** A scenario broke an invariant. The message contains everything to replay it. */
 class InvariantBroken extends Error {
