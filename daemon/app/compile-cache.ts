@@ -16,7 +16,10 @@ export function useCompileCache(entry: string): void {
   try {
     const build = hash('sha256', `${entry} ${statSync(entry).mtimeMs}`, 'hex').slice(0, 12);
     const folder = openCacheFolder(cacheRoot(platform, env), build);
-    if (folder !== undefined) enableCompileCache(folder);
+    if (folder === undefined) return;
+    enableCompileCache(folder);
+    // Worker threads only get it from here.
+    env.NODE_COMPILE_CACHE = folder;
   } catch {
     // On a full or read-only disk, the start only takes longer.
   }
