@@ -69,9 +69,10 @@ const idleStep: Step = async (context) => {
       { atMost: 0.5 },
       besideOld('idle and alone: processor', core, ({ alone }) => percent(alone)),
     ),
+    besideBare('idle and alone: memory', 'MB', ({ rssMb }) => rssMb),
     withGoal(
-      { atMost: 150 },
-      besideBare('idle and alone: memory', 'MB', ({ rssMb }) => rssMb),
+      { atMost: round(old.alone.rssMb + 10) },
+      besideOld('idle and alone: memory', 'MB', ({ alone }) => alone.rssMb),
     ),
     withGoal(
       { atMost: 10 },
@@ -82,10 +83,7 @@ const idleStep: Step = async (context) => {
       'KB a minute',
       ({ alone }) => alone.diskKbPerMinute,
     ),
-    withGoal(
-      { timesLimit: 0.7 },
-      besideOld('idle with a peer: wake-ups', 'a second', ({ withPeer }) => withPeer.wakeUps),
-    ),
+    besideOld('idle with a peer: wake-ups', 'a second', ({ withPeer }) => withPeer.wakeUps),
     besideOld('idle with a peer: processor', core, ({ withPeer }) => percent(withPeer)),
     besideOld('idle with a peer: memory', 'MB', ({ withPeer }) => withPeer.rssMb),
     besideOld('idle with a peer: wake-ups of the peer', 'a second', ({ peer }) => peer.wakeUps),

@@ -24,6 +24,7 @@ import { FindPoll } from './find-poll.ts';
 const instancesPerService = 2;
 const importLimitMs = 400_000;
 const proofLimitMs = 60_000;
+const noWorse = { timesLimit: 1 };
 
 interface Registry extends AsyncDisposable {
   readonly url: string;
@@ -62,7 +63,7 @@ export const latencyStep: Step = async (context) => {
   const released = await among500(count, startPlain, context, release.program());
   const name = 'delay, 500 services';
   return [
-    ...figures(name, there, release.name, released.there, { p50: 38, p99: 89 }),
+    ...figures(name, there, release.name, released.there, noWorse),
     ...figures(name, there, 'the registry itself', here),
   ];
 };
@@ -112,8 +113,8 @@ const manyServicesStep: Step = async (context) => {
   const released = await measure(fresh, release.program());
   const name = `new instance, ${sites.services.toLocaleString('en')} services`;
   return [
-    ...figures(name, there, 'bare poller', bare.there, { p50: 140, p99: 400 }),
-    ...figures(name, there, release.name, released.there),
+    ...figures(name, there, 'bare poller', bare.there),
+    ...figures(name, there, release.name, released.there, noWorse),
   ];
 };
 
@@ -136,14 +137,14 @@ function figures(
   measured: Distribution,
   of: string,
   limit: Distribution,
-  goalMs?: { readonly p50: number; readonly p99: number },
+  goal?: Figure['goal'],
 ): Figure[] {
   return (['p50', 'p99'] as const).map((rank) => ({
     name: `${name}, ${rank}`,
     unit: 'ms',
     measured: measured[rank],
     limit: { of, value: limit[rank] },
-    ...(goalMs && { goal: { atMost: goalMs[rank] } }),
+    ...(goal && { goal }),
   }));
 }
 

@@ -96,6 +96,8 @@ export const stormStep: Step = async (context) => [
 ];
 
 async function compareSudden(context: BenchContext) {
+  // The applications and the proxy run in this process, which is slower the first time.
+  await withBareMirror(context, ['sudden']);
   const syncers = await withSyncers(context, ['sudden']);
   const released = await withSyncers(context, ['sudden'], release.program());
   const checking = await withBareMirror(context, ['sudden'], true);
