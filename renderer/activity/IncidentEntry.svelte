@@ -14,6 +14,7 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import ChangeDetail from './ChangeDetail.svelte';
   import { belongsTo, endOf } from './entries.ts';
+  // oxlint-disable-next-line import/no-cycle -- this is how a Svelte component contains itself
   import IncidentEntry from './IncidentEntry.svelte';
   import IncidentLine from './IncidentLine.svelte';
 
