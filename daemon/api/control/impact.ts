@@ -89,7 +89,8 @@ function collectSupplies(
   failing: string,
   { listsLost }: View,
 ): Supply[] {
-  const { through, only } = reachedThrough(sources.sites.routes(), failing);
+  const ofOwnMove = status.move === undefined ? [] : [status.move.from, status.move.to];
+  const { through, only } = reachedThrough(sources.sites.routes(), failing, ofOwnMove);
   const unreliable = new Set([
     ...through,
     ...status.peers

@@ -39,10 +39,14 @@ export function refusingRelays({ sites }: Routes): readonly string[] {
   return [...sites].flatMap(([name, { refusesRelay }]) => (refusesRelay ? name : []));
 }
 
-/** Returns the sites whose export comes through `relay`, and those of them for which no other relay is known. */
+/**
+ * Returns the sites whose export comes through `relay`, and those of them for which no other relay is known. The sites
+ * `beside` us are in our own network, so they reach no more than we do.
+ */
 export function reachedThrough(
   { sites, dialsOut, uplink }: Routes,
   relay: string,
+  beside: readonly string[],
 ): Record<'through' | 'only', readonly string[]> {
   // An edge reaches all sites through its hub, also those that have been away since its start.
   const mayBeHub =
@@ -56,6 +60,7 @@ export function reachedThrough(
   const hasSpare = [...sites].some(
     ([name, route]) =>
       name !== relay &&
+      !beside.includes(name) &&
       route.isLinked &&
       route.dialsOut === false &&
       !route.refusesRelay &&
