@@ -161,6 +161,13 @@ export const changes = {
     },
     formerDefaults: { 'notify.strict': false },
   },
+  'unstable-leader': {
+    since: '0.4.0',
+    about: {
+      en: 'A leader that keeps changing is a warning, also for webhooks, metrics and status --check.',
+      'zh-CN': '主节点频繁切换时会发出警告，Webhook、指标和 status --check 也会报告。',
+    },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

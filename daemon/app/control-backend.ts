@@ -57,6 +57,7 @@ export function controlBackend(
       poolSite: site.security.pool?.site,
     },
     isStrict: config.notify.strict,
+    compatibility: config.compatibility,
     engine,
     sites,
     gateway: site.gateway,

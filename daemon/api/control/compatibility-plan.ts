@@ -100,6 +100,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'return-at-address': () => [],
   'nacos-stalls': () => [],
   'eureka-list-polls': () => [],
+  'unstable-leader': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

@@ -40,6 +40,7 @@ import type {
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { DemoAccess } from './demo.ts';
+import type { Level } from '../../../proto/compatibility.ts';
 
 export interface DaemonIdentity {
   readonly cluster: string;
@@ -104,6 +105,7 @@ export interface ControlBackend {
   readonly identity: DaemonIdentity;
   /** `notify.strict`: what requests get that do not say. */
   readonly isStrict: boolean;
+  readonly compatibility?: Level;
   readonly engine: SyncEngine;
   readonly sites: SiteViews;
   /** Missing without a closed pool with links. */

@@ -30,6 +30,7 @@ import { viewTolerance } from './cluster-view.ts';
 import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
 import { viewFor } from './former-view.ts';
+import { hasChange } from '../../../proto/compatibility.ts';
 
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend, strict?: boolean): State {
@@ -152,7 +153,9 @@ function viewSummary(
 /** Returns who leads, as far as this replica knows, or `undefined` for a single syncer. */
 function leadOf(backend: ControlBackend): LeadView | undefined {
   const view = backend.replicas?.view();
-  return view && { ...view, cluster: backend.identity.cluster };
+  const warns = hasChange(backend.compatibility, 'unstable-leader');
+  const frequentChanges = warns ? view?.frequentChanges : undefined;
+  return view && { ...view, frequentChanges, cluster: backend.identity.cluster };
 }
 
 function viewRegistry(sync: SyncStatus): Registry {
