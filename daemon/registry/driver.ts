@@ -129,11 +129,13 @@ export type WriteFailure =
   | { readonly code: 'rights'; readonly retry: true; readonly detail: string }
   /** A rule of the registry's administrator refuses it. The rule may be lifted. */
   | { readonly code: 'policy'; readonly retry: true; readonly detail: string }
+  /** The registry accepted the write, and a read shows that it had no effect. */
+  | { readonly code: 'ignored'; readonly retry: true; readonly detail: string }
   /** The service went away meanwhile: ensure it again, then retry. */
   | { readonly code: 'service-gone'; readonly retry: true; readonly detail: string }
   | {
       readonly code: 'too-large' | 'invalid' | 'conflict';
-      /** Drivers say `false`. The engine retries a removal all the same. */
+      /** Drivers say `false`. The engine retries a removal, and what the registry itself refused, all the same. */
       readonly retry: boolean;
       readonly detail: string;
     }

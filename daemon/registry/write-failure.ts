@@ -32,9 +32,18 @@ export function failedAs(code: WriteFailure['code'], detail: string): Failed {
 
 /** Returns whether the registry works, and refuses a write until somebody changes its limits, permissions or policies. */
 export function isRefusal({ code, retry }: WriteFailure): boolean {
-  return (
-    code === 'quota' || code === 'rights' || code === 'policy' || (retry && permanent.has(code))
-  );
+  return ['quota', 'rights', 'policy', 'ignored'].includes(code) || (retry && permanent.has(code));
+}
+
+/**
+ * Content that a driver cannot encode stays so, but a registry or its proxy may stop refusing it. Drivers of all
+ * released kits show the difference only in the text of `detailOf`.
+ */
+export function retriedIfAnswered(failure: WriteFailure): WriteFailure {
+  const isAboutContent = failure.code === 'invalid' || failure.code === 'too-large';
+  return isAboutContent && /: HTTP \d{3}\b/.test(failure.detail)
+    ? { ...failure, retry: true }
+    : failure;
 }
 
 /**

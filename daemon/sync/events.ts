@@ -83,7 +83,7 @@ export class Events implements RegistryObserver {
     for (const instance of change.instances) {
       if (instance.properties[stampKeys.originCluster] !== undefined) this.#freeId(instance);
     }
-    for (const ref of [...change.instances, ...removed]) verifier.seen(ref);
+    verifier.onReading(change);
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
     for (const instance of change.instances) this.#keepLease(instance);
     this.#deps.moveMemory.noteNatives(affected);

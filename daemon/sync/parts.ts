@@ -25,6 +25,7 @@ import { FollowerLog } from './export/follower-log.ts';
 import { OfferingLog } from './export/offers.ts';
 import { StartGap } from './export/start-gap.ts';
 import { DecisionLog } from './history/decision-log.ts';
+import { isAway } from './local/condition.ts';
 import { ContinuityMarkers } from './local/continuity-markers.ts';
 import { missingNatives } from './local/missing-natives.ts';
 import { Canary } from './measure/canary.ts';
@@ -275,8 +276,8 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
     writesPerCall: driver.writesPerCall,
     progressed: parts.changed,
     settled: (key) => plans.forgetRefusal(key),
-    failed(job, failure) {
-      recordFailure(parts, job, failure);
+    failed(job, failure, forMs) {
+      recordFailure(parts, job, failure, forMs);
       logger.debug({ key: job.key, ...failure }, 'a write failed');
     },
   });
@@ -291,7 +292,8 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
   const verifier = new WriteVerifier({
     driver,
     clock,
-    answering: () => state.isAnswering,
+    isReadable: () => !isAway(state.condition),
+    isClosed: (site) => state.peers.originOf(site)?.isClosed === true,
     isAlone: () => queue.inFlight + queue.waiting <= 1,
     detected: (lagMs) => detectionLag.add(lagMs),
     missing: (refs) => events().copiesLost(refs),
@@ -302,9 +304,8 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
   const canary = new Canary({ ...parts, readBack, leases, quietMs });
   const largeImports = new LargeImports(decisions, clock);
 
-  const writer = new Writer({ ...parts, readBack });
+  const writer = new Writer({ ...parts, readBack, verifier });
   writer.onWrite((event) => leases.onWrite(event));
-  writer.onWrite((event) => verifier.onWrite(event));
   writer.onWrite((event) => tamperDetector.onWrite(event));
   writer.onWrite((event) => mapWrite(store, event));
   writer.onWrite((event) => {

@@ -9,6 +9,7 @@ import { systemRandom } from '../../daemon/support/random.ts';
 import { poll } from '../support/poll.ts';
 import type { RegistryFixture } from './registry-driver.ts';
 import { refusedThere, serviceCenterNative } from './servicecenter-native.ts';
+import { writeProxy } from './write-proxy.ts';
 
 /** Longer than any outage of the suite, which ends each one itself. */
 const outageMs = 5_000;
@@ -16,12 +17,14 @@ const outageMs = 5_000;
 /** Starts a separate lab for each fixture. */
 export async function labFixture(options: LabOptions = {}): Promise<RegistryFixture> {
   const lab = await startLabRegistry({ port: 0, ...options });
+  const proxy = writeProxy(lab.url);
   return {
+    answerWrites: proxy.answerWrites,
     ...refusedThere,
     createDriver: (options = {}) =>
       runInProcess(servicecenter)(
         {
-          addresses: [lab.url],
+          addresses: [proxy.url],
           tenants: [
             { domain: 'default', projects: ['default'] },
             { domain: 'second', projects: ['other'] },

@@ -78,6 +78,7 @@ it.concurrent.for([
       results.flatMap(({ name, outcome }) => (outcome === 'inapplicable' ? [name] : [])),
     ).toEqual([
       'proves the end of a lease by a tombstone',
+      'shows no write that the registry has refused or ignored, and can repeat it',
       'concludes nothing from a pause that ends leases, if their owners come back',
       'says "absence" of what a pause ended, one lease after it',
     ]);

@@ -24,6 +24,11 @@ export interface RegistryFixture {
   outage(meanwhile: () => Promise<void>): Promise<void>;
   /** Freezes the registry: connections stay open, nothing is answered, leases expire. */
   pause(forMs: number): Promise<void>;
+  /**
+   * Answers every write with this HTTP status, and does not carry it out; `undefined` ends that. It need only affect
+   * drivers that are created after the first call. Without it, the test of refused and ignored writes does not apply.
+   */
+  readonly answerWrites?: (status: number | undefined) => Promise<void>;
   close(): Promise<void>;
   /**
    * The shortest lease that this registry accepts unchanged, for tests that wait until it expires. The default is 20 s.

@@ -268,6 +268,59 @@ export function instanceWritingContract(makeFixture: () => Promise<RegistryFixtu
       const bare = { ...sampleInstance(), serviceId: ref.serviceId };
       await expect(put(bare)).rejects.toThrow(/stamp/);
     });
+
+    // The engine takes a reading for the proof of a write, so a driver must not report its own writes from memory.
+    it('shows no write that the registry has refused or ignored, and can repeat it', async ({
+      skip,
+    }) => {
+      const { answerWrites } = fixture;
+      if (answerWrites === undefined) {
+        skip?.('the fixture has no answerWrites');
+        return;
+      }
+      await answerWrites(undefined);
+      await observed.stop();
+      observed = observe(fixture.createDriver());
+      await observed.until(() => observed.service(ref));
+      const { driver } = observed;
+      for (const status of [400, 500, 200]) {
+        const [added, changed, removed] = [copyOf(), copyOf(), copyOf()];
+        const change = { ...changed, properties: { ...changed.properties, weight: '9' } };
+        const write = () =>
+          Promise.all([
+            put(added),
+            put(change),
+            driver.removeInstance(at(removed), 'south', never),
+          ]);
+        const readAll = () => Promise.all([added, changed, removed].map(read));
+        for (const copy of [changed, removed]) value(await put(copy));
+        await observed.until(
+          () => observed.instance(at(changed)) && observed.instance(at(removed)),
+        );
+
+        await answerWrites(status);
+        const results = await write().finally(() => answerWrites(undefined));
+        if (status !== 200) expect(results.map(({ ok }) => ok)).toEqual([false, false, false]);
+        const later = await fixture.native.registerInstance(ref, sampleInstance());
+        await observed.until(() => observed.instance(later));
+        expect(observed.instance(at(added))).toBeUndefined();
+        expect(observed.instance(at(changed))?.properties).toEqual(changed.properties);
+        expect(observed.removal(at(removed))).toBeUndefined();
+        expect(await readAll()).toEqual([
+          undefined,
+          driver.normalise(changed),
+          driver.normalise(removed),
+        ]);
+
+        for (const result of await write()) value(result);
+        await observed.until(() => observed.removal(at(removed)));
+        expect(await readAll()).toEqual([
+          driver.normalise(added),
+          driver.normalise(change),
+          undefined,
+        ]);
+      }
+    });
   });
 }
 

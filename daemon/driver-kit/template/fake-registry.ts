@@ -10,6 +10,8 @@ const expiryIntervalMs = 100;
 export class FakeRegistry {
   readonly services = new Map<string, Service>();
   readonly instances = new Map<string, { readonly instance: Instance; untilMs: number }>();
+  /** While this is set, writes get this status and have no effect. */
+  writeStatus: number | undefined;
   #server: Server | undefined;
   #port = 0;
   #frozen: (() => unknown)[] | undefined;
@@ -92,7 +94,10 @@ export class FakeRegistry {
     const answer = (value?: unknown): void => {
       response.end(value === undefined ? '' : JSON.stringify(value));
     };
-    if (kind === 'all') {
+    if (method !== 'GET' && this.writeStatus !== undefined) {
+      response.statusCode = this.writeStatus;
+      answer();
+    } else if (kind === 'all') {
       const instances = [...this.instances.values()].map(({ instance }) => instance);
       answer({ services: [...this.services.values()], instances });
     } else if (kind === 'services' && method === 'GET') {

@@ -45,6 +45,9 @@ export async function makeFixture(): Promise<DriverFixture> {
       await wait(forMs);
       registry.thaw();
     },
+    async answerWrites(status) {
+      registry.writeStatus = status;
+    },
     close: () => registry.close(),
   };
 }

@@ -1,6 +1,5 @@
 // Write events with only the fields that identify the copy.
 
-import type { Service } from '../../model/service.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
 import type { WriteEvent } from './write-event.ts';
 
@@ -8,5 +7,4 @@ type Ids = Pick<InstanceRef, 'serviceId' | 'instanceId'>;
 
 export const put = (ref: Ids, hash = 0) => ({ type: 'put', ref, hash }) as WriteEvent;
 export const restored = (ref: Ids) => ({ type: 'restored', ref }) as WriteEvent;
-export const removed = (ref: Ids, service?: Service) =>
-  ({ type: 'removed', ref, service }) as WriteEvent;
+export const removed = (ref: Ids) => ({ type: 'removed', ref }) as WriteEvent;

@@ -3,6 +3,7 @@
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
+import { isRefusal, retriedIfAnswered } from '../../registry/write-failure.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { sharedDeadlines } from '../../support/deadline.ts';
@@ -21,8 +22,8 @@ export interface WriteQueueOptions {
   readonly random: Random;
   /** How many waiting writes the driver combines in one call; 1 if missing. */
   readonly writesPerCall?: number | undefined;
-  /** Receives failed writes; `failure.retry` says whether it will be tried again. */
-  readonly failed: (job: WriteJob, failure: WriteFailure) => void;
+  /** Receives failed writes; `failure.retry` says whether it will be tried again, `forMs` how long it has been failing. */
+  readonly failed: (job: WriteJob, failure: WriteFailure, forMs: number) => void;
   /** Receives the key of a write that is not retried (any more). */
   readonly settled?: (key: string) => void;
   /** Runs whenever a write has finished. */
@@ -56,7 +57,7 @@ interface KeyState {
   laterMs: number | undefined;
   notBeforeMs: number;
   bucket: TokenBucket;
-  backoff: Backoff | undefined;
+  backoff: (Backoff & { readonly sinceMs: number }) | undefined;
 }
 
 export class WriteQueue {
@@ -145,6 +146,8 @@ export class WriteQueue {
     if (state.job?.priority !== job.priority || state.job.service !== job.service)
       this.#unlist(state);
     if (state.job?.contentKey !== job.contentKey) state.backoff = undefined;
+    // A registry that refuses the content of a copy may well remove it.
+    if (job.work === 'remove' && state.job?.work === 'put') state.notBeforeMs = 0;
     state.job = job;
     // Several sites may ask for the same service, or take over each other's copies.
     if (state.dueAmong !== undefined && state.dueAmong !== this.#due.get(job.cluster))
@@ -346,7 +349,7 @@ export class WriteQueue {
           limiter.failed(latencyMs, endMs);
           this.#urgent.failed(endMs);
         }
-        this.#afterFailure(state, job, result.failure);
+        this.#afterFailure(state, job, retriedIfAnswered(result.failure));
       }
     }
     if (!this.isPending(key) || state.backoff === undefined) {
@@ -377,7 +380,7 @@ export class WriteQueue {
     const nowMs = clock.monotonicMs();
     if (failure.retry) {
       this.#failedAtMs = nowMs;
-      state.backoff ??= backoff(retryOptions, random);
+      state.backoff ??= { ...backoff(retryOptions, random), sinceMs: nowMs };
       state.notBeforeMs = nowMs + state.backoff.nextMs();
       // A newer job replaces the failed one, but keeps its back-off.
       if (state.job === undefined && state.repeats && !this.#abort.signal.aborted) {
@@ -387,7 +390,7 @@ export class WriteQueue {
     } else {
       state.backoff = undefined;
     }
-    failed(job, failure);
+    failed(job, failure, nowMs - (state.backoff?.sinceMs ?? nowMs));
   }
 
   #settleIdle(): void {
@@ -434,6 +437,7 @@ function endDue(state: KeyState): void {
 }
 
 /** Whether a registry may fail like this because it has too much to do. */
-function isOverload({ code, retry }: WriteFailure): boolean {
-  return retry && code !== 'service-gone' && code !== 'rights' && code !== 'policy';
+function isOverload(failure: WriteFailure): boolean {
+  const { code, retry } = failure;
+  return code === 'quota' || (retry && code !== 'service-gone' && !isRefusal(failure));
 }

@@ -4,12 +4,16 @@ import { addressed, because, type Reason } from '../../model/reason.ts';
 import type { WriteFailure } from '../../registry/driver.ts';
 import { isRefusal } from '../../registry/write-failure.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
+import { isAway } from '../local/condition.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import type { WriteEvent } from './write-event.ts';
 import type { WriteJob } from './write-job.ts';
+
+/** A failure that may pass by itself, such as an HTTP 5xx, counts as a refusal after this time. */
+const lastingAfterMs = 5_000;
 
 export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
   const instance = event.ref.instanceId;
@@ -77,12 +81,19 @@ export function measureDelay(
 
 /** Records a failed write, in the registry's own words, unless the next attempt may simply succeed. */
 export function recordFailure(
-  { plans, decisions }: { readonly plans: Plans; readonly decisions: DecisionLog },
+  {
+    state,
+    plans,
+    decisions,
+  }: { readonly state: SyncState; readonly plans: Plans; readonly decisions: DecisionLog },
   job: WriteJob,
   failure: WriteFailure,
+  forMs: number,
 ): void {
   const { code, retry, detail } = failure;
-  if (retry && !isRefusal(failure)) return;
+  // A registry that does not answer reads either has its own condition.
+  const isLasting = forMs >= lastingAfterMs && !isAway(state.condition);
+  if (retry && !isRefusal(failure) && !isLasting) return;
   const reason = because(`failed-${code}`, { detail });
   const { key, cluster, service, instance } = job;
   const isKnown = retry && plans.rejection(key) !== undefined;

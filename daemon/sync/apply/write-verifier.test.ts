@@ -1,8 +1,8 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
+import { done } from '../../registry/write-failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
-import { put, removed } from './write-event.fixture.ts';
 import { WriteVerifier } from './write-verifier.ts';
 
 const ref: InstanceRef = {
@@ -11,7 +11,7 @@ const ref: InstanceRef = {
   serviceId: 's',
   instanceId: 'i',
 };
-const copy = { serviceId: 's', instanceId: 'i' } as Instance;
+const copy = { ...ref, endpoints: [], properties: {} } as unknown as Instance;
 const service = { serviceId: 's', name: 'orders' } as Service;
 
 let stored: Instance | undefined;
@@ -23,8 +23,14 @@ beforeEach(() => {
   [stored, reported, isAlone, clock] = [undefined, [], false, new VirtualClock()];
   verifier = new WriteVerifier({
     clock,
-    driver: { readInstance: () => Promise.resolve({ ok: true, value: stored }) },
-    answering: () => true,
+    driver: {
+      putInstance: () => Promise.resolve(done),
+      removeInstance: () => Promise.resolve(done),
+      normalise: (instance) => instance,
+      readInstance: () => Promise.resolve({ ok: true, value: stored }),
+    },
+    isReadable: () => true,
+    isClosed: () => false,
     missing: (refs) => reported.push(['missing', refs]),
     found: (found, leftFrom) => reported.push(['found', found, leftFrom]),
     isAlone: () => isAlone,
@@ -33,45 +39,65 @@ beforeEach(() => {
   onTestFinished(() => verifier.stop());
 });
 
+const never = new AbortController().signal;
+const put = () => verifier.put({ ...service, ...ref }, copy, never);
+const remove = () => verifier.remove(ref, { service, site: 'b' }, never);
+const seen = () => verifier.onReading({ instances: [copy], removedInstances: [] });
+
+it('reads nothing that a watch has shown before the answer to the write', async () => {
+  const answer = put();
+  seen();
+  await answer;
+  await clock.advanceAsync(60_000);
+  expect(reported).toEqual([]);
+});
+
+it('takes no earlier state for the proof of a removal', async () => {
+  const answer = remove();
+  seen();
+  await answer;
+  expect([...verifier.unconfirmedRemovals()]).toHaveLength(1);
+});
+
 it('reports a copy that the registry accepted and does not have', async () => {
-  verifier.onWrite(put(ref));
+  await put();
   await clock.advanceAsync(60_000);
   expect(reported).toEqual([['missing', [ref]]]);
 });
 
 it('reports what the registry has if no reading has shown a write', async () => {
   stored = copy;
-  verifier.onWrite(put(ref));
+  await put();
   await clock.advanceAsync(60_000);
   expect(reported).toEqual([['found', copy, undefined]]);
 });
 
 it('reports a copy that the registry still has after accepting its removal', async () => {
   stored = copy;
-  verifier.onWrite(put(ref));
-  verifier.onWrite(removed(ref, service));
+  await put();
+  await remove();
   await clock.advanceAsync(60_000);
   expect(reported).toEqual([['found', copy, service]]);
 });
 
 it('reads nothing again that a regular reading has shown', async () => {
   stored = copy;
-  verifier.onWrite(removed(ref, service));
-  verifier.seen(ref);
+  await remove();
+  verifier.onReading({ instances: [], removedInstances: [{ ...ref, proof: 'tombstone' }] });
   await clock.advanceAsync(60_000);
   expect(reported).toEqual([]);
 });
 
 it('reports how long a reading took to show a write if no other one was under way', async () => {
-  verifier.onWrite(put(ref));
-  verifier.seen(ref);
+  await put();
+  seen();
   isAlone = true;
-  verifier.onWrite(put(ref));
+  await put();
   await clock.advanceAsync(40);
-  verifier.seen(ref);
+  seen();
   // The reading may show the first of two.
-  verifier.onWrite(put(ref));
-  verifier.onWrite(put(ref));
-  verifier.seen(ref);
+  await put();
+  await put();
+  seen();
   expect(reported).toEqual([['noticed', 40]]);
 });

@@ -1,26 +1,39 @@
-// Checks that the registry really has what it accepted from us, and no longer has what we removed: one server of a
-// registry cluster may accept a write that the others never see. Regular readings usually show it; if none has done
-// so for some time, the copy is read by itself.
+// Checks that the registry really has what it accepted from us, and no longer has what we removed: a proxy, or one server
+// of a cluster, may accept a write that has no effect. Regular readings usually show it; if none has done so for some
+// time, the copy is read by itself. Once a write of a copy was ignored, its next ones succeed only if a read shows them.
 
-import type { Instance, Service } from '../../model/service.ts';
-import { instanceKey } from '../../registry/codec/instance-fields.ts';
-import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { hasSameContent, instanceKey } from '../../registry/codec/instance-fields.ts';
+import type {
+  InstanceRef,
+  RegistryChange,
+  RegistryDriver,
+  WriteResult,
+} from '../../registry/driver.ts';
+import { done, failedAs } from '../../registry/write-failure.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import type { WriteEvent } from './write-event.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
+import { copyHash } from '../rules/copy.ts';
 
 /** Readings of a busy registry may be seconds apart. */
-const verifyAfterMs = 15_000;
-const checkIntervalMs = 5_000;
-/** How many copies are read in one round. */
-const maxReadsPerCheck = 4;
-/** How many copies are watched. Losses during a large import are random, so watching a part is enough. */
+const verifyAfterMs = 5_000;
+const checkIntervalMs = 2_500;
+/** A round ends after this many reads that find nothing wrong, so that a working registry gets hardly any. */
+const maxReadsPerCheck = 2;
+/** Beyond this, only the removals of listed copies are watched. Renewals find the copies that a large import has lost. */
 const maxWatched = 10_000;
+const maxIgnored = 200_000;
 
 interface WriteVerifierOptions {
-  readonly driver: Pick<RegistryDriver, 'readInstance'>;
+  readonly driver: Pick<
+    RegistryDriver,
+    'putInstance' | 'removeInstance' | 'readInstance' | 'normalise'
+  >;
   readonly clock: Clock;
-  /** Whether the view of the registry is complete and reliable. */
-  readonly answering: () => boolean;
+  /** Whether the registry answers reads. */
+  readonly isReadable: () => boolean;
+  /** Whether all copies of this site are to go. Somebody waits for that, so their reads are not limited. */
+  readonly isClosed: (site: string) => boolean;
   /** Receives copies that the registry does not have. */
   readonly missing: (refs: readonly InstanceRef[]) => void;
   /**
@@ -34,19 +47,34 @@ interface WriteVerifierOptions {
   readonly detected: (lagMs: number) => void;
 }
 
+export interface Removal {
+  readonly service: Service;
+  /** The origin of the copy. */
+  readonly site: string;
+}
+
+type Expected =
+  | { readonly type: 'put'; readonly copy: Instance }
+  | ({ readonly type: 'removal' } & Removal)
+  | { readonly type: 'loss'; readonly service: Service };
+
 interface Awaited {
   readonly ref: InstanceRef;
-  readonly atMs: number;
-  /** For a removed or lost copy: the service that it was in. */
-  readonly leftFrom?: Service;
+  readonly expected: Expected;
+  /** When the registry accepted the write; `Infinity` while it is under way. */
+  atMs: number;
+  /** No reading had shown the write before this one. If the two cancel each other out, none will show anything. */
+  readonly isRepeat: boolean;
   /** Its time until a reading shows it is typical, because nothing else was under way. */
-  readonly isTimed?: boolean;
+  isTimed: boolean;
 }
 
 export class WriteVerifier {
   readonly #options: WriteVerifierOptions;
   /** Oldest write first. */
   readonly #awaited = new Map<string, Awaited>();
+  /** The copies whose last write had no effect. */
+  readonly #ignored = boundedMap<string, true>(maxIgnored);
   readonly #abort = new AbortController();
   #timer: Timer | undefined;
 
@@ -54,29 +82,38 @@ export class WriteVerifier {
     this.#options = options;
   }
 
-  onWrite(event: WriteEvent): void {
-    const { clock, isAlone } = this.#options;
-    const { ref } = event;
-    const atMs = clock.monotonicMs();
-    if (event.type === 'removed') this.#await({ ref, atMs, leftFrom: event.service });
-    // If the copy was written before, the next reading may still show the earlier write.
-    else this.#await({ ref, atMs, isTimed: isAlone() && !this.#awaited.has(instanceKey(ref)) });
+  put(key: ServiceKey, copy: Instance, signal: AbortSignal): Promise<WriteResult<void>> {
+    const { serviceId, instanceId } = copy;
+    const ref = { domain: key.domain, project: key.project, serviceId, instanceId };
+    const write = () => this.#options.driver.putInstance(key, copy, signal);
+    return this.#write(ref, { type: 'put', copy }, write, signal);
+  }
+
+  remove(ref: InstanceRef, removal: Removal, signal: AbortSignal): Promise<WriteResult<void>> {
+    const write = () => this.#options.driver.removeInstance(ref, removal.site, signal);
+    return this.#write(ref, { type: 'removal', ...removal }, write, signal);
   }
 
   /** A copy has left the view without a reading. If it is still there, no reading reports it, and it would never be removed. */
-  onLost(ref: InstanceRef, leftFrom: Service): void {
-    this.#await({ ref, atMs: this.#options.clock.monotonicMs(), leftFrom });
-  }
-
-  /** A reading has shown the copy, or that it is gone. */
-  seen(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): void {
-    if (this.#awaited.size === 0) return;
+  onLost(ref: InstanceRef, service: Service): void {
     const key = instanceKey(ref);
     const awaited = this.#awaited.get(key);
-    if (awaited === undefined) return;
-    this.#awaited.delete(key);
-    const { clock, detected } = this.#options;
-    if (awaited.isTimed === true) detected(clock.monotonicMs() - awaited.atMs);
+    if (awaited?.atMs === Infinity) return;
+    if (awaited?.expected.type === 'put') this.#ignored.set(key, true);
+    this.#await(key, ref, { type: 'loss', service }).atMs = this.#options.clock.monotonicMs();
+  }
+
+  onReading(change: Pick<RegistryChange, 'instances' | 'removedInstances'>): void {
+    if (this.#awaited.size === 0) return;
+    for (const instance of change.instances) this.#seen(instanceKey(instance), instance);
+    for (const ref of change.removedInstances) this.#seen(instanceKey(ref), undefined);
+  }
+
+  /** Yields the accepted removals that no read has shown yet. Their copies are no longer in the view. */
+  *unconfirmedRemovals(): Iterable<Removal> {
+    for (const { expected, atMs } of this.#awaited.values()) {
+      if (expected.type === 'removal' && atMs !== Infinity) yield expected;
+    }
   }
 
   stop(): void {
@@ -84,27 +121,86 @@ export class WriteVerifier {
     this.#abort.abort(new Error('the syncer stops'));
   }
 
-  #await(one: Awaited): void {
-    const key = instanceKey(one.ref);
+  async #write(
+    ref: InstanceRef,
+    expected: Expected,
+    write: () => Promise<WriteResult<void>>,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> {
+    const key = instanceKey(ref);
+    const earlier = this.#awaited.get(key);
+    // A watch may report the write before its answer arrives.
+    const awaited = this.#await(key, ref, expected);
+    try {
+      const written = await write();
+      const isDoubted = written.ok && this.#ignored.has(key);
+      const result = isDoubted ? await this.#readBack(awaited, signal) : written;
+      if (result.ok) awaited.atMs = this.#options.clock.monotonicMs();
+      awaited.isTimed = expected.type === 'put' && !awaited.isRepeat && this.#options.isAlone();
+      return result;
+    } finally {
+      if (awaited.atMs === Infinity && this.#awaited.delete(key) && earlier !== undefined) {
+        this.#awaited.set(key, earlier);
+      }
+    }
+  }
+
+  async #readBack({ ref, expected }: Awaited, signal: AbortSignal): Promise<WriteResult<void>> {
+    const answer = await this.#options.driver.readInstance(ref, signal);
+    if (!answer.ok) return answer;
+    if (!this.#shows(answer.value, expected)) {
+      const action = expected.type === 'put' ? 'register' : 'remove';
+      return failedAs('ignored', `${action} ${ref.instanceId}`);
+    }
+    this.#ignored.delete(instanceKey(ref));
+    this.#awaited.delete(instanceKey(ref));
+    return done;
+  }
+
+  #shows(found: Instance | undefined, expected: Expected): boolean {
+    if (expected.type !== 'put') return found === undefined;
+    if (found === undefined) return false;
+    const hashOf = (copy: Instance): number => copyHash(this.#options.driver.normalise(copy));
+    return hasSameContent(found, expected.copy) || hashOf(found) === hashOf(expected.copy);
+  }
+
+  #seen(key: string, found: Instance | undefined): void {
+    const awaited = this.#awaited.get(key);
+    if (awaited === undefined) return;
+    const { expected, atMs, isRepeat, isTimed } = awaited;
+    // The answer to the write will replace this older state in the view.
+    if (atMs === Infinity && !this.#shows(found, expected)) return;
     this.#awaited.delete(key);
-    if (this.#awaited.size >= maxWatched || this.#abort.signal.aborted) return;
-    this.#awaited.set(key, one);
-    this.#timer ??= this.#options.clock.after(checkIntervalMs, () => void this.#check());
+    const { clock, detected } = this.#options;
+    const isContradicted = (found === undefined) === (expected.type === 'put');
+    if (isContradicted && !isRepeat) this.#ignored.set(key, true);
+    else if (isTimed) detected(clock.monotonicMs() - atMs);
+  }
+
+  #await(key: string, ref: InstanceRef, expected: Expected): Awaited {
+    const isRepeat = this.#awaited.delete(key);
+    const awaited = { ref, expected, atMs: Infinity, isRepeat, isTimed: false };
+    const hasRoom = this.#awaited.size < maxWatched || (expected.type === 'removal' && !isRepeat);
+    if (hasRoom && !this.#abort.signal.aborted) {
+      this.#awaited.set(key, awaited);
+      this.#timer ??= this.#options.clock.after(checkIntervalMs, () => void this.#check());
+    }
+    return awaited;
   }
 
   async #check(): Promise<void> {
-    const { driver, clock, answering, missing, found } = this.#options;
+    const { clock, isReadable, isClosed } = this.#options;
     const { signal } = this.#abort;
     const beforeMs = clock.monotonicMs() - verifyAfterMs;
-    const due = [...this.#awaited.values()].slice(0, maxReadsPerCheck);
+    const due = [...this.#awaited].filter(([, { atMs }]) => atMs <= beforeMs);
+    due.sort(([, one], [, other]) => Number(one.isRepeat) - Number(other.isRepeat));
+    let readsLeft = maxReadsPerCheck;
     try {
-      for (const { ref, atMs, leftFrom } of answering() ? due : []) {
-        if (atMs > beforeMs) break;
-        const answer = await driver.readInstance(ref, signal);
-        if (!answer.ok || this.#awaited.get(instanceKey(ref))?.atMs !== atMs) continue;
-        this.#awaited.delete(instanceKey(ref));
-        if (answer.value !== undefined) found(answer.value, leftFrom);
-        else if (leftFrom === undefined) missing([ref]);
+      for (const [key, awaited] of due) {
+        const { expected } = awaited;
+        const mayRead = readsLeft > 0 || (expected.type === 'removal' && isClosed(expected.site));
+        if (!mayRead || !isReadable() || this.#awaited.get(key) !== awaited) continue;
+        if (!(await this.#wasIgnored(key, awaited))) readsLeft -= 1;
       }
     } catch (error) {
       // Only stopping may interrupt a request; anything else is a fault in the driver.
@@ -113,5 +209,25 @@ export class WriteVerifier {
     this.#timer = undefined;
     if (this.#awaited.size === 0 || signal.aborted) return;
     this.#timer = clock.after(checkIntervalMs, () => void this.#check());
+  }
+
+  /** Reads a copy by itself, and corrects the view. */
+  async #wasIgnored(key: string, awaited: Awaited): Promise<boolean> {
+    const { driver, missing, found } = this.#options;
+    const { ref, expected } = awaited;
+    const answer = await driver.readInstance(ref, this.#abort.signal);
+    if (this.#awaited.get(key) !== awaited) return false;
+    this.#awaited.delete(key);
+    if (!answer.ok) {
+      // A copy that cannot be read goes last, so that it does not hold up the others.
+      this.#awaited.set(key, awaited);
+      return false;
+    }
+    const wasIgnored = !this.#shows(answer.value, expected);
+    if (wasIgnored) this.#ignored.set(key, true);
+    const leftFrom = expected.type === 'put' ? undefined : expected.service;
+    if (answer.value !== undefined) found(answer.value, leftFrom);
+    else if (wasIgnored) missing([ref]);
+    return wasIgnored;
   }
 }

@@ -1,5 +1,5 @@
 // Carries out plans: each step becomes a job for the write queue, which works out the content when it runs. Accepted
-// writes are entered into the view at once, without waiting for the driver to read them back.
+// writes are entered into the view at once, without waiting for the driver to read them back (write-verifier.ts).
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Reason } from '../../model/reason.ts';
@@ -27,6 +27,7 @@ import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
 import type { WriteEvent } from './write-event.ts';
 import { priorities } from './write-lanes.ts';
 import type { WriteJob } from './write-job.ts';
+import type { WriteVerifier } from './write-verifier.ts';
 
 export interface WriterOptions extends ServiceWriterOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'nowMs'>;
@@ -35,6 +36,7 @@ export interface WriterOptions extends ServiceWriterOptions {
   readonly plans: Plans;
   readonly router: Pick<Router, 'isBroken'>;
   readonly readBack: Pick<ReadBack, 'isThere'>;
+  readonly verifier: Pick<WriteVerifier, 'put' | 'remove'>;
 }
 
 /**
@@ -128,14 +130,14 @@ export class Writer {
       contentKey: restoring,
       work: 'put',
       run: async (signal) => {
-        const { driver, state, role, dirty } = this.#options;
+        const { verifier, state, role, dirty } = this.#options;
         if (!state.lost.of(keyText).includes(lost)) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? site } };
         const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
         const instance = { ...copy.instance, serviceId: ensured.value, properties };
-        const result = await driver.putInstance(service, instance, signal);
+        const result = await verifier.put(service, instance, signal);
         if (!result.ok) {
           this.#noteFailure(result.failure, ensured.value, keyText);
           return result;
@@ -172,7 +174,7 @@ export class Writer {
 
   /** Changes the status of a copy without the record of its instance, which is not kept across a restart. */
   mark(keyText: string, planned: LocalCopy): WriteJob {
-    const { driver, state, role, dirty } = this.#options;
+    const { driver, verifier, state, role, dirty } = this.#options;
     const { instanceId, serviceId } = planned.instance;
     return {
       key: copyJobKey(keyText, instanceId),
@@ -190,7 +192,7 @@ export class Writer {
         const status = this.#statusFor(copy, service) === 'UP' ? 'UP' : 'OUTOFSERVICE';
         if (isInQuarantine(state, copy, service)) this.#quarantined.add(instanceId);
         const instance = driver.normalise({ ...copy.instance, status, properties });
-        const result = await driver.putInstance(service, instance, signal);
+        const result = await verifier.put(service, instance, signal);
         if (!result.ok) {
           this.#noteFailure(result.failure, serviceId, keyText);
           return result;
@@ -207,7 +209,7 @@ export class Writer {
     isNew: boolean,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, dirty, role, readBack } = this.#options;
+    const { verifier, state, dirty, role, readBack } = this.#options;
     const { contribution } = planned;
     const { peer, source, keyText } = contribution;
     // Write the present data of the peer, which may be newer than the plan.
@@ -230,7 +232,7 @@ export class Writer {
       current.wasWritten ||
       (isInherited && (await readBack.isThere(peer.cluster, ref, hash, signal)));
     const before = state.view.copy(ref)?.instance;
-    const result = await driver.putInstance(contribution.service, copy, signal);
+    const result = await verifier.put(contribution.service, copy, signal);
     if (!result.ok) {
       this.#noteFailure(result.failure, serviceId, keyText);
       return result;
@@ -267,7 +269,7 @@ export class Writer {
     cause: RemovalCause,
     signal: AbortSignal,
   ): Promise<WriteResult<unknown> | undefined> {
-    const { driver, state, dirty, held } = this.#options;
+    const { verifier, state, dirty, held } = this.#options;
     const { view, peers } = state;
     const { stamp, instance } = copy;
     const local = view.byId(instance.serviceId);
@@ -291,7 +293,8 @@ export class Writer {
     }
     const ref = { ...refOf(local.service), instanceId: instance.instanceId };
     const wasApproved = held.isApproved(instance.instanceId);
-    const result = await driver.removeInstance(ref, stamp.originCluster, signal);
+    const removal = { service: local.service, site: stamp.originCluster };
+    const result = await verifier.remove(ref, removal, signal);
     if (!result.ok) return failedRemoval(result.failure);
     // Not earlier: a job may begin before the plan that made it is stored.
     const plan = this.#options.plans.of(local.keyText)?.plan;
@@ -311,6 +314,8 @@ export class Writer {
       instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
     );
     held.release(instance.instanceId);
+    // The registry may have refused to remove the service because of this copy.
+    if (local.copies.size === 0) this.#options.plans.forgetRejection(local.keyText);
     dirty.markWritten(local.keyText);
     return result;
   }

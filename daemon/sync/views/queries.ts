@@ -22,6 +22,7 @@ import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { Prober } from '../peers/prober.ts';
 import { differenceFigures } from '../plan/plan-counts.ts';
+import type { WriteVerifier } from '../apply/write-verifier.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
@@ -51,6 +52,7 @@ import { countUnreadable } from './unplanned.ts';
 export interface QueryDependencies extends CallSources {
   readonly state: SyncState;
   readonly plans: Plans;
+  readonly verifier: Pick<WriteVerifier, 'unconfirmedRemovals'>;
   readonly merges: Merges;
   readonly visibility: Visibility;
   readonly driver: Pick<
@@ -129,7 +131,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
     quarantineEffect: (site) => quarantineEffect(state, site),
-    closing: (site) => closingServices(state, site),
+    closing: (site) => closingServices(state, site, deps.verifier.unconfirmedRemovals()),
     lookup: (service, instance) => lookupExport(log, service, instance),
     lookupOffered: (site, ...asked) =>
       lookupOffered(site === state.cluster ? log : state.peers.all.get(site), ...asked),

@@ -9,18 +9,21 @@ import { systemRandom } from '../../../daemon/support/random.ts';
 import type { RegistryFixture } from '../../contract/registry-driver.ts';
 import { consulNative } from './consul-native.ts';
 import { startConsul } from './consul-server.ts';
+import { writeProxy } from '../../contract/write-proxy.ts';
 
 /** Returns a fixture with its own server. */
 export async function consulFixture(): Promise<RegistryFixture> {
   const server = await startConsul({ data: true });
   const native = consulNative(server.url);
+  const proxy = writeProxy(server.url, '{"Results":[],"Errors":null}');
   return {
+    answerWrites: proxy.answerWrites,
     servicesNeedInstances: true,
     refusedService: { name: 'consul' },
     createDriver: (options = {}) =>
       runInProcess(consul)(
         {
-          addresses: [server.url],
+          addresses: [proxy.url],
           cluster: 'north',
           requestTimeoutMs: 2_000,
           ownersWaitMs: 2_000,

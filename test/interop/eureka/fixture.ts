@@ -13,6 +13,7 @@ import { poll } from '../../support/poll.ts';
 import { layLine } from './cut-line.ts';
 import { eurekaNative } from './eureka-native.ts';
 import { startEureka } from './eureka-server.ts';
+import { writeProxy } from '../../contract/write-proxy.ts';
 
 /** Returns a fixture with its own server. */
 export async function eurekaFixture(): Promise<RegistryFixture> {
@@ -22,13 +23,15 @@ export async function eurekaFixture(): Promise<RegistryFixture> {
   const conditions = new Map<RegistryDriver, RegistryCondition>();
   const isCutOff = (condition: RegistryCondition): boolean =>
     condition.state === 'unknown' && condition.reason === 'unreachable';
+  const proxy = writeProxy(`http://127.0.0.1:${line.port}/eureka`);
   return {
+    answerWrites: proxy.answerWrites,
     servicesNeedInstances: true,
     refusedService: { name: 'a/b' },
     createDriver(options = {}) {
       const driver = runInProcess(eureka)(
         {
-          addresses: [`http://127.0.0.1:${line.port}/eureka`],
+          addresses: [proxy.url],
           requestTimeoutMs: 2_000,
           ownersWaitMs: 2_000,
           ...options,

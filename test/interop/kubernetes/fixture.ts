@@ -15,6 +15,7 @@ import type {
   DriverFixture,
   RegistryFixture,
 } from '../../../daemon/driver-kit/conformance/fixture.ts';
+import { writeProxy } from '../../contract/write-proxy.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import { startApiServer, type ApiServer } from './api-server.ts';
 import { kubernetesNative } from './kubernetes-native.ts';
@@ -35,8 +36,14 @@ async function makeFixture(): Promise<DriverFixture> {
   const kubeconfig = join(folder, 'config');
   await writeFile(kubeconfig, kubeconfigOf(line.port, namespace));
   const native = kubernetesNative(server, namespace);
+  const url = `https://127.0.0.1:${line.port}`;
+  const proxy = writeProxy(url, '{"kind":"Status","status":"Success"}');
   return {
     native,
+    async answerWrites(status) {
+      await proxy.answerWrites(status);
+      await writeFile(kubeconfig, kubeconfigOf(line.port, namespace).replace(url, proxy.url));
+    },
     servicesNeedInstances: true,
     refusedService: { name: '' },
     options: ({ pollMinMs }) => ({

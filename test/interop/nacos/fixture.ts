@@ -12,6 +12,7 @@ import type { RegistryFixture } from '../../contract/registry-driver.ts';
 import { layLine } from '../eureka/cut-line.ts';
 import { createNamespaces, nacosNative } from './nacos-native.ts';
 import type { NacosServer } from './nacos-server.ts';
+import { writeProxy } from '../../contract/write-proxy.ts';
 
 /** How long a restart that keeps the data takes. */
 const cutMs = 1_000;
@@ -30,18 +31,23 @@ export async function nacosFixture(server: NacosServer, pushes = true): Promise<
   const pushLine = await layLine(server.port + 1_000);
   const lines = [line, pushLine];
   const native = nacosNative(server.url, namespace, projects);
+  const proxy = writeProxy(
+    `http://127.0.0.1:${line.port}/nacos`,
+    '{"code":0,"message":"success","data":"ok"}',
+  );
   return {
+    answerWrites: proxy.answerWrites,
     servicesNeedInstances: true,
     refusedService: { name: 'a b' },
     createDriver: (options = {}) =>
       runInProcess(nacosDriver)(
         {
-          addresses: [`http://127.0.0.1:${line.port}/nacos`],
+          addresses: [proxy.url],
           tenants: [{ domain: 'default', projects }],
           namespace,
           requestTimeoutMs: 2_000,
           ownersWaitMs: 2_000,
-          pushPortOffset: pushLine.port - line.port,
+          pushPortOffset: pushLine.port - Number(new URL(proxy.url).port),
           pushSubscriptions: pushes ? 1_000 : 0,
           ...options,
         },

@@ -10,6 +10,7 @@ import type { RegistryFixture } from '../../contract/registry-driver.ts';
 import { refusedThere, serviceCenterNative } from '../../contract/servicecenter-native.ts';
 import { startServiceCenter, type ServiceCenterSettings } from '../../support/servicecenter.ts';
 import { createSyncerAccount, syncerAccount, tokenOf } from './logins.ts';
+import { writeProxy } from '../../contract/write-proxy.ts';
 
 /** Two tenants, so that every test also covers a second one. */
 const tenants = [
@@ -29,13 +30,15 @@ export async function realFixture(
   const credentials = hasLogins
     ? { token: await tokenOf(center.address, syncerAccount) }
     : undefined;
+  const proxy = writeProxy(center.address);
   return {
+    answerWrites: proxy.answerWrites,
     ...refusedThere,
     address: center.address,
     createDriver: (options = {}) =>
       runInProcess(servicecenter)(
         {
-          addresses: [center.address],
+          addresses: [proxy.url],
           tenants,
           ...(credentials && { credentials }),
           requestTimeoutMs: 2_000,
