@@ -212,6 +212,16 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '新建令牌；令牌值只出现在此响应中。',
   },
   withdrawToken: { en: 'Revokes a token.', 'zh-CN': '吊销令牌。' },
+  managers: { en: 'The members that may manage this site.', 'zh-CN': '可以管理本站点的成员。' },
+  allowManager: {
+    en: 'Grants a member of the pool a role at this site.',
+    'zh-CN': '授予集群池中某个成员在本站点的角色。',
+  },
+  revokeManager: { en: 'Revokes that grant.', 'zh-CN': '撤销该授权。' },
+  watchManagedSites: {
+    en: 'The reports of the sites that this member manages.',
+    'zh-CN': '本成员所管理站点的报告。',
+  },
   restart: {
     en: 'Restarts the daemon with the current configuration file.',
     'zh-CN': '以当前配置文件重启守护进程。',

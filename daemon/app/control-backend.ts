@@ -31,7 +31,7 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
 export function controlBackend(
   context: StartContext,
   parts: ControlParts,
-  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks' | 'history'>,
+  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks' | 'history' | 'fleet'>,
 ): ControlBackend {
   const { config, clock, requestExit } = context;
   const { site, engine, calls, membership, replication, claim, sameRegistry } = parts;

@@ -2,10 +2,14 @@
 
 import { controlAddress } from '../../proto/control/address.ts';
 import { SyncerError } from '../../proto/errors.ts';
+import { siteReport } from '../../proto/status/site-report.ts';
+import { createFleet, type Fleet } from '../api/control/fleet/fleet.ts';
+import { viewSiteState } from '../api/control/follower-state.ts';
 import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
 import { ChangeRecorder } from '../config/live/change-recorder.ts';
+import { memberChannels } from '../mesh/member-channels.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
 import { SiteHistory } from '../sync/measure/site-history.ts';
@@ -15,7 +19,7 @@ import { servePage, servePrometheus } from './listeners.ts';
 import { startNotifications } from './notifications.ts';
 import type { StartContext } from './start-context.ts';
 
-/** Starts the control API, the page, the metrics, the history of the sites and the notifications. */
+/** Starts the control API, management, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
   const { config, clock, random, loggerOf, onStop } = context;
   await recordChanges(context, parts);
@@ -24,6 +28,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
   const backend = controlBackend(context, parts, {
     history,
+    fleet: await fleetOf(context, parts),
     uiLink(person) {
       if (started.web === undefined) throw new SyncerError('ui.not-served');
       return started.web.link(person);
@@ -35,6 +40,10 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());
+  const stopFleet = backend.fleet?.start(async () =>
+    siteReport(await viewSiteState(backend, true), config.compatibility),
+  );
+  onStop('management', () => stopFleet?.());
   started.web = await servePage(config, backend, control.address, loggerOf('web'));
   onStop('web', () => started.web?.stop());
   const metrics = await servePrometheus(config, backend);
@@ -45,6 +54,32 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   });
   onStop('notifications', () => started.notifier?.stop());
   return { control, web: started.web, metrics };
+}
+
+async function fleetOf(
+  { version, clock, random, loggerOf }: StartContext,
+  { site, transport, coordinator: { store } }: ControlParts,
+): Promise<Fleet | undefined> {
+  const {
+    node,
+    auth,
+    directory,
+    security: { pool },
+  } = site;
+  if (pool === undefined) return undefined;
+  const channels = memberChannels(pool, directory, transport);
+  const logger = loggerOf('control');
+  return createFleet({
+    site: pool.site,
+    node,
+    version,
+    channels,
+    auth,
+    store,
+    clock,
+    random,
+    logger,
+  });
 }
 
 async function recordChanges(

@@ -6,9 +6,10 @@ import { SyncerError } from '../errors.ts';
 import type { ControlAddress } from './address.ts';
 import { controlApi } from './api-version.ts';
 import { thisAccount, type Caller } from './caller.ts';
+import { forwardTransport } from './forward-transport.ts';
 import type { ControlMethod, RequestOf, ResponseOf, StreamMethod } from './requests.ts';
 import { timeoutMsOf } from './timeouts.ts';
-import { defaultTimeoutMs, type Transport } from './transport.ts';
+import { defaultTimeoutMs, type Target, type Transport } from './transport.ts';
 import { socketTransport } from './socket-transport.ts';
 
 export type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
@@ -32,6 +33,11 @@ export interface ControlClient {
   proxy(path: string, request: Buffer, signal: AbortSignal): AsyncIterable<Buffer>;
   /** Returns a client on the same connection for another person. */
   as(caller: Caller): ControlClient;
+  /**
+   * Returns a client on the same connection for a site that this daemon manages. It saves the handshake, so `daemon` describes
+   * the manager until `reconnect`. Its requests may also reject with `manage.…`.
+   */
+  at(target: Target): ControlClient;
   /** A new connection to the same daemon. Rejects as `connectControl`. */
   reconnect(): Promise<ControlClient>;
   close(): void;
@@ -73,15 +79,20 @@ export async function connectOver(
         clientRange: rangeText(controlApi.min, controlApi.max),
       });
     }
-    const clientFor = (caller: Caller): ControlClient => ({
-      daemon,
-      call: callOn(transport, caller),
-      stream: streamOn(transport, caller),
-      proxy: (path, request, signal) => transport.stream(path, request, caller, signal),
-      as: clientFor,
-      reconnect: () => connectOver(open, { ...own, caller }, timeoutMs),
-      close: () => transport.close(),
-    });
+    const clientFor = (caller: Caller, target?: Target): ControlClient => {
+      const toTarget = (direct: Transport) => (target ? forwardTransport(direct, target) : direct);
+      const used = toTarget(transport);
+      return {
+        daemon,
+        call: callOn(used, caller),
+        stream: streamOn(used, caller),
+        proxy: (path, request, signal) => used.stream(path, request, caller, signal),
+        as: (other) => clientFor(other, target),
+        at: (other) => clientFor(caller, other),
+        reconnect: () => connectOver(() => open().then(toTarget), { ...own, caller }, timeoutMs),
+        close: () => transport.close(),
+      };
+    };
     return clientFor(own.caller);
   } catch (error) {
     transport.close();

@@ -1,7 +1,9 @@
 // The parts from which requests.ts builds the bodies of the HTTP API.
 
 import * as z from 'zod';
-import type { HeldSelection } from '../gen/syncer/control/v1/control.ts';
+import type { HeldSelection, ProbeAddressResponse } from '../gen/syncer/control/v1/control.ts';
+import type { ProbeResult } from '../probes/result.ts';
+import { parametersOf } from '../status/health.ts';
 
 export const mapped = <Body, Request>(
   schema: z.ZodType<Body>,
@@ -63,3 +65,14 @@ export function selectionMessage(selected: z.infer<typeof selection>): HeldSelec
   if ('group' in selected) return { which: { $case: 'group', group: selected.group } };
   return { which: { $case: 'all', all: true } };
 }
+
+export const probe = (kind: string) => ({
+  ...mapped(z.strictObject({ address: name }), ({ address }) => ({ kind, address })),
+  toResponse: ({ detail, ...found }: ProbeAddressResponse): ProbeResult => ({
+    ...found,
+    detail: parametersOf(detail, String, 0) as ProbeResult['detail'],
+  }),
+});
+
+export const endMove = { dryRun: z.boolean(), force: z.boolean() };
+export const except = z.array(name).max(1000).optional();

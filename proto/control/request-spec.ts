@@ -17,6 +17,7 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
    * can change the configuration and the members, read keys, and make the daemon read files or connect to addresses.
    */
   readonly role: Role;
+  readonly allowsManagers: boolean;
   /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
   readonly stream?: boolean;
   /**
@@ -32,3 +33,9 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
 
 export type MappedRoute<Request, Response> = Route<unknown, Request, Response> &
   Required<Pick<Route<unknown, Request>, 'toRequest'>>;
+
+/** For a request that a manager may send too. */
+export const managed = (role: Role) => ({ role, allowsManagers: true });
+
+/** For a request that would give a manager a secret, rights on the machine or a third site, or would cut it off for good. */
+export const local = (role: Role) => ({ role, allowsManagers: false });

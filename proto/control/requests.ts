@@ -1,10 +1,8 @@
-// Every request of the control API: the role that it needs, and its name and schema in the HTTP API, which
+// Every request of the control API: who may send it, and its name and schema in the HTTP API, which
 // the page also uses. The permission check, the contract of the page and the reference follow from this table.
 
 import * as z from 'zod';
 import type { ControlServiceService } from '../gen/syncer/control/v1/control.ts';
-import { parametersOf } from '../status/health.ts';
-import type { ProbeResult } from '../probes/result.ts';
 import { controlApi } from './api-version.ts';
 import { demoActions } from './demo.ts';
 import { pauseDirections } from './pause-choices.ts';
@@ -13,16 +11,19 @@ import {
   callsChange,
   changes,
   empty,
+  endMove,
+  except,
   heldPage,
   mapped,
   name,
   page,
+  probe,
   rulesText,
   selection,
   selectionMessage,
   sharing,
 } from './request-schemas.ts';
-import type { RequestSpec } from './request-spec.ts';
+import { local, managed, type RequestSpec } from './request-spec.ts';
 
 type Methods = typeof ControlServiceService;
 export type ControlMethod = keyof Methods;
@@ -37,20 +38,9 @@ export type ResponseOf<Method extends ControlMethod> = ReturnType<
   Methods[Method]['responseDeserialize']
 >;
 
-const probe = (kind: string) => ({
-  ...mapped(z.strictObject({ address: name }), ({ address }) => ({ kind, address })),
-  toResponse: ({ detail, ...found }: ResponseOf<'probeAddress'>): ProbeResult => ({
-    ...found,
-    detail: parametersOf(detail, String, 0) as ProbeResult['detail'],
-  }),
-});
-
-const endMove = { dryRun: z.boolean(), force: z.boolean() };
-const except = z.array(name).max(1000).optional();
-
 export const requests = {
   getVersion: {
-    role: 'viewer',
+    ...managed('viewer'),
     routes: {
       version: mapped(empty.schema, (_, clientVersion) => ({
         clientVersion,
@@ -59,28 +49,28 @@ export const requests = {
       })),
     },
   },
-  getState: { role: 'viewer', replicas: 'merged' },
+  getState: { ...managed('viewer'), replicas: 'merged' },
   watchState: {
-    role: 'viewer',
+    ...managed('viewer'),
     stream: true,
     routes: {
       watchState: body({ minIntervalMs: z.number().min(0), strict: z.boolean().optional() }),
     },
   },
-  getTopology: { role: 'viewer', routes: { topology: empty } },
+  getTopology: { ...managed('viewer'), routes: { topology: empty } },
   getSiteHistory: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { siteHistory: body({ site: name }) },
   },
 
   listServices: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { services: body({ page, text: name, cluster: name }) },
   },
   getServiceMatrix: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: {
       serviceMatrix: body({
@@ -97,13 +87,13 @@ export const requests = {
     },
   },
   dismissServices: {
-    role: 'operator',
+    ...managed('operator'),
     routes: {
       dismissServices: body({ services: z.array(name).max(1000), all: z.boolean().optional() }),
     },
   },
   listInstances: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: {
       instances: body({
@@ -117,18 +107,22 @@ export const requests = {
     },
   },
   getInstance: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { instance: body({ instanceId: name, serviceId: name }) },
   },
-  explain: { role: 'viewer', replicas: 'leader', routes: { explain: body({ subject: name }) } },
+  explain: {
+    ...managed('viewer'),
+    replicas: 'leader',
+    routes: { explain: body({ subject: name }) },
+  },
   why: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { why: body({ subject: name, service: name.optional() }) },
   },
   getImpact: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'merged',
     routes: {
       impact: body({
@@ -138,37 +132,41 @@ export const requests = {
       }),
     },
   },
-  getServiceUse: { role: 'viewer', replicas: 'leader', routes: { serviceUse: body({ id: name }) } },
+  getServiceUse: {
+    ...managed('viewer'),
+    replicas: 'leader',
+    routes: { serviceUse: body({ id: name }) },
+  },
   // Like the self-checks, it takes no address from the caller.
   tryAddresses: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { tryAddresses: body({ services: z.array(name).max(1000), site: name }) },
   },
-  suggest: { role: 'viewer', routes: { suggest: body({ text: name }) } },
+  suggest: { ...managed('viewer'), routes: { suggest: body({ text: name }) } },
   plan: {
-    role: 'viewer',
+    ...managed('viewer'),
     routes: { plan: body({ rules: rulesText.optional() }) },
   },
-  getRules: { role: 'viewer', routes: { rules: empty } },
+  getRules: { ...managed('viewer'), routes: { rules: empty } },
   previewRules: {
-    role: 'viewer',
+    ...managed('viewer'),
     routes: { previewRules: body({ rules: rulesText, sharing: sharing.optional() }) },
   },
   applyRules: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { applyRules: body({ expectedVersion: name, rules: rulesText }) },
   },
-  getCalls: { role: 'viewer', replicas: 'merged' },
-  getRequestedCalls: { role: 'viewer', replicas: 'leader' },
-  planCalls: { role: 'viewer', routes: { planCalls: { schema: callsChange } } },
+  getCalls: { ...managed('viewer'), replicas: 'merged' },
+  getRequestedCalls: { ...managed('viewer'), replicas: 'leader' },
+  planCalls: { ...managed('viewer'), routes: { planCalls: { schema: callsChange } } },
   changeCalls: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { changeCalls: body({ change: callsChange, expectedVersion: name }) },
   },
-  planCompatibility: { role: 'viewer', routes: { compatibility: body({ level: name }) } },
+  planCompatibility: { ...managed('viewer'), routes: { compatibility: body({ level: name }) } },
   listDifferences: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: {
       differences: body({
@@ -179,21 +177,21 @@ export const requests = {
     },
   },
 
-  listHeld: { role: 'viewer', routes: { held: body({ cluster: name }) } },
-  reviewHeld: { role: 'viewer', replicas: 'leader', routes: { reviewHeld: body(heldPage) } },
+  listHeld: { ...managed('viewer'), routes: { held: body({ cluster: name }) } },
+  reviewHeld: { ...managed('viewer'), replicas: 'leader', routes: { reviewHeld: body(heldPage) } },
   listHeldCopies: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'leader',
     routes: { heldCopies: body({ ...heldPage, originServiceId: name }) },
   },
   approve: {
-    role: 'operator',
+    ...managed('operator'),
     routes: {
       approve: mapped(z.strictObject({ selection }), (given) => selectionMessage(given.selection)),
     },
   },
   keep: {
-    role: 'operator',
+    ...managed('operator'),
     routes: {
       keep: mapped(z.strictObject({ selection, untilMs: z.number().optional() }), (given) => ({
         ...given,
@@ -202,7 +200,7 @@ export const requests = {
     },
   },
   pause: {
-    role: 'operator',
+    ...managed('operator'),
     routes: {
       pause: body({
         cluster: name,
@@ -211,14 +209,14 @@ export const requests = {
       }),
     },
   },
-  resume: { role: 'operator', routes: { resume: body({ cluster: name }) } },
+  resume: { ...managed('operator'), routes: { resume: body({ cluster: name }) } },
   quarantine: {
-    role: 'operator',
+    ...managed('operator'),
     routes: { quarantine: body({ cluster: name, action: z.enum(['plan', 'start', 'end']) }) },
   },
-  stopWaiting: { role: 'operator', routes: { stopWaiting: empty } },
+  stopWaiting: { ...managed('operator'), routes: { stopWaiting: empty } },
   closeSite: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: {
       // An empty name would withdraw all copies, which only the command line offers.
       retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
@@ -226,9 +224,9 @@ export const requests = {
     },
   },
 
-  listMoves: { role: 'viewer', routes: { moves: empty } },
+  listMoves: { ...managed('viewer'), routes: { moves: empty } },
   getMove: {
-    role: 'viewer',
+    ...managed('viewer'),
     routes: {
       move: mapped(
         z.strictObject({
@@ -244,7 +242,7 @@ export const requests = {
     },
   },
   startMove: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: {
       startMove: body({
         from: name,
@@ -259,7 +257,7 @@ export const requests = {
     },
   },
   finishMove: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: {
       finishMove: mapped(z.strictObject({ ...endMove, except }), (given) => ({
         ...given,
@@ -267,11 +265,11 @@ export const requests = {
       })),
     },
   },
-  cancelMove: { role: 'administrator', routes: { cancelMove: body(endMove) } },
+  cancelMove: { ...managed('administrator'), routes: { cancelMove: body(endMove) } },
 
-  listMembers: { role: 'viewer' },
+  listMembers: { ...managed('viewer') },
   query: {
-    role: 'viewer',
+    ...managed('viewer'),
     routes: {
       query: mapped(z.strictObject({ service: name, instance: name }), (given) => ({
         ...given,
@@ -281,53 +279,56 @@ export const requests = {
     },
   },
   leave: {
-    role: 'administrator',
+    ...managed('administrator'),
     // For a planned absence, all copies may have to be written again with longer leases.
     routes: { leave: body({ forMs: z.number().positive().optional() }) },
   },
   forceLeave: {
-    role: 'operator',
+    ...managed('operator'),
     routes: { forceLeave: body({ node: name, prune: z.boolean() }) },
   },
   keys: {
-    role: 'administrator',
+    ...local('administrator'),
     routes: { keys: body({ operation: z.enum(['list', 'install', 'use', 'remove']), key: name }) },
   },
 
   invite: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { invite: mapped(empty.schema, () => ({ addresses: [] })) },
   },
   joinPool: {
-    role: 'administrator',
+    ...local('administrator'),
     routes: { joinPool: body({ code: name, leavePool: z.boolean().optional() }) },
   },
   expel: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { expel: body({ site: name, removeCopies: z.boolean() }) },
   },
   renameSite: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { renameSite: body({ name, dryRun: z.boolean() }) },
   },
   secure: {
-    role: 'administrator',
+    ...local('administrator'),
     routes: { secure: body({ finish: z.boolean() }) },
   },
 
-  getCluster: { role: 'viewer', routes: { cluster: empty } },
-  transferLeader: { role: 'operator', routes: { transferLeader: body({ to: name.optional() }) } },
-  removeReplica: { role: 'administrator' },
-  getReplicaSetup: { role: 'viewer', routes: { replicaSetup: empty } },
+  getCluster: { ...managed('viewer'), routes: { cluster: empty } },
+  transferLeader: {
+    ...managed('operator'),
+    routes: { transferLeader: body({ to: name.optional() }) },
+  },
+  removeReplica: { ...managed('administrator') },
+  getReplicaSetup: { ...managed('viewer'), routes: { replicaSetup: empty } },
   inviteReplicas: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { inviteReplicas: mapped(empty.schema, () => ({ addresses: [] })) },
   },
-  switchToCluster: { role: 'administrator', routes: { switchToCluster: empty } },
-  cancelReplicas: { role: 'administrator', routes: { cancelReplicas: empty } },
+  switchToCluster: { ...managed('administrator'), routes: { switchToCluster: empty } },
+  cancelReplicas: { ...managed('administrator'), routes: { cancelReplicas: empty } },
 
   listActivity: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'merged',
     routes: {
       activity: body({
@@ -341,7 +342,7 @@ export const requests = {
     },
   },
   listIncidents: {
-    role: 'viewer',
+    ...managed('viewer'),
     replicas: 'merged',
     routes: {
       incidents: body({
@@ -353,7 +354,7 @@ export const requests = {
     },
   },
   streamLogs: {
-    role: 'viewer',
+    ...managed('viewer'),
     stream: true,
     routes: {
       logs: mapped(
@@ -363,47 +364,60 @@ export const requests = {
     },
   },
   runDiagnostics: {
-    role: 'viewer',
+    ...managed('viewer'),
     stream: true,
     routes: { diagnostics: body({ checks: z.array(name).max(100) }) },
   },
 
-  getConfig: { role: 'viewer', routes: { config: empty } },
+  getConfig: { ...managed('viewer'), routes: { config: empty } },
   validateConfig: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { validateConfig: body({ changes }) },
   },
-  testWebhooks: { role: 'administrator', routes: { testWebhooks: body({ changes }) } },
+  testWebhooks: { ...managed('administrator'), routes: { testWebhooks: body({ changes }) } },
   applyConfig: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { applyConfig: body({ expectedVersion: name, changes }) },
   },
   rollBackConfig: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { rollBackConfig: body({ expectedVersion: name }) },
   },
 
-  whoAmI: { role: 'viewer', routes: { whoAmI: empty } },
-  listTokens: { role: 'administrator', routes: { tokens: empty } },
+  whoAmI: { ...managed('viewer'), routes: { whoAmI: empty } },
+  listTokens: { ...local('administrator'), routes: { tokens: empty } },
   createToken: {
-    role: 'administrator',
+    ...local('administrator'),
     routes: { createToken: body({ name, role: name, forMs: z.number().positive().optional() }) },
   },
-  withdrawToken: { role: 'administrator', routes: { withdrawToken: body({ name }) } },
-  makeUiLink: { role: 'viewer' },
+  withdrawToken: { ...local('administrator'), routes: { withdrawToken: body({ name }) } },
+  makeUiLink: { ...local('viewer') },
 
-  changeDemo: { role: 'operator', routes: { changeDemo: body({ action: z.enum(demoActions) }) } },
-  shutdown: { role: 'administrator' },
+  listManagers: { ...managed('viewer'), routes: { managers: empty } },
+  allowManager: {
+    ...managed('administrator'),
+    routes: { allowManager: body({ site: name, role: name, dryRun: z.boolean(), key: name }) },
+  },
+  revokeManager: { ...managed('administrator'), routes: { revokeManager: body({ site: name }) } },
+  watchManagedSites: { ...local('viewer'), stream: true, routes: { watchManagedSites: empty } },
+  // The request in it needs its own role, too.
+  forward: { ...local('viewer'), stream: true },
+
+  changeDemo: {
+    ...managed('operator'),
+    routes: { changeDemo: body({ action: z.enum(demoActions) }) },
+  },
+  shutdown: { ...local('administrator') },
   restart: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { restart: { ...empty, toResponse: () => null } },
   },
   accept: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: { accept: body({ dryRun: z.boolean(), peer: name.optional() }) },
   },
   probeAddress: {
-    role: 'administrator',
+    ...managed('administrator'),
     routes: {
       probeRegistry: probe('registry'),
       probeJoin: probe('join'),

@@ -13,3 +13,7 @@ export function isRole(text: string): text is Role {
 export function suffices(role: string, needed: Role): boolean {
   return isRole(role) && roles.indexOf(role) >= roles.indexOf(needed);
 }
+
+export function lowerRole(one: Role, other: Role): Role {
+  return suffices(one, other) ? other : one;
+}

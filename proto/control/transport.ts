@@ -1,9 +1,16 @@
-// A way to send requests to the control API: the socket of a local daemon, or the page of a remote one.
+// A way to send requests to the control API: the socket of a local daemon, the page of a remote one, or a manager.
 
 import type { Caller } from './caller.ts';
 
 /** How long a daemon may take for one answer. */
 export const defaultTimeoutMs = 10_000;
+
+/** A managed site. */
+export interface Target {
+  readonly site: string;
+  /** One of its syncers. By default the leader, or any other that runs. */
+  readonly node?: string | undefined;
+}
 
 export interface Transport {
   /** Of the daemon, for the texts of failures. */

@@ -64,6 +64,8 @@
     'configured',
     'token-made',
     'token-withdrawn',
+    'manager-allowed',
+    'manager-revoked',
     'keys',
     'invited',
     'joined-pool',

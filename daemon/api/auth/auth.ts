@@ -12,6 +12,8 @@ import { Tokens } from './tokens.ts';
 export interface Access {
   readonly person: Person;
   readonly isLive: () => boolean;
+  /** Ends a stream that is no longer live. By default `access.token`. */
+  readonly refusal?: () => SyncerError;
 }
 
 export interface Auth {

@@ -1,5 +1,6 @@
 // Tokens identify scripts and people on other machines. A secret has 256 random bits, and only its hash is stored, so
-// the file lets nobody in. With that many bits, a fast hash is enough.
+// the file lets nobody in. With that many bits, a fast hash is enough. The grants of managers are stored, shared
+// and withdrawn in the same way, with a member's key in place of a secret.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { Emitter } from '../../../proto/system/emitter.ts';
@@ -28,6 +29,14 @@ export interface Token {
   /** Who made it. */
   readonly by: Person;
 }
+
+/** A role for a member of the pool. `name` is the one that it had then. */
+export interface Grant extends Token {
+  readonly key: string;
+}
+
+const isGrant = (token: Token): token is Grant => 'key' in token;
+const isNamed = (token: Token, name: string): boolean => token.name === name && !isGrant(token);
 
 /** Secret scanners recognise a leaked token by this. */
 const secretPrefix = 'syncer_';
@@ -62,9 +71,9 @@ export class Tokens {
     this.#file = new StoredFile(dataDir, 'tokens.json');
     this.#expiry = new Expiry(clock, clockToleranceMs);
     this.#clock = clock;
-    const { tokens, withdrawn } = readTokens(dataDir, logger);
-    this.#tokens = byHash(tokens);
-    this.#withdrawn = byHash(withdrawn);
+    const kept = readTokens(dataDir, logger);
+    this.#tokens = joined(kept);
+    this.#withdrawn = byHash(kept.withdrawn);
     this.retryWrites();
   }
 
@@ -90,11 +99,13 @@ export class Tokens {
   get all(): readonly Token[] {
     const nowMs = this.#clock.nowMs();
     // Readers compare the end with the clock, which may have been set back since.
-    return [...this.#tokens.values()].map((token) =>
-      token.isOver === true
-        ? { ...token, expiresMs: Math.min(token.expiresMs ?? 0, nowMs) }
-        : token,
-    );
+    return [...this.#tokens.values()]
+      .filter((token) => !isGrant(token))
+      .map((token) =>
+        token.isOver === true
+          ? { ...token, expiresMs: Math.min(token.expiresMs ?? 0, nowMs) }
+          : token,
+      );
   }
 
   /**
@@ -113,7 +124,7 @@ export class Tokens {
     if (forMs !== undefined && !(forMs >= 1_000))
       throw wrongArgument('for', String(forMs), '1s or more');
     const nowMs = this.#clock.nowMs();
-    const others = [...this.#tokens].filter(([, token]) => token.name !== name);
+    const others = [...this.#tokens].filter(([, token]) => !isNamed(token, name));
     if (others.length < this.#tokens.size && this.#find(name)) {
       throw new SyncerError('token.exists', { name });
     }
@@ -133,16 +144,49 @@ export class Tokens {
 
   /** Withdraws a token at once. Throws `token.unknown`, or `store.not-durable`, after which it is withdrawn, too. */
   withdraw(name: string): void {
-    const gone = [...this.#tokens].filter(([, token]) => token.name === name);
-    if (gone.length === 0 && !this.#unreported.has(name)) {
+    if (!this.#withdraw(`token ${name}`, (token) => isNamed(token, name))) {
       throw new SyncerError('token.unknown', { name });
     }
-    const left = [...this.#tokens].filter(([, token]) => token.name !== name);
-    this.#save(new Map(left), new Map([...this.#withdrawn, ...gone]));
+  }
+
+  get grants(): readonly Grant[] {
+    return [...this.#tokens.values()].filter(isGrant);
+  }
+
+  /** Stores a grant in place of others. Throws `store.unwritable`, after which nothing has changed. */
+  grant(grant: Grant, replaced: readonly Token[]): void {
+    const { tokens, withdrawn } = this.#without((token) => replaced.includes(token));
+    tokens.set(randomBytes(16).toString('base64url'), grant);
+    this.#file.write(textOf(tokens, withdrawn));
+    this.#save(tokens, withdrawn);
     this.#tell();
-    this.#unreported.add(name);
+  }
+
+  /** Like `withdraw`, for the grants of a site. Throws `manage.no-manager` if there are none. */
+  revoke(site: string, grants: readonly Token[]): void {
+    if (!this.#withdraw(`manager ${site}`, (token) => grants.includes(token))) {
+      throw new SyncerError('manage.no-manager', { site });
+    }
+  }
+
+  /** Returns false if there is nothing to withdraw. */
+  #withdraw(subject: string, isGone: (token: Token) => boolean): boolean {
+    const { tokens, withdrawn } = this.#without(isGone);
+    if (tokens.size === this.#tokens.size && !this.#unreported.has(subject)) return false;
+    this.#save(tokens, withdrawn);
+    this.#tell();
+    this.#unreported.add(subject);
     this.#file.confirm();
-    this.#unreported.delete(name);
+    this.#unreported.delete(subject);
+    return true;
+  }
+
+  #without(isGone: (token: Token) => boolean) {
+    const all = [...this.#tokens];
+    return {
+      tokens: new Map(all.filter(([, token]) => !isGone(token))),
+      withdrawn: new Map([...this.#withdrawn, ...all.filter(([, token]) => isGone(token))]),
+    };
   }
 
   /** All valid tokens and withdrawals. Syncers that know the same have the same text. */
@@ -151,7 +195,7 @@ export class Tokens {
     const withdrawn = rowsOf(this.#withdrawn).filter(
       ({ expiresMs = Infinity }) => this.#clock.nowMs() < expiresMs,
     );
-    return JSON.stringify(keptTokens.parse({ format: formatVersion, tokens, withdrawn }));
+    return JSON.stringify(keptTokens.parse({ format: formatVersion, ...split(tokens), withdrawn }));
   }
 
   /** Takes in the list of another syncer of this site. */
@@ -160,7 +204,7 @@ export class Tokens {
     if (!received.success || received.data.format > formatVersion) return;
     const withdrawn = new Map([...this.#withdrawn, ...byHash(received.data.withdrawn)]);
     const tokens = new Map(this.#tokens);
-    for (const [hash, token] of byHash(received.data.tokens)) {
+    for (const [hash, token] of joined(received.data)) {
       const own = tokens.get(hash);
       const { usedMs = 0 } = token;
       if (own === undefined && this.counts(token)) tokens.set(hash, token);
@@ -187,7 +231,7 @@ export class Tokens {
   /** Returns the token as long as it is valid. */
   get(id: string): Token | undefined {
     const token = this.#tokens.get(id);
-    return token !== undefined && this.counts(token) ? token : undefined;
+    return token !== undefined && !isGrant(token) && this.counts(token) ? token : undefined;
   }
 
   #find(name: string): boolean {
@@ -222,11 +266,21 @@ export class Tokens {
 function textOf(tokens: TokenMap, withdrawn: Withdrawals): string {
   const kept = {
     format: formatVersion,
-    tokens: rowsOf(tokens),
+    ...split(rowsOf(tokens)),
     // The oldest first, which is the next to be forgotten.
     withdrawn: [...withdrawn].map(([hash, row]) => ({ ...row, hash })),
   };
   return JSON.stringify(keptTokens.parse(kept));
+}
+
+function joined({ tokens, managers = [] }: Kept): TokenMap {
+  return byHash([...tokens, ...managers]);
+}
+
+/** Without grants, the result is that of older versions, which compare it by its digest. */
+function split(rows: readonly Token[]) {
+  const managers = rows.filter(isGrant);
+  return { tokens: rows.filter((row) => !isGrant(row)), ...(managers.length > 0 && { managers }) };
 }
 
 function byHash<Row extends { readonly hash: string }>(

@@ -41,6 +41,7 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { DemoAccess } from './demo.ts';
 import type { Level } from '../../../proto/compatibility.ts';
+import type { Fleet } from './fleet/fleet.ts';
 
 export interface DaemonIdentity {
   readonly cluster: string;
@@ -130,6 +131,8 @@ export interface ControlBackend {
   readonly replicas: ClusterOperations | undefined;
   /** Missing for a single syncer, and while another replica is being answered. */
   readonly replicaCalls?: ReplicaCalls | undefined;
+  /** Missing without a closed pool. */
+  readonly fleet?: Fleet | undefined;
   readonly guide: ReplicaGuide;
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;

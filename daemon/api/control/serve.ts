@@ -42,11 +42,16 @@ export interface Serve {
     ) => Response | Promise<Response>,
   ): handleUnaryCall<Request, Response>;
   stream<Request, Response>(
-    answer: (request: Request, signal: AbortSignal, inTurn: InTurn) => AsyncIterable<Response>,
+    answer: (
+      request: Request,
+      signal: AbortSignal,
+      inTurn: InTurn,
+      by: Person,
+    ) => AsyncIterable<Response>,
   ): handleServerStreamingCall<Request, Response>;
 }
 
-/** Returns the functions that make handlers. `closing` ends streams when the server stops. */
+/** Returns the functions that make handlers. `closing` ends streams when the server stops. By default, callers are those of the socket. */
 export function createServe(
   backend: Pick<
     ControlBackend,
@@ -54,6 +59,8 @@ export function createServe(
   >,
   scheduler: RequestScheduler,
   closing: AbortSignal,
+  identify = (call: Asked): Access =>
+    backend.auth.accessOf(callerOf(call.metadata) ?? thisAccount()),
 ): Serve {
   const { logger, auth, identity, engine, replicaCalls } = backend;
   const turnOf =
@@ -71,8 +78,11 @@ export function createServe(
   };
 
   const admit = (call: Asked): Access => {
-    const access = auth.accessOf(callerOf(call.metadata) ?? thisAccount());
-    const needed = requests[methodOf(call)].role;
+    const access = identify(call);
+    const { role: needed, allowsManagers } = requests[methodOf(call)];
+    if (access.person.via === 'manager' && !allowsManagers) {
+      throw new SyncerError('manage.local-only', { site: identity.cluster });
+    }
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);
     if (backend.demo !== undefined && !isAllowedInDemo(methodOf(call), call.request)) {
       throw new SyncerError('demo.refused');
@@ -114,15 +124,15 @@ export function createServe(
       const cancelled = new AbortController();
       call.on('cancelled', () => cancelled.abort());
       void (async () => {
-        const { isLive, person } = admit(call);
+        const { isLive, person, refusal: ended } = admit(call);
         const watch = auth.revoker.open(isLive);
         const signal = AbortSignal.any([cancelled.signal, closing, watch.signal]);
         try {
-          await pump(call, answer(call.request, signal, turnOf(person, signal)), signal);
+          await pump(call, answer(call.request, signal, turnOf(person, signal), person), signal);
         } finally {
           watch.end();
         }
-        if (watch.signal.aborted) throw new SyncerError('access.token');
+        if (watch.signal.aborted) throw ended?.() ?? new SyncerError('access.token');
       })().then(
         () => call.end(),
         (thrown: unknown) => call.emit('error', failure(thrown)),
@@ -136,16 +146,23 @@ export function refusal({ name, role }: Person, needed: Role, node: string): Syn
   return new SyncerError('access.role', { name, role, needed, node });
 }
 
-interface Asked {
+export interface Asked {
   readonly metadata: Metadata;
   readonly request: unknown;
   getPath(): string;
+  getPeer(): string;
 }
 
 /** Returns `listHeld` for `/syncer.control.v1.ControlService/ListHeld`. */
+export function methodAt(path: string): ControlMethod {
+  const name = path.split('/').at(-1) ?? '';
+  const method = name.charAt(0).toLowerCase() + name.slice(1);
+  if (Object.hasOwn(requests, method)) return method as ControlMethod;
+  throw new SyncerError('request.not-found', { kind: 'method', name });
+}
+
 function methodOf(call: Asked): ControlMethod {
-  const name = call.getPath().split('/').at(-1) ?? '';
-  return (name.charAt(0).toLowerCase() + name.slice(1)) as ControlMethod;
+  return methodAt(call.getPath());
 }
 
 function isReadOnly(call: Asked): boolean {
@@ -160,7 +177,7 @@ function checkSize(message: unknown): void {
     if ((typeof value === 'string' || Array.isArray(value)) && value.length > limit) {
       throw new SyncerError('request.too-long', { field, length: value.length, limit });
     }
-    if (typeof value === 'object') checkSize(value);
+    if (typeof value === 'object' && !ArrayBuffer.isView(value)) checkSize(value);
   }
 }
 

@@ -9,7 +9,7 @@ import { grpcTarget, type ControlAddress } from '../../../proto/control/address.
 import { createHandlers } from './handlers/index.ts';
 import { openToOperators, type Bind } from './operator-server.ts';
 import type { ControlBackend } from './ports.ts';
-import { serveReplicas } from './replica-server.ts';
+import { serveMembers } from './member-server.ts';
 import { RequestScheduler } from './scheduler.ts';
 import { createServe } from './serve.ts';
 import { closeToOthers, preparePipe, prepareSocket, removeSocket } from './socket.ts';
@@ -39,7 +39,7 @@ export async function startControlServer(
   const closing = new AbortController();
   const server = new Server({ 'grpc.max_receive_message_length': largestRequestBytes });
   const scheduler = new RequestScheduler(backend.clock);
-  serveReplicas(backend, scheduler, closing.signal);
+  serveMembers(backend, scheduler, closing.signal);
   server.addService(
     ControlServiceService,
     createHandlers(backend, createServe(backend, scheduler, closing.signal)),

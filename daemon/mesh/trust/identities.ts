@@ -56,3 +56,16 @@ export function identitiesOf(
   const former = new Set(identities.flatMap(([, { renamedFrom }]) => renamedFrom));
   return new Map(identities.filter(([site]) => !former.has(site)));
 }
+
+/** Returns a root, and all that have passed their site on to it: as to a replica, by a rename or by a move. */
+export function lineageOf(counted: readonly Statement[], root: RootId): ReadonlySet<RootId> {
+  const admissions = counted.filter((one) => one.kind === 'admit');
+  const siteOf = (id: RootId) => admissions.find(({ admits }) => admits?.id === id)?.site;
+  const lineage = new Set([root]);
+  for (const id of lineage) {
+    for (const { admits, site, succession, by } of admissions) {
+      if (admits?.id === id && (succession !== undefined || siteOf(by) === site)) lineage.add(by);
+    }
+  }
+  return lineage;
+}

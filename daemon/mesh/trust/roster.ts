@@ -1,7 +1,7 @@
 // Who belongs to the pool: all statements, and what follows from them.
 
 import type { SiteIdentities } from '../../model/succession.ts';
-import { identitiesOf } from './identities.ts';
+import { identitiesOf, lineageOf } from './identities.ts';
 import { evaluateStatements, type MemberList } from './member-list.ts';
 import type { Root, RootId } from './site-key.ts';
 import {
@@ -60,6 +60,11 @@ export class Roster {
 
   get identities(): SiteIdentities {
     return this.#identities;
+  }
+
+  /** Returns the keys whose grants a root inherits, and its own. None after its expulsion. */
+  lineageOf(root: RootId): ReadonlySet<RootId> {
+    return this.#sites.has(root) ? lineageOf(this.#list.counted, root) : new Set();
   }
 
   /** Whether a site had this name before `syncer rename`. Its root counts as expelled. */

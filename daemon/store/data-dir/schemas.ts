@@ -159,6 +159,19 @@ export const schemas = {
           by: person(),
         }),
       ),
+      /** Apart from the tokens, because older versions would list them as such. `hash` is a random id. */
+      managers: z
+        .array(
+          z.object({
+            hash: z.string(),
+            name: z.string(),
+            key: z.string(),
+            role: z.enum(roles),
+            createdMs: z.number(),
+            by: person(),
+          }),
+        )
+        .exactOptional(),
       /** Kept because another syncer of this site may still have them. */
       withdrawn: z
         .array(z.object({ hash: z.string(), expiresMs: z.number().exactOptional() }))

@@ -3,6 +3,7 @@
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
+import { fleetHandlers } from './fleet.ts';
 import { heldHandlers } from './held.ts';
 import { moveHandlers } from './move.ts';
 import { poolHandlers } from './pool.ts';
@@ -23,6 +24,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...moveHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),
+    ...fleetHandlers(backend, serve),
     ...daemonHandlers(backend, serve),
   };
 }

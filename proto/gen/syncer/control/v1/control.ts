@@ -1546,7 +1546,7 @@ export interface WhoAmIRequest {
 export interface Person {
   /** Of the account, the token, or as the provider names who signed in; empty: not known. */
   name: string;
-  /** `local` (an account of the daemon's machine), `token`, `sign-in`. */
+  /** `local` (an account of the daemon's machine), `token`, `sign-in`, `manager` (the name is then PERSON@MANAGER). */
   via: string;
   /** `viewer`, `operator`, `administrator`. */
   role: string;
@@ -1595,6 +1595,124 @@ export interface WithdrawTokenRequest {
 }
 
 export interface WithdrawTokenResponse {
+}
+
+export interface Manager {
+  /** Its present name. */
+  site: string;
+  role: string;
+  /** The id of the key with which it first joined the pool. */
+  key: string;
+  createdMs: number;
+  by:
+    | Person
+    | undefined;
+  /** False if no member of the pool has that key any more, so that the grant admits nobody. */
+  inPool: boolean;
+}
+
+export interface ListManagersRequest {
+}
+
+export interface ListManagersResponse {
+  managers: Manager[];
+}
+
+export interface AllowManagerRequest {
+  site: string;
+  role: string;
+  dryRun: boolean;
+  /** The key that a dry run has shown; empty: the present one. */
+  key: string;
+}
+
+export interface RevokeManagerRequest {
+  site: string;
+}
+
+export interface RevokeManagerResponse {
+}
+
+export interface ForwardRequest {
+  site: string;
+  /** One of its syncers; empty: the leader, or any other that runs. */
+  node: string;
+  /** As in gRPC: `/syncer.control.v1.ControlService/GetState`. */
+  path: string;
+  request: Buffer;
+  /** For a request with one answer; 0: the default. */
+  timeoutMs: number;
+}
+
+export interface ForwardResponse {
+  response: Buffer;
+}
+
+export interface WatchManagedSitesRequest {
+}
+
+export interface ManagedSites {
+  nowMs: number;
+  /** Ordered by name. */
+  sites: ManagedSite[];
+}
+
+export interface ManagedSite {
+  name: string;
+  /** What it has granted. */
+  role: string;
+  /** Whether it reports now. If not, its verdict is `unknown`, and the rest of the report is as old as `seen_ms`. */
+  connected: boolean;
+  /** When it was last heard; now, if it is connected. */
+  seenMs: number;
+  /** Its times are by the clock of the manager. */
+  report:
+    | SiteReport
+    | undefined;
+  /** Only if it is not connected. */
+  lastVerdict?: Verdict | undefined;
+}
+
+/** What a site tells its managers of itself. */
+export interface SiteReport {
+  verdict:
+    | Verdict
+    | undefined;
+  /** Its warnings and errors, the worst first. */
+  conditions: Condition[];
+  /** How many more it has. */
+  moreConditions: number;
+  version: string;
+  /** Its compatibility level. */
+  level: string;
+  registryKind: string;
+  registryAddress: string;
+  /** As `Registry.state`. */
+  registryState: string;
+  syncers: TopologyReplica[];
+  /** Removals that wait for a decision. */
+  held: number;
+  /** Whether the whole site is paused. */
+  paused: boolean;
+  dialsOut: boolean;
+  peers: ReportedPeer[];
+}
+
+/** Of proto/status/verdict.ts. */
+export interface Verdict {
+  /** `good`, `busy`, `off`, `paused`, `warn`, `silent`, `held`, `bad`, `unknown`. */
+  tone: string;
+  headline: Text | undefined;
+  detail: Text[];
+}
+
+/** Another site, as the reporting site sees it. */
+export interface ReportedPeer {
+  site: string;
+  /** Of proto/status/site-kinds.ts. */
+  state: string;
+  /** The site through which it is followed; empty: none. */
+  relay: string;
 }
 
 export interface UiLinkRequest {
@@ -16039,6 +16157,1170 @@ export const WithdrawTokenResponse: MessageFns<WithdrawTokenResponse> = {
   },
 };
 
+function createBaseManager(): Manager {
+  return { site: "", role: "", key: "", createdMs: 0, by: undefined, inPool: false };
+}
+
+export const Manager: MessageFns<Manager> = {
+  encode(message: Manager, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.role !== "") {
+      writer.uint32(18).string(message.role);
+    }
+    if (message.key !== "") {
+      writer.uint32(26).string(message.key);
+    }
+    if (message.createdMs !== 0) {
+      writer.uint32(33).double(message.createdMs);
+    }
+    if (message.by !== undefined) {
+      Person.encode(message.by, writer.uint32(42).fork()).join();
+    }
+    if (message.inPool !== false) {
+      writer.uint32(48).bool(message.inPool);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Manager {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseManager();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.role = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.createdMs = reader.double();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.by = Person.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.inPool = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Manager>): Manager {
+    return Manager.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Manager>): Manager {
+    const message = createBaseManager();
+    message.site = object.site ?? "";
+    message.role = object.role ?? "";
+    message.key = object.key ?? "";
+    message.createdMs = object.createdMs ?? 0;
+    message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
+    message.inPool = object.inPool ?? false;
+    return message;
+  },
+};
+
+function createBaseListManagersRequest(): ListManagersRequest {
+  return {};
+}
+
+export const ListManagersRequest: MessageFns<ListManagersRequest> = {
+  encode(_: ListManagersRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListManagersRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListManagersRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ListManagersRequest>): ListManagersRequest {
+    return ListManagersRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<ListManagersRequest>): ListManagersRequest {
+    const message = createBaseListManagersRequest();
+    return message;
+  },
+};
+
+function createBaseListManagersResponse(): ListManagersResponse {
+  return { managers: [] };
+}
+
+export const ListManagersResponse: MessageFns<ListManagersResponse> = {
+  encode(message: ListManagersResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.managers) {
+      Manager.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListManagersResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListManagersResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.managers.push(Manager.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ListManagersResponse>): ListManagersResponse {
+    return ListManagersResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ListManagersResponse>): ListManagersResponse {
+    const message = createBaseListManagersResponse();
+    message.managers = object.managers?.map((e) => Manager.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseAllowManagerRequest(): AllowManagerRequest {
+  return { site: "", role: "", dryRun: false, key: "" };
+}
+
+export const AllowManagerRequest: MessageFns<AllowManagerRequest> = {
+  encode(message: AllowManagerRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.role !== "") {
+      writer.uint32(18).string(message.role);
+    }
+    if (message.dryRun !== false) {
+      writer.uint32(24).bool(message.dryRun);
+    }
+    if (message.key !== "") {
+      writer.uint32(34).string(message.key);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AllowManagerRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAllowManagerRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.role = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.dryRun = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AllowManagerRequest>): AllowManagerRequest {
+    return AllowManagerRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AllowManagerRequest>): AllowManagerRequest {
+    const message = createBaseAllowManagerRequest();
+    message.site = object.site ?? "";
+    message.role = object.role ?? "";
+    message.dryRun = object.dryRun ?? false;
+    message.key = object.key ?? "";
+    return message;
+  },
+};
+
+function createBaseRevokeManagerRequest(): RevokeManagerRequest {
+  return { site: "" };
+}
+
+export const RevokeManagerRequest: MessageFns<RevokeManagerRequest> = {
+  encode(message: RevokeManagerRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RevokeManagerRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRevokeManagerRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RevokeManagerRequest>): RevokeManagerRequest {
+    return RevokeManagerRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RevokeManagerRequest>): RevokeManagerRequest {
+    const message = createBaseRevokeManagerRequest();
+    message.site = object.site ?? "";
+    return message;
+  },
+};
+
+function createBaseRevokeManagerResponse(): RevokeManagerResponse {
+  return {};
+}
+
+export const RevokeManagerResponse: MessageFns<RevokeManagerResponse> = {
+  encode(_: RevokeManagerResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RevokeManagerResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRevokeManagerResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RevokeManagerResponse>): RevokeManagerResponse {
+    return RevokeManagerResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<RevokeManagerResponse>): RevokeManagerResponse {
+    const message = createBaseRevokeManagerResponse();
+    return message;
+  },
+};
+
+function createBaseForwardRequest(): ForwardRequest {
+  return { site: "", node: "", path: "", request: Buffer.alloc(0), timeoutMs: 0 };
+}
+
+export const ForwardRequest: MessageFns<ForwardRequest> = {
+  encode(message: ForwardRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.node !== "") {
+      writer.uint32(18).string(message.node);
+    }
+    if (message.path !== "") {
+      writer.uint32(26).string(message.path);
+    }
+    if (message.request.length !== 0) {
+      writer.uint32(34).bytes(message.request);
+    }
+    if (message.timeoutMs !== 0) {
+      writer.uint32(41).double(message.timeoutMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForwardRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForwardRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.request = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.timeoutMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ForwardRequest>): ForwardRequest {
+    return ForwardRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ForwardRequest>): ForwardRequest {
+    const message = createBaseForwardRequest();
+    message.site = object.site ?? "";
+    message.node = object.node ?? "";
+    message.path = object.path ?? "";
+    message.request = object.request ?? Buffer.alloc(0);
+    message.timeoutMs = object.timeoutMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseForwardResponse(): ForwardResponse {
+  return { response: Buffer.alloc(0) };
+}
+
+export const ForwardResponse: MessageFns<ForwardResponse> = {
+  encode(message: ForwardResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.response.length !== 0) {
+      writer.uint32(10).bytes(message.response);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForwardResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForwardResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.response = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ForwardResponse>): ForwardResponse {
+    return ForwardResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ForwardResponse>): ForwardResponse {
+    const message = createBaseForwardResponse();
+    message.response = object.response ?? Buffer.alloc(0);
+    return message;
+  },
+};
+
+function createBaseWatchManagedSitesRequest(): WatchManagedSitesRequest {
+  return {};
+}
+
+export const WatchManagedSitesRequest: MessageFns<WatchManagedSitesRequest> = {
+  encode(_: WatchManagedSitesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WatchManagedSitesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWatchManagedSitesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<WatchManagedSitesRequest>): WatchManagedSitesRequest {
+    return WatchManagedSitesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<WatchManagedSitesRequest>): WatchManagedSitesRequest {
+    const message = createBaseWatchManagedSitesRequest();
+    return message;
+  },
+};
+
+function createBaseManagedSites(): ManagedSites {
+  return { nowMs: 0, sites: [] };
+}
+
+export const ManagedSites: MessageFns<ManagedSites> = {
+  encode(message: ManagedSites, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nowMs !== 0) {
+      writer.uint32(9).double(message.nowMs);
+    }
+    for (const v of message.sites) {
+      ManagedSite.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ManagedSites {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseManagedSites();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.nowMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.sites.push(ManagedSite.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ManagedSites>): ManagedSites {
+    return ManagedSites.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ManagedSites>): ManagedSites {
+    const message = createBaseManagedSites();
+    message.nowMs = object.nowMs ?? 0;
+    message.sites = object.sites?.map((e) => ManagedSite.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseManagedSite(): ManagedSite {
+  return { name: "", role: "", connected: false, seenMs: 0, report: undefined, lastVerdict: undefined };
+}
+
+export const ManagedSite: MessageFns<ManagedSite> = {
+  encode(message: ManagedSite, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.role !== "") {
+      writer.uint32(18).string(message.role);
+    }
+    if (message.connected !== false) {
+      writer.uint32(24).bool(message.connected);
+    }
+    if (message.seenMs !== 0) {
+      writer.uint32(33).double(message.seenMs);
+    }
+    if (message.report !== undefined) {
+      SiteReport.encode(message.report, writer.uint32(42).fork()).join();
+    }
+    if (message.lastVerdict !== undefined) {
+      Verdict.encode(message.lastVerdict, writer.uint32(50).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ManagedSite {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseManagedSite();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.role = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.connected = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.seenMs = reader.double();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.report = SiteReport.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.lastVerdict = Verdict.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ManagedSite>): ManagedSite {
+    return ManagedSite.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ManagedSite>): ManagedSite {
+    const message = createBaseManagedSite();
+    message.name = object.name ?? "";
+    message.role = object.role ?? "";
+    message.connected = object.connected ?? false;
+    message.seenMs = object.seenMs ?? 0;
+    message.report = (object.report !== undefined && object.report !== null)
+      ? SiteReport.fromPartial(object.report)
+      : undefined;
+    message.lastVerdict = (object.lastVerdict !== undefined && object.lastVerdict !== null)
+      ? Verdict.fromPartial(object.lastVerdict)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseSiteReport(): SiteReport {
+  return {
+    verdict: undefined,
+    conditions: [],
+    moreConditions: 0,
+    version: "",
+    level: "",
+    registryKind: "",
+    registryAddress: "",
+    registryState: "",
+    syncers: [],
+    held: 0,
+    paused: false,
+    dialsOut: false,
+    peers: [],
+  };
+}
+
+export const SiteReport: MessageFns<SiteReport> = {
+  encode(message: SiteReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.verdict !== undefined) {
+      Verdict.encode(message.verdict, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.conditions) {
+      Condition.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.moreConditions !== 0) {
+      writer.uint32(24).uint32(message.moreConditions);
+    }
+    if (message.version !== "") {
+      writer.uint32(34).string(message.version);
+    }
+    if (message.level !== "") {
+      writer.uint32(42).string(message.level);
+    }
+    if (message.registryKind !== "") {
+      writer.uint32(50).string(message.registryKind);
+    }
+    if (message.registryAddress !== "") {
+      writer.uint32(58).string(message.registryAddress);
+    }
+    if (message.registryState !== "") {
+      writer.uint32(66).string(message.registryState);
+    }
+    for (const v of message.syncers) {
+      TopologyReplica.encode(v!, writer.uint32(74).fork()).join();
+    }
+    if (message.held !== 0) {
+      writer.uint32(80).uint32(message.held);
+    }
+    if (message.paused !== false) {
+      writer.uint32(88).bool(message.paused);
+    }
+    if (message.dialsOut !== false) {
+      writer.uint32(96).bool(message.dialsOut);
+    }
+    for (const v of message.peers) {
+      ReportedPeer.encode(v!, writer.uint32(106).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SiteReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSiteReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.verdict = Verdict.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.conditions.push(Condition.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.moreConditions = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.version = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.level = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.registryKind = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.registryAddress = reader.string();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.registryState = reader.string();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.syncers.push(TopologyReplica.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.held = reader.uint32();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.paused = reader.bool();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.dialsOut = reader.bool();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.peers.push(ReportedPeer.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SiteReport>): SiteReport {
+    return SiteReport.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SiteReport>): SiteReport {
+    const message = createBaseSiteReport();
+    message.verdict = (object.verdict !== undefined && object.verdict !== null)
+      ? Verdict.fromPartial(object.verdict)
+      : undefined;
+    message.conditions = object.conditions?.map((e) => Condition.fromPartial(e)) || [];
+    message.moreConditions = object.moreConditions ?? 0;
+    message.version = object.version ?? "";
+    message.level = object.level ?? "";
+    message.registryKind = object.registryKind ?? "";
+    message.registryAddress = object.registryAddress ?? "";
+    message.registryState = object.registryState ?? "";
+    message.syncers = object.syncers?.map((e) => TopologyReplica.fromPartial(e)) || [];
+    message.held = object.held ?? 0;
+    message.paused = object.paused ?? false;
+    message.dialsOut = object.dialsOut ?? false;
+    message.peers = object.peers?.map((e) => ReportedPeer.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseVerdict(): Verdict {
+  return { tone: "", headline: undefined, detail: [] };
+}
+
+export const Verdict: MessageFns<Verdict> = {
+  encode(message: Verdict, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.tone !== "") {
+      writer.uint32(10).string(message.tone);
+    }
+    if (message.headline !== undefined) {
+      Text.encode(message.headline, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.detail) {
+      Text.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Verdict {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerdict();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.tone = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.headline = Text.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.detail.push(Text.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Verdict>): Verdict {
+    return Verdict.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Verdict>): Verdict {
+    const message = createBaseVerdict();
+    message.tone = object.tone ?? "";
+    message.headline = (object.headline !== undefined && object.headline !== null)
+      ? Text.fromPartial(object.headline)
+      : undefined;
+    message.detail = object.detail?.map((e) => Text.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseReportedPeer(): ReportedPeer {
+  return { site: "", state: "", relay: "" };
+}
+
+export const ReportedPeer: MessageFns<ReportedPeer> = {
+  encode(message: ReportedPeer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.state !== "") {
+      writer.uint32(18).string(message.state);
+    }
+    if (message.relay !== "") {
+      writer.uint32(26).string(message.relay);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReportedPeer {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReportedPeer();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.state = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.relay = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ReportedPeer>): ReportedPeer {
+    return ReportedPeer.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReportedPeer>): ReportedPeer {
+    const message = createBaseReportedPeer();
+    message.site = object.site ?? "";
+    message.state = object.state ?? "";
+    message.relay = object.relay ?? "";
+    return message;
+  },
+};
+
 function createBaseUiLinkRequest(): UiLinkRequest {
   return { role: "" };
 }
@@ -18197,6 +19479,59 @@ export const ControlServiceService = {
       Buffer.from(WithdrawTokenResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): WithdrawTokenResponse => WithdrawTokenResponse.decode(value),
   },
+  /** The members of the pool that may manage this site. */
+  listManagers: {
+    path: "/syncer.control.v1.ControlService/ListManagers" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListManagersRequest): Buffer => Buffer.from(ListManagersRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListManagersRequest => ListManagersRequest.decode(value),
+    responseSerialize: (value: ListManagersResponse): Buffer =>
+      Buffer.from(ListManagersResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListManagersResponse => ListManagersResponse.decode(value),
+  },
+  /** Grants a role to the present key of a member, in place of the role that it had. */
+  allowManager: {
+    path: "/syncer.control.v1.ControlService/AllowManager" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AllowManagerRequest): Buffer => Buffer.from(AllowManagerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AllowManagerRequest => AllowManagerRequest.decode(value),
+    responseSerialize: (value: Manager): Buffer => Buffer.from(Manager.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Manager => Manager.decode(value),
+  },
+  /** Counts at once, for open streams too. */
+  revokeManager: {
+    path: "/syncer.control.v1.ControlService/RevokeManager" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeManagerRequest): Buffer => Buffer.from(RevokeManagerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeManagerRequest => RevokeManagerRequest.decode(value),
+    responseSerialize: (value: RevokeManagerResponse): Buffer =>
+      Buffer.from(RevokeManagerResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RevokeManagerResponse => RevokeManagerResponse.decode(value),
+  },
+  /** The sites that this member manages, as they describe themselves: at once, and again after each change. */
+  watchManagedSites: {
+    path: "/syncer.control.v1.ControlService/WatchManagedSites" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: WatchManagedSitesRequest): Buffer =>
+      Buffer.from(WatchManagedSitesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): WatchManagedSitesRequest => WatchManagedSitesRequest.decode(value),
+    responseSerialize: (value: ManagedSites): Buffer => Buffer.from(ManagedSites.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ManagedSites => ManagedSites.decode(value),
+  },
+  /** Passes another request of this API on to a managed site, and returns its answers. */
+  forward: {
+    path: "/syncer.control.v1.ControlService/Forward" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: ForwardRequest): Buffer => Buffer.from(ForwardRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ForwardRequest => ForwardRequest.decode(value),
+    responseSerialize: (value: ForwardResponse): Buffer => Buffer.from(ForwardResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ForwardResponse => ForwardResponse.decode(value),
+  },
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink: {
     path: "/syncer.control.v1.ControlService/MakeUiLink" as const,
@@ -18394,6 +19729,16 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   createToken: handleUnaryCall<CreateTokenRequest, CreateTokenResponse>;
   /** Counts at once, for open connections too. */
   withdrawToken: handleUnaryCall<WithdrawTokenRequest, WithdrawTokenResponse>;
+  /** The members of the pool that may manage this site. */
+  listManagers: handleUnaryCall<ListManagersRequest, ListManagersResponse>;
+  /** Grants a role to the present key of a member, in place of the role that it had. */
+  allowManager: handleUnaryCall<AllowManagerRequest, Manager>;
+  /** Counts at once, for open streams too. */
+  revokeManager: handleUnaryCall<RevokeManagerRequest, RevokeManagerResponse>;
+  /** The sites that this member manages, as they describe themselves: at once, and again after each change. */
+  watchManagedSites: handleServerStreamingCall<WatchManagedSitesRequest, ManagedSites>;
+  /** Passes another request of this API on to a managed site, and returns its answers. */
+  forward: handleServerStreamingCall<ForwardRequest, ForwardResponse>;
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink: handleUnaryCall<UiLinkRequest, UiLinkResponse>;
   shutdown: handleUnaryCall<ShutdownRequest, ShutdownResponse>;
@@ -19456,6 +20801,71 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: WithdrawTokenResponse) => void,
   ): ClientUnaryCall;
+  /** The members of the pool that may manage this site. */
+  listManagers(
+    request: ListManagersRequest,
+    callback: (error: ServiceError | null, response: ListManagersResponse) => void,
+  ): ClientUnaryCall;
+  listManagers(
+    request: ListManagersRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListManagersResponse) => void,
+  ): ClientUnaryCall;
+  listManagers(
+    request: ListManagersRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListManagersResponse) => void,
+  ): ClientUnaryCall;
+  /** Grants a role to the present key of a member, in place of the role that it had. */
+  allowManager(
+    request: AllowManagerRequest,
+    callback: (error: ServiceError | null, response: Manager) => void,
+  ): ClientUnaryCall;
+  allowManager(
+    request: AllowManagerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Manager) => void,
+  ): ClientUnaryCall;
+  allowManager(
+    request: AllowManagerRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Manager) => void,
+  ): ClientUnaryCall;
+  /** Counts at once, for open streams too. */
+  revokeManager(
+    request: RevokeManagerRequest,
+    callback: (error: ServiceError | null, response: RevokeManagerResponse) => void,
+  ): ClientUnaryCall;
+  revokeManager(
+    request: RevokeManagerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RevokeManagerResponse) => void,
+  ): ClientUnaryCall;
+  revokeManager(
+    request: RevokeManagerRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RevokeManagerResponse) => void,
+  ): ClientUnaryCall;
+  /** The sites that this member manages, as they describe themselves: at once, and again after each change. */
+  watchManagedSites(
+    request: WatchManagedSitesRequest,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ManagedSites>;
+  watchManagedSites(
+    request: WatchManagedSitesRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ManagedSites>;
+  /** Passes another request of this API on to a managed site, and returns its answers. */
+  forward(request: ForwardRequest, options?: Partial<CallOptions>): ClientReadableStream<ForwardResponse>;
+  forward(
+    request: ForwardRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ForwardResponse>;
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink(
     request: UiLinkRequest,

@@ -1,0 +1,89 @@
+// Connects the parts of management, for both sides: any member of a closed pool can be managed, and can be a manager.
+
+import { buffer } from 'node:stream/consumers';
+import type { MemberChannels } from '../../../mesh/member-channels.ts';
+import type { StateStore } from '../../../store/ports.ts';
+import { every } from '../../../support/clock.ts';
+import { expiringMap } from '../../../support/expiring-map.ts';
+import type { Auth } from '../../auth/auth.ts';
+import { Forwarder } from './forwarder.ts';
+import { ManagedSites } from './managed-sites.ts';
+import { Managers } from './managers.ts';
+import { serveReports } from './report-server.ts';
+import { Reporter, type ReporterOptions } from './reporter.ts';
+
+export interface Fleet {
+  readonly channels: MemberChannels;
+  readonly managers: Managers;
+  readonly sites: ManagedSites;
+  readonly forwarder: Forwarder;
+  /** Begins to send and receive reports. Returns the function that stops everything. */
+  start(report: ReporterOptions['report']): () => void;
+}
+
+interface FleetOptions extends Pick<ReporterOptions, 'node' | 'clock' | 'random' | 'logger'> {
+  readonly site: string;
+  readonly version: string;
+  readonly channels: MemberChannels;
+  readonly auth: Auth;
+  readonly store: StateStore;
+}
+
+const reviewMs = 2_000;
+/** A site that runs and does not report is asked this often whether it has revoked its grant. */
+const questions = { ttlMs: 300_000, max: 10_000 };
+
+export async function createFleet(options: FleetOptions): Promise<Fleet> {
+  const { channels, auth, store, clock } = options;
+  const managers = new Managers(options.site, auth.tokens, channels, clock);
+  const sites = new ManagedSites(store, await store.loadState(), clock);
+  const forwarder = new Forwarder({ ...options, sites });
+  const closing = new AbortController();
+  const asked = expiringMap<string, true>(clock, questions);
+
+  /** The forwarder forgets a site that refuses. After any other result, it stays unknown. */
+  const askForGrant = (site: string): void => {
+    asked.set(site, true);
+    const request = { site, node: '', request: Buffer.alloc(0), timeoutMs: 0 };
+    const person = { name: '', via: 'local', role: 'viewer' };
+    buffer(forwarder.send('whoAmI', request, person, closing.signal)).catch(() => undefined);
+  };
+
+  const review = (): void => {
+    sites.endSilent();
+    const managed = sites.list();
+    const syncers = managed.every(({ connected }) => connected) ? [] : channels.syncers();
+    const running = new Set(syncers.flatMap(({ site, isAlive }) => (isAlive ? site : [])));
+    for (const { name, connected } of managed) {
+      if (!channels.roster.has(name)) sites.forget(name);
+      else if (connected || !running.has(name)) asked.delete(name);
+      else if (!asked.has(name)) askForGrant(name);
+    }
+  };
+
+  return {
+    channels,
+    managers,
+    sites,
+    forwarder,
+    start(report) {
+      const reporter = new Reporter({ ...options, managers, report });
+      const update = (): void => {
+        auth.revoker.check();
+        reporter.update();
+      };
+      const listeners = [channels.onChange(update), auth.tokens.onChange(update)];
+      const timer = every(clock, reviewMs, review);
+      serveReports(channels, sites, clock, closing.signal);
+      update();
+      return () => {
+        closing.abort();
+        for (const stop of listeners) stop();
+        timer.cancel();
+        reporter.stop();
+        sites.endAll();
+        forwarder.close();
+      };
+    },
+  };
+}

@@ -1,0 +1,141 @@
+// Passes a request of the control API on to a managed site, and says exactly why if that fails.
+
+import type { MethodDefinition } from '@grpc/grpc-js';
+import type { ControlMethod } from '../../../../proto/control/requests.ts';
+import { defaultTimeoutMs, type Transport } from '../../../../proto/control/transport.ts';
+import { errorMessage } from '../../../../proto/error-message.ts';
+import { SyncerError } from '../../../../proto/errors.ts';
+import {
+  ControlServiceService,
+  type ForwardRequest,
+  type Person,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { Connections } from './connections.ts';
+import type { ManagedSites } from './managed-sites.ts';
+import { decodeUntrusted, withoutControls } from './untrusted.ts';
+
+const longestTimeoutMs = 3_600_000;
+
+export interface ForwarderOptions {
+  /** Of the manager. */
+  readonly site: string;
+  readonly version: string;
+  readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'connect'>;
+  readonly sites: Pick<ManagedSites, 'reporters' | 'forget'>;
+  readonly clock: Clock;
+}
+
+export class Forwarder {
+  readonly #options: ForwarderOptions;
+  readonly #connections: Connections;
+
+  constructor(options: ForwarderOptions) {
+    this.#options = options;
+    this.#connections = new Connections(options.channels, options.clock);
+  }
+
+  /** Yields the encoded answers. A request is sent once, and never queued. */
+  async *send(
+    method: ControlMethod,
+    { site, node, request, timeoutMs }: Omit<ForwardRequest, 'path'>,
+    person: Person,
+    signal: AbortSignal,
+  ): AsyncIterable<Buffer> {
+    const rpc = ControlServiceService[method] as MethodDefinition<unknown, unknown>;
+    const { to, connection } = await this.#connect(site, node);
+    const waitMs = timeoutMs > 0 ? Math.min(timeoutMs, longestTimeoutMs) : defaultTimeoutMs;
+    const late = new AbortController();
+    const timer = rpc.responseStream
+      ? undefined
+      : this.#options.clock.after(waitMs, () => late.abort());
+    try {
+      const open = AbortSignal.any([signal, late.signal]);
+      for await (const answer of connection.stream(
+        rpc.path,
+        Buffer.from(request),
+        { person },
+        open,
+      )) {
+        yield rpc.responseSerialize(decodeUntrusted(rpc.responseDeserialize, answer));
+        if (!rpc.responseStream) return;
+      }
+    } catch (error) {
+      throw this.#explain(error, to);
+    } finally {
+      timer?.cancel();
+      connection.close();
+    }
+    if (rpc.responseStream) return;
+    const code = late.signal.aborted ? 'manage.timeout' : 'manage.interrupted';
+    throw new SyncerError(code, { site, seconds: waitMs / 1_000 });
+  }
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  async #connect(
+    site: string,
+    node: string,
+  ): Promise<{ to: SyncerEndpoint; connection: Transport }> {
+    for (const to of this.#candidates(site, node)) {
+      const connection = await this.#connections.acquire(to).catch(() => undefined);
+      if (connection !== undefined) return { to, connection };
+    }
+    throw new SyncerError('manage.away', { site: node === '' ? site : `${site}/${node}` });
+  }
+
+  /** Returns the running syncers that may answer, the leader first. */
+  #candidates(site: string, node: string): readonly SyncerEndpoint[] {
+    const { channels, sites } = this.#options;
+    if (site === this.#options.site) throw new SyncerError('manage.own-site', { site });
+    if (!channels.roster.has(site)) throw new SyncerError('manage.unknown-site', { site });
+    const known = channels.syncers().filter((one) => one.site === site);
+    const chosen = known.filter((one) => node === '' || one.node === node);
+    if (chosen.length === 0 && known.length > 0) {
+      const nodes = known.map((one) => one.node).join(', ');
+      throw new SyncerError('manage.unknown-node', { site, node, nodes });
+    }
+    const reporting = sites
+      .reporters(site)
+      .flatMap((reporter) => chosen.filter((one) => one.node === reporter.node));
+    return [...new Set([...reporting, ...chosen.filter(({ isAlive }) => isAlive)])];
+  }
+
+  /** No error of a site may pass for one of the manager's daemon, which would make a client disconnect or sign out. */
+  #explain(error: unknown, { site, version = '0' }: SyncerEndpoint): SyncerError {
+    const { site: name, version: ownVersion, sites } = this.#options;
+    const invalid = (): SyncerError =>
+      new SyncerError('manage.bad-answer', { site, detail: withoutControls(errorMessage(error)) });
+    if (!(error instanceof SyncerError)) return invalid();
+    const parameters = Object.fromEntries(
+      Object.entries(error.parameters).map(([key, value]) => [
+        key,
+        typeof value === 'number' ? value : withoutControls(String(value)),
+      ]),
+    );
+    const { code } = error;
+    if (code === 'manage.refused') {
+      if (sites.reporters(site).length === 0) sites.forget(site);
+      return new SyncerError(code, { site, name });
+    }
+    if (code === 'access.role') {
+      const { role = '', needed = '' } = parameters;
+      return new SyncerError('manage.role', { site, name, role, needed });
+    }
+    // An older replica takes a manager for a replica without the token. A present version may only be starting.
+    if (code === 'control.unsupported' || code === 'access.token') {
+      const isOlder = version.localeCompare(ownVersion, 'en', { numeric: true }) < 0;
+      return new SyncerError(isOlder ? 'manage.too-old' : 'manage.away', { site, ownVersion });
+    }
+    // gRPC reports a reset stream as an internal error.
+    const isReset = code === 'internal.bug' && String(parameters.detail).includes('RST_STREAM');
+    if (code === 'control.not-running' || code === 'request.cancelled' || isReset) {
+      return new SyncerError('manage.interrupted', { site });
+    }
+    const isOfDaemon = /^(?:access|control)\./.test(code) && code !== 'control.no-pool';
+    return isOfDaemon ? invalid() : new SyncerError(code, parameters);
+  }
+}

@@ -1,0 +1,160 @@
+// What a manager knows of the sites that report to it. The last report of each is stored, so that a site which is away stays
+// listed after a restart.
+
+import { isRole } from '../../../../proto/control/roles.ts';
+import { ManagedSite, type SiteReport } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
+import { textOf } from '../../../../proto/status/health.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
+import type { StateStore } from '../../../store/ports.ts';
+import type { Clock } from '../../../support/clock.ts';
+import { heartbeatMs } from './reporter.ts';
+import { acceptReport } from '../../../../proto/status/site-report.ts';
+
+const prefix = 'managed-site/';
+/** For a stream that stays open and says nothing. A lost connection is noticed much sooner. */
+const silenceMs = heartbeatMs * 1.5;
+/** A smaller difference between the clocks may be the time on the way. */
+const clockToleranceMs = 5_000;
+
+/** The last word of one syncer. */
+interface Heard {
+  readonly node: string;
+  readonly role: string;
+  readonly report: SiteReport;
+  readonly seenMs: number;
+}
+
+interface Stream {
+  heard?: Heard;
+  readonly cancel: () => void;
+}
+
+interface Site {
+  /** By the root of each syncer. */
+  readonly streams: Map<string, Stream>;
+  last?: Omit<Heard, 'node'>;
+}
+
+export class ManagedSites {
+  readonly #store: StateStore;
+  readonly #clock: Clock;
+  readonly #sites = new Map<string, Site>();
+  readonly #changes = new Emitter();
+  readonly onChange = this.#changes.on;
+
+  constructor(store: StateStore, saved: ReadonlyMap<string, string>, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+    for (const [key, value] of saved) {
+      if (!key.startsWith(prefix)) continue;
+      const { name, role, seenMs, report } = ManagedSite.decode(Buffer.from(value, 'base64'));
+      if (report) this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report } });
+    }
+  }
+
+  list(): ManagedSite[] {
+    return [...this.#sites.keys()].sort().flatMap((name) => this.#view(name) ?? []);
+  }
+
+  /** Returns the syncers of a site that report now, the leader first. */
+  reporters(name: string): readonly Heard[] {
+    const leads = ({ node, report }: Heard): number =>
+      Number(report.syncers.some((one) => one.node === node && one.leader));
+    return [...(this.#sites.get(name)?.streams.values() ?? [])]
+      .flatMap(({ heard }) => heard ?? [])
+      .sort((one, other) => leads(other) - leads(one));
+  }
+
+  /** Takes the stream of one syncer, in place of its former one. Rejects if it breaks or is invalid. */
+  async receive(
+    from: { readonly site: string; readonly root: string },
+    messages: AsyncIterable<ReportRequest>,
+    cancel: () => void,
+  ): Promise<void> {
+    const site: Site = this.#sites.get(from.site) ?? { streams: new Map() };
+    const stream: Stream = { cancel };
+    this.#end(from.site, from.root);
+    this.#sites.set(from.site, site);
+    site.streams.set(from.root, stream);
+    const isCurrent = (): boolean => site.streams.get(from.root) === stream;
+    try {
+      for await (const message of messages) {
+        if (!isCurrent()) return;
+        const before = stream.heard;
+        stream.heard = this.#read(message, before);
+        if (before === undefined) this.#remember(from.site, site, stream.heard);
+        if (message.report !== undefined || message.role !== before?.role) this.#changes.emit();
+      }
+    } finally {
+      if (isCurrent()) this.#end(from.site, from.root);
+    }
+  }
+
+  /** By the wall clock, which also runs while a workstation sleeps. A sender whose stream is ended calls again. */
+  endSilent(): void {
+    const nowMs = this.#clock.nowMs();
+    this.#endWhere(({ heard }) => Math.abs(nowMs - (heard?.seenMs ?? nowMs)) > silenceMs);
+  }
+
+  endAll(): void {
+    this.#endWhere(() => true);
+  }
+
+  forget(name: string): void {
+    for (const root of this.#sites.get(name)?.streams.keys() ?? []) this.#end(name, root);
+    if (!this.#sites.delete(name)) return;
+    this.#store.deleteState(prefix + name);
+    this.#changes.emit();
+  }
+
+  #view(name: string): ManagedSite | undefined {
+    const [heard] = this.reporters(name);
+    if (heard !== undefined) {
+      const { role, report } = heard;
+      return { name, role, report, connected: true, seenMs: this.#clock.nowMs() };
+    }
+    const last = this.#sites.get(name)?.last;
+    if (last === undefined) return undefined;
+    const { role, seenMs, report } = last;
+    const was = report.verdict?.headline ?? '';
+    const detail = [textOf('health.verdict.away-detail', { age: { elapsedSinceMs: seenMs }, was })];
+    const verdict = { tone: 'unknown', headline: textOf('health.verdict.away'), detail };
+    const lastVerdict = report.verdict;
+    return { name, role, report: { ...report, verdict }, connected: false, seenMs, lastVerdict };
+  }
+
+  #read({ nowMs, node, role, report, samePeers }: ReportRequest, before?: Heard): Heard {
+    const seenMs = this.#clock.nowMs();
+    if (!isRole(role)) throw new Error('a report names no role');
+    if (report === undefined) {
+      if (before === undefined) throw new Error('the first message has no report');
+      return { ...before, role, seenMs };
+    }
+    const behindMs = Math.abs(seenMs - nowMs) > clockToleranceMs ? seenMs - nowMs : 0;
+    const peers = samePeers ? (before?.report.peers ?? []) : report.peers;
+    return { node, role, seenMs, report: acceptReport({ ...report, peers }, behindMs) };
+  }
+
+  #endWhere(isOver: (stream: Stream) => boolean): void {
+    for (const [name, { streams }] of this.#sites) {
+      for (const [root, stream] of streams) if (isOver(stream)) this.#end(name, root);
+    }
+  }
+
+  #end(name: string, root: string): void {
+    const site = this.#sites.get(name);
+    const stream = site?.streams.get(root);
+    if (site === undefined || stream === undefined) return;
+    site.streams.delete(root);
+    stream.cancel();
+    if (stream.heard !== undefined) this.#remember(name, site, stream.heard);
+    this.#changes.emit();
+  }
+
+  #remember(name: string, site: Site, heard: Heard): void {
+    site.last = heard;
+    const bytes = ManagedSite.encode({ ...heard, name, connected: false }).finish();
+    this.#store.putState(prefix + name, Buffer.from(bytes).toString('base64'));
+  }
+}

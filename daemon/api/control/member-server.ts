@@ -1,0 +1,50 @@
+// The control API on the RPC port: for managers, and the part that the other replicas of this site may read.
+
+import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import { callerOf } from '../../../proto/control/caller.ts';
+import { requests, type ControlMethod } from '../../../proto/control/requests.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { ControlServiceService } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Access } from '../auth/auth.ts';
+import { createHandlers } from './handlers/index.ts';
+import type { ControlBackend } from './ports.ts';
+import type { RequestScheduler } from './scheduler.ts';
+import { createServe, type Asked } from './serve.ts';
+
+type Handlers = Record<ControlMethod, (call: Asked, callback: unknown) => void>;
+
+export function serveMembers(
+  backend: ControlBackend,
+  scheduler: RequestScheduler,
+  closing: AbortSignal,
+): void {
+  const { replicaCalls, fleet } = backend;
+  const port = replicaCalls ?? fleet?.channels;
+  if (port === undefined) return;
+  const handlersOf = (used: ControlBackend, identify: (call: Asked) => Access) =>
+    createHandlers(used, createServe(used, scheduler, closing, identify)) as unknown as Handlers;
+
+  // Without `replicaCalls`, so that no request is passed on twice.
+  const forReplicas = handlersOf({ ...backend, replicaCalls: undefined }, ({ metadata }) => {
+    const caller = callerOf(metadata);
+    if (!(caller && 'token' in caller && replicaCalls?.admits(caller.token) === true))
+      throw new SyncerError('access.token');
+    return { person: { name: 'replica', via: 'token', role: 'viewer' }, isLive: () => true };
+  });
+  const forManagers =
+    fleet &&
+    handlersOf(backend, (call) =>
+      fleet.managers.accessOf(fleet.channels.rootAt(call.getPeer()), callerOf(call.metadata)),
+    );
+
+  const handlers: UntypedServiceImplementation = {};
+  for (const method of Object.keys(requests) as ControlMethod[]) {
+    const withToken = 'replicas' in requests[method] ? forReplicas : forManagers;
+    if (withToken === undefined) continue;
+    handlers[method] = (call: Asked, callback?: unknown): void => {
+      const hasToken = call.metadata.get('authorization').length > 0;
+      (hasToken ? withToken : (forManagers ?? withToken))[method](call, callback);
+    };
+  }
+  port.serve({ members: (server) => server.addService(ControlServiceService, handlers) });
+}

@@ -1,0 +1,125 @@
+// Lasting gRPC connections between the members of a closed pool, by the name of their site.
+
+import { Channel, connectivityState } from '@grpc/grpc-js';
+import type { Directory } from './directory/directory.ts';
+import { rpcAddressOf } from './directory/tags.ts';
+import { clientOptions } from './transport/grpc-client.ts';
+import { pingOptions, type Services } from './transport/grpc-servers.ts';
+import type { Transport } from './transport/transport.ts';
+import type { Endpoint } from './transport/types.ts';
+import type { ClosedPool } from './trust/closed-pool.ts';
+import type { Roster } from './trust/roster.ts';
+
+export interface SyncerEndpoint extends Endpoint {
+  readonly node: string;
+  readonly isAlive: boolean;
+  /** Missing if it is too old to announce it. */
+  readonly version: string | undefined;
+}
+
+export interface MemberChannel {
+  readonly channel: Channel;
+  /** Aborts when the connection has broken or another path is better. Running calls may still end well. */
+  readonly outdated: AbortSignal;
+  close(): void;
+}
+
+export interface MemberChannels {
+  readonly roster: Pick<Roster, 'has' | 'identities' | 'lineageOf' | 'rootIds' | 'siteOf'>;
+  syncers(): readonly SyncerEndpoint[];
+  /** Resolves once the syncer has proven its site, so a rejection means that nothing was sent. */
+  connect(to: Endpoint): Promise<MemberChannel>;
+  serve(services: Services): void;
+  /** Returns the proven root of who has made a call, given its `getPeer()`; empty if there is none. */
+  rootAt(address: string): string;
+  /** Reports changes of the roster and of the syncers. */
+  onChange(listener: () => void): () => void;
+}
+
+/** Leaves time for a second attempt through a tunnel, within the default timeout of a request. */
+const directTimeoutMs = 3_000;
+const tunnelTimeoutMs = 6_000;
+const largestAnswerBytes = 16 * 1024 * 1024;
+
+export function memberChannels(
+  pool: ClosedPool,
+  directory: Directory,
+  transport: Transport,
+): MemberChannels {
+  return {
+    get roster() {
+      return pool.roster;
+    },
+    syncers: () =>
+      directory.syncers().map((syncer) => ({
+        site: syncer.info.cluster,
+        node: syncer.name,
+        address: rpcAddressOf(syncer, syncer.info),
+        isAlive: syncer.status === 'alive',
+        version: syncer.info.version,
+      })),
+    async connect(to) {
+      if (!pool.roster.isClosed) throw new Error('the pool is not closed yet');
+      const wasDirect = transport.paths.isDirect(to);
+      try {
+        return await open(transport, to);
+      } catch (error) {
+        if (!wasDirect) throw error;
+        transport.paths.directFailed(to);
+        return open(transport, to);
+      }
+    },
+    serve: (services) => transport.serve(services),
+    rootAt(address) {
+      const { site, root = '' } = transport.callerAt(address).identity ?? {};
+      return site === undefined ? '' : root;
+    },
+    onChange(listener) {
+      const stops = [directory.onEvent(listener), directory.onAdmissions(listener)];
+      return () => stops.forEach((stop) => stop());
+    },
+  };
+}
+
+function open(transport: Transport, to: Endpoint): Promise<MemberChannel> {
+  const opened = Promise.withResolvers<MemberChannel>();
+  const closed = Promise.withResolvers<undefined>();
+  transport
+    .channel({ ...to, tls: true }, async ({ address, credentials, tunnel, superseded }) => {
+      const channel = new Channel(address, credentials, {
+        ...clientOptions,
+        // A tunnel closes when its other end is gone.
+        ...(tunnel === undefined ? pingOptions : {}),
+        'grpc.max_receive_message_length': largestAnswerBytes,
+      });
+      try {
+        await untilReady(channel, Date.now() + (tunnel ? tunnelTimeoutMs : directTimeoutMs));
+        const outdated = new AbortController();
+        channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
+        superseded?.addEventListener('abort', () => outdated.abort());
+        opened.resolve({
+          channel,
+          outdated: outdated.signal,
+          close: () => closed.resolve(undefined),
+        });
+        await closed.promise;
+      } finally {
+        channel.close();
+      }
+    })
+    .catch(opened.reject);
+  return opened.promise;
+}
+
+/** Unlike gRPC's `waitForReady`, it rejects at the first failure. */
+async function untilReady(channel: Channel, deadline: number): Promise<void> {
+  for (;;) {
+    const state = channel.getConnectivityState(true);
+    if (state === connectivityState.READY) return;
+    if (state === connectivityState.TRANSIENT_FAILURE) throw new Error('the connection has failed');
+    const timeout = await new Promise<Error | undefined>((resolve) => {
+      channel.watchConnectivityState(state, deadline, resolve);
+    });
+    if (timeout !== undefined) throw timeout;
+  }
+}
