@@ -201,3 +201,8 @@ export function formerDefaults(level: Level): ReadonlyMap<string, unknown> {
       .flatMap((name) => Object.entries((changes[name] as Change).formerDefaults ?? {})),
   );
 }
+
+/** Whether a member's version is older than 0.4.0, and so knows neither renames nor workstations. */
+export function isBefore040({ version }: { readonly version?: string }): boolean {
+  return version === undefined || /^0\.[0-3]\./.test(version);
+}

@@ -185,6 +185,7 @@ export const errorTable = {
   'control.unsupported': { grpc: 'UNIMPLEMENTED', exit: 'unavailable' },
   'control.version': { grpc: 'FAILED_PRECONDITION', exit: 'unavailable' },
   'control.not-listening': { grpc: 'UNAVAILABLE', exit: 'system' },
+  'control.workstation': { grpc: 'FAILED_PRECONDITION', exit: 'usage' },
   'control.no-pool': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'access.role': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'access.no-token': { grpc: 'UNAUTHENTICATED', exit: 'permission' },

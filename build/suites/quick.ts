@@ -18,7 +18,7 @@ export const heavy = [
   'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
   'test/fail-closed/settings.test.ts',
   'test/interface/breaks.test.ts',
-  'test/network/{first-sites,laptop,two-adapters}.test.ts',
+  'test/network/{first-sites,laptop,two-adapters,workstation}.test.ts',
   'test/{package/sbom,pool/away,pool/names,pool/secure,replication/quiet-sites}.test.ts',
   'test/web/{flood,start}.test.ts',
 ];

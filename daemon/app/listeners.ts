@@ -57,7 +57,7 @@ export async function servePrometheus(
     metrics: createMetrics({
       version: identity.version,
       status: () => engine.status(),
-      members: () => pool?.members() ?? [],
+      members: () => pool?.members().filter((one) => one.info?.isWorkstation !== true) ?? [],
       routes: () => backend.sites.routes(),
       calls: () => callFacts(backend),
       conditions: () => gatherConditions(backend),

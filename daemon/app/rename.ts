@@ -5,12 +5,12 @@ import { shellWord } from '../../proto/text/typed-text.ts';
 import { applyEdits } from '../config/live/edit.ts';
 import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
-import type { Syncer } from '../mesh/directory/types.ts';
 import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from './move/record.ts';
 import { siteFlagsOf } from './move/retired-flags.ts';
 import type { StartContext } from './start-context.ts';
+import { isBefore040 } from '../../proto/compatibility.ts';
 
 /** The other sites keep the copies for this long, whatever their absence policy. */
 const restartMs = 120_000;
@@ -60,17 +60,13 @@ function findObstacle({ config }: StartContext, parts: ControlParts, name: strin
   const isMoving = engine.status().moves?.some(({ from, to }) => [from, to].includes(pool.site));
   if (isMoving === true || readMoveRecord(config.dataDir).current !== undefined)
     return { why: 'moving' };
+  // An older site would withdraw what it offers by name, and keep the copies under the old name.
   const older = site.directory
     .syncers()
-    .filter(isOlder)
+    .filter(({ info }) => isBefore040(info))
     .map(({ info }) => info.cluster);
   const sites = roster.siteNames.filter((one) => older.includes(one)).join(', ');
   return sites === '' ? undefined : { why: 'older', sites };
-}
-
-/** Before 0.4.0, a site would withdraw what it offers by name, and keep the copies under the old name. */
-function isOlder({ info: { version } }: Syncer): boolean {
-  return version === undefined || /^0\.[0-3]\./.test(version);
 }
 
 async function updateSettings(

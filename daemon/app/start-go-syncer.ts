@@ -10,6 +10,7 @@ import { readAddress } from '../support/address.ts';
 import { sleep } from '../support/clock.ts';
 import type { StartContext } from './start-context.ts';
 import type { Site, Sync } from './start-site.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** How long a follower waits for its leader to prove that both have the same export. */
 const proofTimeoutMs = 5_000;
@@ -48,6 +49,7 @@ export function createGoAdapter(
     connect: (peer, address, tls) =>
       goClient(address, transport.credentials(readAddress(address).host, tls, peer)),
     isOffered: () =>
+      !isWorkstation(config) &&
       hasChange(config.compatibility, 'go-syncer-exchange') &&
       security.mode !== 'waiting' &&
       security.pool?.roster.isClosed !== true,

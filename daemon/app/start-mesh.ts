@@ -29,6 +29,7 @@ import { configuredName } from './member-settings.ts';
 import type { ExitReason, StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** What has been started before the mesh. */
 export interface LocalParts extends Sync {
@@ -197,7 +198,7 @@ function startLinks(
     gossip,
     directory: site.directory,
     transport,
-    mayRelay: config.peers.relay,
+    mayRelay: config.peers.relay && !isWorkstation(config),
     through: pinnedRelays(config),
     onRoute: (name) => replication.retryNow(name),
     clock,

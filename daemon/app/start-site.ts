@@ -36,6 +36,8 @@ import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-cop
 import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
 import { createGateway } from './start-gateway.ts';
+import { isWorkstation, noRegistry } from '../../proto/status/workstation.ts';
+import { auditOnly } from '../store/audit-only.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 export type Stores = Awaited<ReturnType<typeof openStores>>;
@@ -55,7 +57,7 @@ export async function openSite(context: StartContext) {
       `rules-in-force.json is missing or damaged: the rules of the settings apply, at level ${config.compatibility}`,
     );
   }
-  const goSyncer = takeOverGoSyncer(config);
+  const goSyncer = isWorkstation(config) ? undefined : takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
   const security = await choosePoolSetup(config, configAccess, {
     clock,
@@ -73,7 +75,9 @@ export async function openSite(context: StartContext) {
   });
   rememberName(dataDir, site);
   const { addresses } = config.registry;
-  const registry = keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
+  const registry = isWorkstation(config)
+    ? noRegistry
+    : keptIdentity(dataDir, addresses, registryIdentity(addresses, ownHost(config)));
   const { succeeds = [] } = config.move;
   const { firstName = site, renamedFrom = [] } = security.pool?.roster.identities.get(site) ?? {};
   const isMirror = [site, ...renamedFrom, ...succeeds].some((name) =>
@@ -106,7 +110,7 @@ export async function openSite(context: StartContext) {
     claimStore,
     goSyncer,
     restored,
-    gateway: await createGateway(context, security.pool),
+    gateway: isWorkstation(config) ? undefined : await createGateway(context, security.pool),
   };
 }
 
@@ -150,6 +154,7 @@ async function createCoordinator(
   sqlite: Store,
   modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
+  if (isWorkstation(config)) return createSingleCoordinator(auditOnly(sqlite));
   if (config.mode === 'single') {
     await endWithdrawalAfterGoSyncer(sqlite, goSyncer);
     return awaitingReplicas(createSingleCoordinator(sqlite), {
@@ -206,7 +211,8 @@ export function createSync(
     dialScope,
     capacity: capacityOf(heapLimitBytes(), isMirror),
     objectives: config.objectives,
-    canaryMs: config.canary.everySeconds * 1_000,
+    isWorkstation: (name) => directory.workstations().has(name),
+    canaryMs: isWorkstation(config) ? 0 : config.canary.everySeconds * 1_000,
     gateway,
     callPorts: {
       range: config.calls.ports,

@@ -28,6 +28,7 @@ import { printCalls } from './calls/view.ts';
 import type { Session } from './session.ts';
 import { markOf } from './style.ts';
 import type { Cell, Column } from './table.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** Prints the whole state. */
 export function printState(session: Session, state: State): void {
@@ -74,8 +75,9 @@ export function printFacts(
   session: Session,
   { identity, figures, registry, pool, nowMs }: State,
 ): void {
-  if (figures !== undefined) printFigures(session, figures);
-  if (registry !== undefined) printRegistry(session, registry, nowMs);
+  const isSite = !isWorkstation({ registry });
+  if (isSite && figures !== undefined) printFigures(session, figures);
+  if (isSite && registry !== undefined) printRegistry(session, registry, nowMs);
   if (pool !== undefined) printPool(session, pool);
   const route = ownRouteText(identity);
   if (route === undefined) return;

@@ -6,6 +6,7 @@ import type { RawValue } from './layers.ts';
 import { showValue, sourceName } from './problems.ts';
 import type { ConfigProblem } from './problems.ts';
 import { parseHostPort } from './values.ts';
+import { noRegistry } from '../../proto/status/workstation.ts';
 
 /** Keys that are useless without another one. */
 const needs: readonly (readonly [key: string, other: string])[] = [
@@ -96,8 +97,30 @@ export function combinationProblems(
       expects: { key: 'config.expects.other-site', parameters: { other: 'move.from' } },
     });
   }
-  problems.push(...clusterProblems(values), ...callPortProblems(values));
+  problems.push(
+    ...clusterProblems(values),
+    ...callPortProblems(values),
+    ...workstationProblems(values),
+  );
   return problems;
+}
+
+/** Replicas and moves need a registry. */
+function workstationProblems(values: ReadonlyMap<string, RawValue>): readonly ConfigProblem[] {
+  const kind = values.get('registry.kind');
+  const isCluster = values.get('mode')?.value === 'cluster';
+  if (kind?.value !== noRegistry || !(isCluster || values.has('move.to'))) return [];
+  const [value, source] = [showValue(kind.value), sourceName(kind.source)];
+  return [
+    {
+      code: 'config.wrong-value',
+      parameters: { key: 'registry.kind', value, source, nearest: 'none' },
+      expects: {
+        key: 'config.expects.a-registry',
+        parameters: { why: isCluster ? 'cluster' : 'move' },
+      },
+    },
+  ];
 }
 
 /** The default range is not checked, because a site without calls may have its listeners there. */

@@ -17,6 +17,7 @@ import { checkForKind, checkLogin } from './kind-rules.ts';
 import type { RawValue } from './layers.ts';
 import { type ConfigProblem, type ValueSource } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
+import { noRegistry } from '../../proto/status/workstation.ts';
 
 /** The key of all options. */
 export const optionsKey = 'registry.options';
@@ -54,6 +55,9 @@ export function readDriverOptions(
   choose: (wanted: string) => ChosenDriver = chooseDriver,
 ): DriverOptionsReading {
   const kind = values.get('registry.kind');
+  // A former site keeps its options for later. Without a driver, nothing says which of them are secret.
+  if (kind?.value === noRegistry)
+    return { problems: [], entries: undefined, isSecret: values.has(optionsKey) };
   const chosen = tryChoose(typeof kind?.value === 'string' ? kind.value : 'servicecenter', choose);
   if (!chosen.ok) return { problems: [chosen.problem], entries: undefined };
   const given = values.get(optionsKey);

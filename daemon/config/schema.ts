@@ -33,6 +33,7 @@ import {
   triedNetwork,
   webhookUrl,
 } from './values.ts';
+import { noRegistry } from '../../proto/status/workstation.ts';
 
 /** What a key has in addition to its schema. */
 export interface KeyFacts {
@@ -90,7 +91,7 @@ export const configSchema = z.strictObject({
   registry: z.strictObject({
     kind: text
       .prefault('servicecenter')
-      .register(keyFacts, { argument: 'name|path|package', choices: driverNames }),
+      .register(keyFacts, { argument: 'name|path|package', choices: [...driverNames, noRegistry] }),
     addresses: z
       .array(baseUrl)
       .min(1)

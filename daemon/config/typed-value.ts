@@ -16,6 +16,7 @@ import type { ConfigKey } from './keys.ts';
 import type { Layer, RawValue } from './layers.ts';
 import { showValue, sourceName, type Message, type ValueSource } from './problems.ts';
 import { isSealed, opened, type Sealing } from './sealing.ts';
+import { noRegistry } from '../../proto/status/workstation.ts';
 
 export interface Reading {
   /** Variables that a path may begin with. */
@@ -37,6 +38,7 @@ export function correctValue(key: ConfigKey, raw: RawValue, reading: Reading): u
   if (key.path === 'registry.kind') {
     const name = builtIn(raw.value);
     if (name !== undefined) return name;
+    if (withoutQuotes(String(raw.value)).toLowerCase() === noRegistry) return noRegistry;
   }
   if (key.secret) {
     const meant = key.kind === 'list' ? asMeant(key.schema, raw.value, silent) : secretOf(raw);

@@ -9,7 +9,7 @@ import {
   type QueryResponse,
 } from '../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Directory } from './directory/directory.ts';
-import { rpcAddressOf } from './directory/tags.ts';
+import { announcesWorkstation, rpcAddressOf } from './directory/tags.ts';
 import type { GossipPool } from './gossip/pool.ts';
 import type { Links } from './links/links.ts';
 import type { Transport } from './transport/transport.ts';
@@ -65,6 +65,7 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
     return directory.syncers().flatMap((syncer) => {
       const { name: node, info } = syncer;
       if (syncer.status !== 'alive' || info.cluster === directory.site) return [];
+      if (announcesWorkstation(syncer)) return [];
       const to = { site: info.cluster, address: rpcAddressOf(syncer, info), tls: true };
       const isGossiped = heard.has(node);
       return isGossiped && transport.paths.isDirect(to) ? [] : { node, to, isGossiped };
@@ -92,9 +93,9 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
     /** `filterTags` selects no member outside gossip. */
     async query(name, payload, wishes) {
       const { filterNodes, filterTags, timeoutMs = defaultTimeoutMs } = wishes;
-      const called = apart().filter(
-        ({ node }) => filterTags === undefined && filterNodes?.includes(node) !== false,
-      );
+      const isSelected = (node: string): boolean =>
+        filterTags === undefined && filterNodes?.includes(node) !== false;
+      const called = apart().filter(({ node }) => isSelected(node));
       const request = { name, payload: Buffer.from(payload) };
       const calls = called.map(async ({ node: from, to }) => ({
         from,
@@ -113,10 +114,18 @@ export function createMemberCalls(options: MemberCallsOptions): MemberCalls {
           ? []
           : { from, payload: answer },
       );
+      const workstations = gossip
+        .members()
+        .filter(
+          (one) => one.status === 'alive' && announcesWorkstation(one) && isSelected(one.name),
+        );
       return {
         acks: [...new Set([...gossiped.acks, ...acks])],
         responses: [...gossiped.responses, ...responses],
-        asked: gossiped.asked + called.filter(({ isGossiped }) => !isGossiped).length,
+        asked:
+          gossiped.asked -
+          workstations.length +
+          called.filter(({ isGossiped }) => !isGossiped).length,
       };
     },
   };

@@ -35,6 +35,7 @@ import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { PoolSetup } from './security-mode.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** The members of the pool, and everything that changes them (docs/concepts/security.md). */
 export interface PoolAdmin {
@@ -119,12 +120,16 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     );
     return [...waiting().map(({ name }) => name), ...away.map(({ site }) => site)];
   };
+  /** Nobody waits for one: it asks for the news when it is back. */
+  const isAbsentWorkstation = (name: string): boolean =>
+    directory.workstations().has(name) &&
+    !others().some(({ status, info }) => status === 'alive' && info?.cluster === name);
   const acquaintances = (): readonly Endpoint[] => {
     const seen = [...neighbours(), ...(pool?.neighbours ?? [])];
     // Sites behind different routers may have the same address.
     const peers = new Map(seen.map(({ site, rpc }) => [`${site} ${rpc}`, { site, address: rpc }]));
     for (const { site, rpc } of own()) peers.delete(`${site} ${rpc}`);
-    return [...peers.values()];
+    return [...peers.values()].filter(({ site }) => !isAbsentWorkstation(site));
   };
   /** Founded just now: the daemon is about to restart with it. */
   let begun: ClosedPool | undefined;
@@ -213,7 +218,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
   const view = (): Pool => ({
     standing: pool === undefined ? place.mode : pool.roster.isClosed ? 'closed' : 'closing',
-    sites: [...(pool?.roster.siteNames ?? [])],
+    sites: pool?.roster.siteNames.filter((name) => !directory.workstations().has(name)) ?? [],
+    ...(directory.workstations().size > 0 && {
+      workstations: { names: [...directory.workstations()] },
+    }),
     waiting: pool === undefined || pool.roster.isClosed ? [] : waitingNames(),
     expelledBy: pool?.expulsion?.by ?? '',
     expelled: pool?.roster.expelledSites.filter((name) => !pool.roster.isFormerName(name)) ?? [],
@@ -271,7 +279,13 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       const isReplica = config.mode === 'cluster' || asReplica !== undefined;
       const { site, sites } = await joinPool(
         code,
-        { ...self, site: parts.nameToJoinWith?.() ?? self.site, ...asReplica, isReplica },
+        {
+          ...self,
+          site: parts.nameToJoinWith?.() ?? self.site,
+          ...asReplica,
+          isReplica,
+          isWorkstation: isWorkstation(config),
+        },
         clock.nowMs(),
       );
       pool?.end();

@@ -27,6 +27,7 @@ import type { TlsFiles } from './transport/certificates.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /**
  * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
@@ -124,6 +125,12 @@ async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<
       compareTokens(pool, tokens, { address, timeoutMs: catchUpTimeoutMs }, logger),
     ),
   ]);
+  pool.declare(isWorkstation(config));
+  // After a restore, a declaration that is newer than the backup may come later. Correcting only one keeps two clones
+  // from contradicting each other for ever.
+  const stopCorrecting = pool.onChange(() => {
+    if (pool.declare(isWorkstation(config))) stopCorrecting();
+  });
   const ring = firstRing(pool, config.gossip.keys.length > 0);
   return {
     mode: 'closed',

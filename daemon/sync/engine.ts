@@ -64,8 +64,17 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
   if (parts.grants !== undefined) changes.on(parts.grants.update);
   let sample = { changes: -1, value: '' };
 
+  const queries = createQueries(parts);
   return {
-    ...createQueries(parts),
+    ...queries,
+    status() {
+      const status = queries.status();
+      // A site that has become a workstation counts as absent for as long as it has copies here.
+      const peers = status.peers.filter(
+        ({ cluster, copies }) => copies > 0 || options.isWorkstation?.(cluster) !== true,
+      );
+      return { ...status, peers };
+    },
     ...commands,
     ...createLifecycle(parts, options.coordinator, hooks),
     onChange: changes.on,

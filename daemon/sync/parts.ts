@@ -73,6 +73,7 @@ export interface SyncEngineOptions extends ProbeOptions {
   readonly objectives?: Readonly<Record<string, Objective>>;
   /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
   readonly canaryMs?: number;
+  readonly isWorkstation?: (name: string) => boolean;
   /** How many records there is memory for (peers/capacity.ts). Default: any number. */
   readonly capacity?: number;
   /** Missing where calls through the pool are impossible: without a closed pool with links. */

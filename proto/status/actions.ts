@@ -29,6 +29,7 @@ const ofRemedy: Readonly<Record<string, readonly Button[]>> = {
   'health.route-remedy.open': ['sites'],
   'health.route-remedy.hub-left': ['sites', 'retire'],
   'health.route-remedy.outside': ['sites', 'retire'],
+  'health.route-remedy.workstation': ['retire'],
   'health.route-remedy.no-relay': [],
 } satisfies Record<RouteRemedy, readonly Button[]>;
 

@@ -61,6 +61,7 @@ type Area =
   | 'calls'
   | 'join'
   | 'pool'
+  | 'workstation'
   | 'replicas'
   | 'sync'
   | 'copies'

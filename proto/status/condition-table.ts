@@ -167,6 +167,15 @@ export const conditionTable = {
     'pool-garbage':        ['info',    'all', _,          _,         _,       _,     []],
   }),
 
+  // This member has no registry.
+  ...area('workstation', { notice: 'peers', step: 'pool' }, {
+    //                          severity   view   effect      siteState incident clause actions
+    'workstation-cut-off':     ['warning', 'all', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'cut_off' }],
+    'workstation-connecting':  ['info',    'all', _,          _,        _,       'own', [], { listing: 'usual' }],
+    'workstation-connected':   ['info',    'all', _,          _,        _,       'own', [_, 'sites'], { listing: 'usual' }],
+    'workstation-older-sites': ['info',    'all', _,          _,        _,       _,     []],
+  }),
+
   // The syncers of this site.
   ...area('replicas', {}, {
     //                   severity   view      effect      siteState incident clause actions

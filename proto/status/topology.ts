@@ -3,6 +3,7 @@
 
 import type { State, Topology, TopologyCluster } from '../gen/syncer/control/v1/control.ts';
 import { having } from './conditions.ts';
+import { isWorkstation } from './workstation.ts';
 
 /** Returns the topology. Figures that only other sites know are absent. */
 export function deriveTopology(state: State): Topology {
@@ -24,9 +25,13 @@ export function deriveTopology(state: State): Topology {
   };
 
   const refused = refusedSites(state);
-  const ours = siteOf(own);
-  ours.services = state.figures?.exportedServices;
-  ours.instances = state.figures?.exportedInstances;
+  if (isWorkstation(state)) {
+    for (const name of state.pool?.sites ?? []) siteOf(name);
+  } else {
+    const ours = siteOf(own);
+    ours.services = state.figures?.exportedServices;
+    ours.instances = state.figures?.exportedInstances;
+  }
   for (const peer of state.peers?.peers ?? []) {
     const site = siteOf(peer.cluster);
     // Until a peer has been heard, its counts are 0 only because nothing is known.
@@ -38,7 +43,7 @@ export function deriveTopology(state: State): Topology {
     site.instances = peer.instances;
   }
   for (const member of state.members?.members ?? []) {
-    if (member.cluster === '') continue;
+    if (member.cluster === '' || member.workstation === true) continue;
     siteOf(member.cluster).replicas.push({
       node: member.name,
       status: member.status,

@@ -8,6 +8,7 @@ import type { SiteTone } from './site-kinds.ts';
 import { textArgument, textOf } from './health.ts';
 import { outageWords } from './outages.ts';
 import { hasProblem, isCounted, siteStates, worstFirst, type SiteState } from './site-state.ts';
+import { isWorkstation } from './workstation.ts';
 
 export interface StatusVerdict {
   readonly tone: SiteTone;
@@ -36,6 +37,7 @@ export function judgeStatus(state: State, sites = siteStates(state)): StatusVerd
 /** First what stops this site, then what waits for a person, then what mends itself. */
 function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
   const conditions = state.summary?.conditions ?? [];
+  if (isWorkstation(state)) return workstationVerdict(conditions);
   const find = (code: string) => conditions.find((one) => one.code === code);
   if (state.summary === undefined || state.summary.overall === 'starting') {
     const detail = [textOf('health.verdict.starting-detail')];
@@ -64,6 +66,15 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
     return about(halt, 'paused', textOf(`health.verdict.${word}`, directionOf(halt)));
   }
   return sitesVerdict(sites.filter(isCounted), conditions);
+}
+
+/** It is never green, which would seem to be about the sites. */
+function workstationVerdict(conditions: readonly Condition[]): StatusVerdict {
+  const fault = conditions.find(({ severity }) => severity !== 'info');
+  if (fault !== undefined)
+    return about(fault, fault.severity === 'error' ? 'bad' : 'warn', faultHeadline(fault));
+  const detail = conditions.filter(having('listing', 'usual')).flatMap(({ text }) => text ?? []);
+  return { tone: 'off', headline: textOf('health.sentence.workstation'), detail };
 }
 
 /** What a pause stops. */

@@ -15,6 +15,7 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { decodeAnswer, encodeLookup, exportedRecords, hitsOf, lookupQuery } from './lookup.ts';
 import type { ControlBackend } from './ports.ts';
+import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 const defaultLimit = 100;
 /** The most records of one site. */
@@ -32,7 +33,7 @@ export async function runQuery(
     throw wrongArgument('service', "''", 'a service name');
   }
   const limit = Math.min(request.limit === 0 ? defaultLimit : request.limit, largestLimit);
-  const members = backend.pool.members();
+  const members = backend.pool.members().filter((one) => one.info?.isWorkstation !== true);
   const outcome = await backend.pool.query(
     lookupQuery,
     encodeLookup(request.service, request.instance),
@@ -82,9 +83,9 @@ export async function runQuery(
 function missingSites({ sites, poolAdmin }: ControlBackend): readonly string[] {
   const { standing, sites: admitted } = poolAdmin.view();
   if (standing !== 'closed') return [];
-  const missing = sites
-    .status()
-    .peers.filter((peer) => peer.link !== 'connected' && isPresent(peer));
+  const status = sites.status();
+  if (isWorkstation(status)) return admitted;
+  const missing = status.peers.filter((peer) => peer.link !== 'connected' && isPresent(peer));
   return missing.map(({ cluster }) => cluster).filter((site) => admitted.includes(site));
 }
 

@@ -367,15 +367,17 @@ export function listMembers(backend: ControlBackend): Member[] {
 }
 
 function viewMember(member: PoolMember, self: boolean): Member {
+  const workstation = member.info?.isWorkstation === true;
   return {
     name: member.name,
     address: member.address,
     port: member.port,
-    status: member.status,
+    status: workstation && member.status === 'failed' ? 'left' : member.status,
     tags: { ...member.tags },
     cluster: member.info?.cluster ?? '',
     roundTripMs: self ? undefined : member.roundTripMs,
     sinceMs: member.sinceMs,
     self,
+    ...(workstation && { workstation }),
   };
 }

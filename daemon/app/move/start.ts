@@ -141,7 +141,12 @@ function chooseName({ parts }: MoveRun, wanted: string, sites: readonly string[]
   const own = parts.site.cluster;
   const { retired = [] } = parts.engine.status();
   const active = sites.filter((name) => !retired.includes(name));
-  const taken = new Set([own, ...active, ...parts.poolAdmin.view().sites]);
+  const taken = new Set([
+    own,
+    ...active,
+    ...parts.poolAdmin.view().sites,
+    ...parts.site.directory.workstations(),
+  ]);
   if (taken.has(wanted)) throw new SyncerError('move.name-taken', { site: wanted });
   // A Go syncer removes the copies of one such site whenever it reads the other.
   const hasGoSyncers = parts.membership.view.peers.some(({ replicates }) => !replicates);

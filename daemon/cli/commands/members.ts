@@ -40,7 +40,11 @@ export const membersCommand: CommandSpec = {
         title: t('cli.column.member'),
         cell: ({ name, self }) => (self ? t('cli.say.own', { name }) : name),
       },
-      { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
+      {
+        title: t('cli.column.cluster'),
+        cell: ({ cluster: name, workstation }) =>
+          workstation === true ? t('cli.say.workstation', { name }) : name || '–',
+      },
       { title: t('cli.column.address'), cell: ({ address, port }) => hostPort(address, port) },
       { title: t('cli.column.state'), cell: ({ status }) => stateCell(session, status) },
       {

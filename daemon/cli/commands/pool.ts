@@ -3,7 +3,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { renderUnicodeCompact } from 'uqr';
 import type { ControlClient } from '../../../proto/control/client.ts';
-import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { RuleLoss, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { shellWord, wordsOf } from '../../../proto/text/typed-text.ts';
 import { formatDuration } from '../../../proto/status/health.ts';
@@ -18,6 +18,8 @@ import { printLosses } from '../losses.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 import { joinedAsReplica } from '../cluster/guide.ts';
+import { connectedNames, isWorkstation } from '../../../proto/status/workstation.ts';
+import { printCondition } from '../status-view.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
@@ -75,6 +77,7 @@ export const joinCommand: CommandSpec = {
     const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
     if (dryRun === true) return preview(session, code);
     const client = await session.connect();
+    const joinsAsWorkstation = isWorkstation(await client.call('getState', {}));
     const { site, sites, replica, newAddress } = await client
       .call('joinPool', { code, leavePool: leavePool === true })
       .catch((error: unknown) => {
@@ -83,17 +86,33 @@ export const joinCommand: CommandSpec = {
     if (replica === true) return joinedAsReplica(session, client, { site, sites });
     const done =
       newAddress === undefined
-        ? t('cli.say.joined', { site, sites: sites.join(', ') })
+        ? t(joinsAsWorkstation ? 'cli.say.joined-workstation' : 'cli.say.joined', {
+            site,
+            sites: sites.join(', '),
+          })
         : t('cli.say.join-new-address', { site, address: newAddress });
     if (!session.json) session.line(done);
     const back = newAddress === undefined ? await afterRestart(session, client) : client;
-    const connected = back === undefined ? [] : await connectedSites(session, back);
+    const state = back && (await stateOnceConnected(session, back));
+    const connected = state === undefined ? [] : connectedNames(state);
+    const older = state?.summary?.conditions.find(({ code }) => code === 'workstation-older-sites');
     back?.close();
     const isConnected = connected.length > 0;
-    if (session.json) session.printJson({ site, sites, connected, newAddress });
+    if (session.json)
+      session.printJson({
+        site,
+        sites,
+        connected,
+        newAddress,
+        warning: older?.text && session.renderText(older.text),
+      });
     else if (isConnected)
       session.line(t('cli.say.join-connected', { sites: connected.join(', ') }));
     else session.paragraph(t('cli.say.join-waits'));
+    if (joinsAsWorkstation && state !== undefined && !session.json) {
+      if (older !== undefined) printCondition(session, older, state.nowMs);
+      session.line(t('cli.say.join-grant', { name: shellWord(state.identity?.cluster ?? '') }));
+    }
     return isConnected ? exitCodes.ok : exitCodes.unavailable;
   },
 };
@@ -111,14 +130,12 @@ async function preview(session: Session, code: string): Promise<number> {
   return exitCodes.ok;
 }
 
-async function connectedSites(session: Session, client: ControlClient): Promise<readonly string[]> {
-  const { io } = session;
+async function stateOnceConnected({ io }: Session, client: ControlClient): Promise<State> {
   const untilMs = io.clock.monotonicMs() + connectedWithinMs;
   for (;;) {
-    const { peers } = await client.call('getState', {});
-    const connected = (peers?.peers ?? []).filter(({ link }) => link === 'connected');
+    const state = await client.call('getState', {});
     const isOver = io.clock.monotonicMs() > untilMs || io.interrupt.aborted;
-    if (connected.length > 0 || isOver) return connected.map(({ cluster }) => cluster);
+    if (connectedNames(state).length > 0 || isOver) return state;
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
 }
@@ -197,7 +214,7 @@ async function previewExpulsion(session: Session, site: string, removes: boolean
   const { pool, identity } = await client.call('getState', {});
   if (pool?.standing !== 'closed') throw new SyncerError('pool.not-closed');
   if (site === identity?.cluster) throw new SyncerError('pool.expel-itself', { site });
-  if (!pool.sites.includes(site)) {
+  if (![...pool.sites, ...(pool.workstations?.names ?? [])].includes(site)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
   }
   const losses = removes ? await countCopies(client, site) : [];

@@ -69,8 +69,8 @@ export class AddressBook {
       admission.state === 'admitted' || listAddresses(syncers, weDialOut).length > 0 ? name : [],
     );
     // After a restart, gossip lists only those that answer, and the engine only those with copies.
-    const inPool = (listed.length > 0 ? listed : [...this.#stored.keys()]).filter((name) =>
-      directory.admits(name),
+    const inPool = (listed.length > 0 ? listed : [...this.#stored.keys()]).filter(
+      (name) => directory.admits(name) && !directory.workstations().has(name),
     );
     const isClosed = (name: string): boolean =>
       name === directory.site ||

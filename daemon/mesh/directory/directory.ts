@@ -15,7 +15,7 @@ import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
 import { Successors } from './successors.ts';
-import { belongsToSite, readTags } from './tags.ts';
+import { announcesWorkstation, belongsToSite, readTags } from './tags.ts';
 import type {
   Admission,
   ImportPath,
@@ -69,6 +69,8 @@ export class Directory {
   #links: RoutingStatus | undefined;
   /** Asked for every endpoint that might be probed, so it is kept until a member changes. */
   #hosts: ReadonlyMap<string, readonly string[]> | undefined;
+  /** Kept until a member or the roster changes. */
+  #workstations: ReadonlySet<string> | undefined;
 
   constructor(options: DirectoryOptions) {
     const { site, node, closedPool, clock } = options;
@@ -81,6 +83,7 @@ export class Directory {
     closedPool?.onChange(({ added }) => {
       for (const one of added)
         if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
+      this.#workstations = undefined;
       this.#admissionChanges.emit();
     });
   }
@@ -98,7 +101,27 @@ export class Directory {
     return this.members().filter((member): member is Syncer => member.info !== undefined);
   }
 
-  /** Returns every other site of which anything is known. */
+  /** Returns the names of the members without a registry, also our own. */
+  workstations(): ReadonlySet<string> {
+    return (this.#workstations ??= this.#findWorkstations());
+  }
+
+  #findWorkstations(): ReadonlySet<string> {
+    const { roster } = this.#options.closedPool ?? {};
+    const syncers = this.syncers();
+    const announced = roster?.isClosed === true ? [] : syncers.filter(announcesWorkstation);
+    const names = new Set([
+      ...(roster?.workstations ?? []),
+      ...announced.map(({ info }) => info.cluster),
+    ]);
+    // An older version that runs with a registry again cannot tell the roster.
+    for (const one of syncers) {
+      if (one.status === 'alive' && !announcesWorkstation(one)) names.delete(one.info.cluster);
+    }
+    return names;
+  }
+
+  /** Returns every other site of which anything is known, and no workstation. */
   sites(): ReadonlyMap<string, SiteEntry> {
     const bySite = Map.groupBy(this.syncers(), ({ info }) => info.cluster);
     const routeTo = routesFrom(this.site, this.#links);
@@ -106,7 +129,7 @@ export class Directory {
     const state = this.#options.closedPool?.roster.isClosed === true ? 'refused' : 'open';
     const sources = [bySite, this.#imports, this.#links?.sites, admissions];
     const names = new Set(sources.flatMap((source) => [...(source?.keys() ?? [])]));
-    names.delete(this.site);
+    for (const name of [this.site, ...this.workstations()]) names.delete(name);
     const entryOf = (name: string, syncers = bySite.get(name) ?? []): SiteEntry => ({
       name,
       admission: admissions.get(name) ?? { state, sinceMs: this.#startedMs },
@@ -164,11 +187,13 @@ export class Directory {
     return belongsToSite(member, signed.site) && signed.tags[runIdTag] === member.tags[runIdTag];
   }
 
-  /** The other sites that ought to be heard: those of a closed pool, unless it has expelled us. */
+  /** The other sites that ought to be heard: those of a closed pool, unless it has expelled us or we import nothing. */
   get expected(): readonly string[] {
     const { roster, site, expulsion } = this.#options.closedPool ?? {};
     if (roster?.isClosed !== true || expulsion !== undefined) return [];
-    return roster.siteNames.filter((name) => name !== site);
+    const workstations = this.workstations();
+    if (workstations.has(this.site)) return [];
+    return roster.siteNames.filter((name) => name !== site && !workstations.has(name));
   }
 
   /** Returns what the names in a setting stand for now: the site or its successors, whichever is alive, or else all. */
@@ -208,6 +233,7 @@ export class Directory {
   follow(gossip: Pick<GossipPool, 'members' | 'onEvent'>): void {
     this.#gossiped = () => gossip.members();
     this.#hosts = undefined;
+    this.#workstations = undefined;
     for (const member of this.members()) this.#announced.set(member.name, member);
     gossip.onEvent((event) => this.#receive(event));
   }
@@ -285,6 +311,7 @@ export class Directory {
     else this.#announced.set(name, now);
     if (event === undefined) return;
     this.#hosts = undefined;
+    this.#workstations = undefined;
     this.#events.emit(event);
     if (now !== undefined)
       this.#noteSite(before && readTags(before)?.cluster, readTags(now)?.cluster);

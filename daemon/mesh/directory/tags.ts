@@ -4,6 +4,7 @@
 import { longestAbsenceMs } from '../../model/records.ts';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
+import { noRegistry } from '../../../proto/status/workstation.ts';
 
 const keys = {
   cluster: 'syncer-cluster-name',
@@ -63,6 +64,8 @@ export interface SyncerTags {
   readonly hasLinks?: boolean;
   /** Set if other sites cannot dial it. */
   readonly dialsOut?: boolean;
+  /** Set if `registry` is `none`. */
+  readonly isWorkstation?: boolean;
   /** Set by `syncer leave --for`. */
   readonly awayForMs?: number;
   /** Random for each start. Only gossip reads it. */
@@ -113,6 +116,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...claimOf(tags[keys.claim] ?? ''),
     ...(rpcAddress === undefined ? {} : { rpcAddress }),
     ...(awayForMs > 0 ? { awayForMs } : {}),
+    ...(announcesWorkstation(member) ? { isWorkstation: true } : {}),
     ...(keys.links in tags ? { hasLinks: true } : {}),
     ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
@@ -121,6 +125,10 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
 /** Returns whether a member has this site name, without the cost of reading all its tags. */
 export function belongsToSite({ tags }: Pick<PoolMember, 'tags'>, site: string): boolean {
   return tags[keys.cluster] === site;
+}
+
+export function announcesWorkstation({ tags }: Pick<PoolMember, 'tags'>): boolean {
+  return tags[keys.registry] === noRegistry;
 }
 
 export function withDialsOut(tags: PoolMember['tags']): PoolMember['tags'] {

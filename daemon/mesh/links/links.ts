@@ -9,7 +9,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Directory } from '../directory/directory.ts';
-import { readTags, rpcAddressOf, withAbsence } from '../directory/tags.ts';
+import { announcesWorkstation, readTags, rpcAddressOf, withAbsence } from '../directory/tags.ts';
 import type { RoutingStatus } from '../directory/types.ts';
 import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
 import { withHandshakeTimeout } from '../transport/tls-client.ts';
@@ -237,7 +237,11 @@ export class Links {
     const { self, links, routes } = this.#network;
     if (this.#isStopped) return;
     const foreign = links.filter(({ peer }) => peer.site !== self.site);
-    const isReachable = foreign.some((link) => link.direction === 'in' || link.isReachable);
+    // A laptop in the network of an edge can dial it, although no site can.
+    const ofSites = foreign.filter(({ peer }) => !announcesWorkstation(peer));
+    const isReachable = (ofSites.length > 0 ? ofSites : foreign).some(
+      (link) => link.direction === 'in' || link.isReachable,
+    );
     const dialsOut = foreign.length === 0 ? self.dialsOut : !isReachable;
     const described = this.#describe({ ...self, dialsOut });
     if (!isDeepStrictEqual(described, self)) routes.self = signMember(described, closedPool);
@@ -290,8 +294,10 @@ export class Links {
           status === 'alive' && info.hasLinks === true && info.dialsOut !== true,
       )
       .map((syncer) => ({ site: syncer.info.cluster, address: rpcAddressOf(syncer, syncer.info) }));
+    const { siteNames, workstations } = roster;
     return chooseTargets(this.#network, {
-      sites: roster.siteNames,
+      // Workstations relay nothing, so they are dialled last.
+      sites: [...siteNames.filter((site) => !workstations.includes(site)), ...workstations],
       pinned: this.#pinned,
       stored: neighbours.map(({ site, rpc: address }) => ({ site, address })),
       alive: [...alive, ...this.#introduced()],

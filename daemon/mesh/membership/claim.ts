@@ -7,7 +7,13 @@ import { hashesIn, compareSamples } from '../../model/registry-sample.ts';
 import { hostPort } from '../../support/address.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { belongsToSite, readTags, type ClaimTag, type SyncerTags } from '../directory/tags.ts';
+import {
+  announcesWorkstation,
+  belongsToSite,
+  readTags,
+  type ClaimTag,
+  type SyncerTags,
+} from '../directory/tags.ts';
 
 /** What the data directory remembers (claim-file.ts). Writes may throw. */
 export interface ClaimStore {
@@ -205,7 +211,7 @@ export class Claim {
       const tags = readTags(member);
       const isOurSite = tags?.cluster === own.cluster && tags.api > 0 && isAlive(member);
       const isRival = isOurSite && outranks(tags.claim, this.tag) && hasKey(member) !== false;
-      return isRival ? [{ member, tags }] : [];
+      return isRival && !announcesWorkstation(member) ? [{ member, tags }] : [];
     });
   }
 

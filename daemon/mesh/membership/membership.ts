@@ -3,7 +3,12 @@
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Directory } from '../directory/directory.ts';
 import type { MemberEvent } from '../directory/members.ts';
-import { withAbsence, writeTags, type SyncerTags } from '../directory/tags.ts';
+import {
+  announcesWorkstation,
+  withAbsence,
+  writeTags,
+  type SyncerTags,
+} from '../directory/tags.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -113,7 +118,13 @@ export function createMembership(options: MembershipOptions): Membership {
     // A member is neither used nor reported while its key is being checked.
     const misnamed = unproven.filter((one) => keyProofs.hasKey(one) === false);
     const judged = members.filter((one) => !unproven.includes(one) || misnamed.includes(one));
-    view = viewPool(judged, self, pins, comparer, misnamed);
+    view = viewPool(
+      judged.filter((one) => !announcesWorkstation(one)),
+      self,
+      pins,
+      comparer,
+      misnamed,
+    );
     const present = new Set<string>();
     const siteOf = new Map(members.map((member) => [member.name, member.info?.cluster]));
     const sites = new Set(siteOf.values());

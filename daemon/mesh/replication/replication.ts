@@ -35,13 +35,14 @@ import { limitedEnd, Mirror } from './mirror.ts';
 import type { Followed } from './mirror.ts';
 import type { OpenedSession } from './stream-binding.ts';
 import type { VersionRange } from './versions.ts';
+import { noRegistry } from '../../../proto/status/workstation.ts';
 
 export interface ReplicationOptions {
   readonly cluster: string;
   readonly node: string;
   /** Identity of the registry that our site serves. Empty if not given. */
   readonly registry?: string;
-  /** The kind of that registry, which peers display. Empty if not given. */
+  /** The kind of that registry, which peers display. Empty if not given. With `none`, no stream is opened or accepted. */
   readonly registryKind?: string;
   readonly source: ExportSource;
   /** False while another syncer may own our site name. Default: true. */
@@ -118,12 +119,15 @@ export interface Replication {
 /** How many streams the server may have open, including those without a Hello. */
 const openStreams = 512;
 const tooMany = `${openStreams} syncers follow this one, which is the most: use relays (peers.through)`;
+/** Only versions before 0.4.0 ask, and show this in their warning. */
+const exportsNothing = 'is a workstation and exports nothing: upgrade this site to 0.4.0';
 const defaultPushAfterMs = 10_000;
 
 /** Creates replication without starting it. */
 export function createReplication(options: ReplicationOptions): Replication {
   const { cluster, node, registry = '', registryKind = '', source, clock, logger } = options;
   const limits: ReplicationLimits = { ...defaultLimits, ...options.limits };
+  const isWorkstation = registryKind === noRegistry;
   const changes = new Emitter();
   const onChange = changes.emit;
   const versions = options.versions === undefined ? {} : { versions: options.versions };
@@ -271,10 +275,13 @@ export function createReplication(options: ReplicationOptions): Replication {
         consumerNames: options.consumerNames,
         lookupHeaders: () => probeHeaders(cluster, clock.nowMs()),
         gossipAddress: options.gossipAddress,
-        onSubscribe: (caller, port) =>
-          exports.openStreams < openStreams
+        onSubscribe: (caller, port) => {
+          if (isWorkstation)
+            return { code: 'wrong-cluster', reason: `'${cluster}' ${exportsNothing}` };
+          return exports.openStreams < openStreams
             ? exports.open('pull', caller, port)
-            : { code: 'duplicate', reason: tooMany },
+            : { code: 'duplicate', reason: tooMany };
+        },
         onPush: (caller, port) => {
           const session = new PushAcceptor({
             clock,
@@ -298,6 +305,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     },
 
     connect(peer) {
+      if (isWorkstation) return;
       const known = peers.get(peer.cluster);
       if (known === undefined) {
         add(peer);

@@ -263,6 +263,19 @@ export class ClosedPool {
     this.#sign(admission(this.#key, { site, node, root: key.root, consent, succession, atMs }));
   }
 
+  /** States whether this member is a workstation, unless that is known already. Returns whether it was news. */
+  declare(isWorkstation: boolean): boolean {
+    const admitted = this.roster.admissionOf(this.root);
+    if (admitted === undefined || this.roster.siteOf(this.root) === undefined) return false;
+    const { site, node, consent } = admitted;
+    if (this.roster.workstations.includes(site) === isWorkstation) return false;
+    const atMs = Math.max(this.#clock.nowMs(), this.roster.lastDeclaredMs(site) + 1);
+    this.#sign(
+      admission(this.#key, { site, node, root: this.#key.root, consent, isWorkstation, atMs }),
+    );
+    return true;
+  }
+
   /** Stores the membership under another name, for the next start. Throws `store.unwritable`, and then changes nothing. */
   rename(dataDir: string, site: string): void {
     completeRename(dataDir, this.site);

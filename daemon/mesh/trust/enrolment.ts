@@ -78,5 +78,6 @@ export function enterPool(
     neighbours: [...neighbours],
   };
   beginPool(dataDir, content, key);
-  return roster.siteNames;
+  const { siteNames, workstations } = roster;
+  return siteNames.filter((name) => !workstations.includes(name));
 }

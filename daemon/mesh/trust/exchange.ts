@@ -46,7 +46,11 @@ export const catchUpTimeoutMs = 5_000;
  * be restored from a backup. Ends when two sites have answered, because one of them may be the expelled site.
  */
 export async function catchUp(pool: ClosedPool, logger: Logger): Promise<void> {
-  const members = pool.neighbours.filter(({ site }) => pool.roster.has(site));
+  // A workstation is often off, and would delay every start.
+  const { workstations } = pool.roster;
+  const members = pool.neighbours.filter(
+    ({ site }) => pool.roster.has(site) && !workstations.includes(site),
+  );
   // The only other member would not report its own expulsion, but it knows whether the pool has been closed since.
   if (members.length < (pool.roster.isClosed ? 2 : 1)) return;
   const answers: PoolState[] = [];

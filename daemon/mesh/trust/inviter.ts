@@ -136,6 +136,7 @@ export class Inviter {
       atMs: nowMs,
       consent: request.consent,
       invitation: invitation.hash,
+      ...(request.workstation === true && !replica && { isWorkstation: true }),
     });
     if (this.#roster.siteOf(root.id) === undefined) {
       if (site === this.#site && !replica) throw new SyncerError('invite.own-name', { site });

@@ -32,7 +32,11 @@ export type AdoptSettings = (settings: SiteSettings, inviterHost: string) => Pro
 /** Joins, and stores the membership. Returns the inviting site, and all sites. Throws `invite.…` or `store.unwritable`. */
 export async function joinPool(
   typed: string,
-  place: EnrolmentTarget & { readonly isReplica: boolean; readonly adopt?: AdoptSettings },
+  place: EnrolmentTarget & {
+    readonly isReplica: boolean;
+    readonly isWorkstation?: boolean;
+    readonly adopt?: AdoptSettings;
+  },
   nowMs: number,
 ): Promise<{ readonly site: string; readonly sites: readonly string[] }> {
   const invitation = readCode(typed);
@@ -45,6 +49,7 @@ export async function joinPool(
     node,
     root: key.root,
     replica,
+    workstation: place.isWorkstation,
     consent: key.sign(consentText(site)),
     nowMs,
     takesSettings: place.adopt !== undefined,

@@ -4,6 +4,7 @@ import { renameStatements } from './rename.ts';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
 import {
+  admission,
   consentText,
   signStatement,
   successionText,
@@ -182,4 +183,25 @@ it('has the same result for statements in any order and any portions', () => {
     }),
     { numRuns: 40 },
   );
+});
+
+it('lets only a member itself change whether it is a workstation, and its latest word counts', () => {
+  const declare = (by: SiteKey, isWorkstation: boolean): Statement =>
+    admission(by, {
+      site: 'c',
+      node: 'c',
+      root: c.root,
+      consent: c.sign(consentText('c')),
+      atMs: ++nowMs,
+      isWorkstation,
+    });
+  const after = (...more: Statement[]) =>
+    new Roster(a.id, texts([...founding, ...more])).workstations;
+  const [on, off] = [declare(c, true), declare(c, false)];
+  expect(after(on)).toEqual(['c']);
+  expect(after(on, off)).toEqual([]);
+  expect(after(off, on)).toEqual([]);
+  expect(after(declare(b, true))).toEqual([]);
+  expect(after(on, expel(a, c, [on]))).toEqual([]);
+  expect(new Roster(a.id, texts([admit(a, a, 'a'), declare(a, true)])).workstations).toEqual(['c']);
 });

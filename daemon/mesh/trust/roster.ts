@@ -30,6 +30,8 @@ export class Roster {
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
   #names: ReadonlySet<string> = new Set();
+  /** By root: the admission that says whether it is a workstation, if any does. */
+  readonly #declarations = new Map<RootId, Admission>();
   #identities: SiteIdentities = new Map();
 
   /** `founder` is the root that all others go back to. */
@@ -84,6 +86,21 @@ export class Roster {
   /** In the order in which we have learnt of them. */
   get siteNames(): readonly string[] {
     return [...this.#names];
+  }
+
+  /** Those of `siteNames` that have no registry. A site with several roots is what the last of them has declared. */
+  get workstations(): readonly string[] {
+    const oldestFirst = [...this.#declarations].sort(([, a], [, b]) => a.atMs - b.atMs);
+    const bySite = new Map(oldestFirst.map(([root, one]) => [this.siteOf(root), one]));
+    return this.siteNames.filter((site) => bySite.get(site)?.isWorkstation);
+  }
+
+  /** A new declaration must be later than this, whatever the clock of its signer shows. */
+  lastDeclaredMs(site: string): number {
+    return Math.max(
+      0,
+      ...[...this.#declarations.values()].map((one) => (one.site === site ? one.atMs : 0)),
+    );
   }
 
   /** The roots that represent a site. */
@@ -193,10 +210,18 @@ export class Roster {
     this.#heard.set(statement.id, statement);
     if (admits === undefined) return true;
     this.#roots.set(admits.id, admits);
-    if (statement.kind === 'admit' && !this.#firstAdmissions.has(admits.id)) {
-      this.#firstAdmissions.set(admits.id, statement);
-    }
+    if (statement.kind === 'admit') this.#noteAdmission(admits.id, statement);
     return true;
+  }
+
+  #noteAdmission(root: RootId, admission: Admission): void {
+    const isFirst = !this.#firstAdmissions.has(root);
+    if (isFirst) this.#firstAdmissions.set(root, admission);
+    // No other member may turn a site into a workstation, which nobody would miss.
+    if (admission.isWorkstation === undefined || !(isFirst || admission.by === root)) return;
+    if (admission.atMs > (this.#declarations.get(root)?.atMs ?? -Infinity)) {
+      this.#declarations.set(root, admission);
+    }
   }
 
   /**

@@ -29,6 +29,8 @@ const payloadSchema = z.discriminatedUnion('kind', [
     succession: z.string().max(200).optional(),
     /** With `succession`: it is the signer's own site, under a new name. */
     isRename: z.literal(true).optional(),
+    /** It has no registry. A member changes that by admitting itself again, with a later date. */
+    isWorkstation: z.boolean().optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date

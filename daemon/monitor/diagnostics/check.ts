@@ -60,6 +60,7 @@ export interface OtherSites extends SiteProbes {
 export interface CheckContext {
   readonly clock: Clock;
   readonly dataDirectory: string;
+  readonly isWorkstation?: boolean;
   /** The open files that calls through the pool may need, if this site has any. */
   readonly callFiles?: number | undefined;
   /** The SQLite file of the store; it may not exist yet. */

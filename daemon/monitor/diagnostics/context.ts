@@ -18,6 +18,7 @@ import { systemRandom } from '../../support/random.ts';
 import { etcdAccess, registryAccess } from '../../config/registry-access.ts';
 import { isLoopbackOnly, onLoopback } from '../../mesh/loopback-only.ts';
 import { rememberedSites } from './other-sites.ts';
+import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 /**
  * Returns the context of a check run. If no daemon runs, `running` is `undefined`, and `set` has the keys that
@@ -44,6 +45,7 @@ export function createCheckContext(
     dataDirectory: config.dataDir,
     storeFile: dataPath(config.dataDir, 'state.db'),
     isLocal,
+    isWorkstation: isWorkstation(config),
     bind: isLocal ? onLoopback(config.gossip.bind) : config.gossip.bind,
     rpc: isLocal ? onLoopback(config.rpc.bind) : config.rpc.bind,
     guarded: {

@@ -11,7 +11,12 @@ const parallelSites = 64;
 const budgetMs = 20_000;
 
 /** Returns the checks for one run. Each site is tried once, however many checks ask for it. */
-export function peerChecks({ others, clock, running }: CheckContext): readonly Check[] {
+export function peerChecks({
+  others,
+  clock,
+  running,
+  isWorkstation,
+}: CheckContext): readonly Check[] {
   const sites = others?.sites ?? [];
   const deadlineMs = clock.monotonicMs() + budgetMs;
   const lanes: Promise<unknown>[] = [];
@@ -21,7 +26,8 @@ export function peerChecks({ others, clock, running }: CheckContext): readonly C
   const findingOf = (site: OtherSite): Promise<SiteFinding | undefined> => {
     const known = findings.get(site);
     if (known !== undefined) return known;
-    const byRoute = findingByClock(site, running) ?? findingByRoute(site, running?.routes);
+    const byRoute =
+      findingByClock(site, running) ?? findingByRoute(site, running?.routes, isWorkstation);
     if (byRoute !== undefined) return Promise.resolve(byRoute);
     const lane = findings.size % parallelSites;
     const finding = Promise.allSettled([lanes[lane]]).then(() =>
@@ -53,7 +59,12 @@ export function peerChecks({ others, clock, running }: CheckContext): readonly C
       const values = { count: found.filter((one) => one?.answers).length, total };
       // A site that was not tried may well answer.
       if (values.count === 0 && total < sites.length) return skipped('doctor.text.needs-daemon');
-      if (values.count === 0) return fail('doctor.text.peers', 'doctor.remedy.peers-none', values);
+      if (values.count === 0)
+        return fail(
+          'doctor.text.peers',
+          isWorkstation === true ? 'doctor.remedy.relays-cut-off' : 'doctor.remedy.peers-none',
+          values,
+        );
       if (values.count === total) return ok('doctor.text.peers', values);
       return warn('doctor.text.peers', 'doctor.remedy.peers-some', values);
     },

@@ -24,7 +24,7 @@ import { signIn } from './checks/sign-in.ts';
 import { site } from './checks/site.ts';
 import { store } from './checks/store.ts';
 import { peerChecks } from './peer-checks.ts';
-import type { Check, CheckContext, CheckResult } from './check.ts';
+import { skipped, type Check, type CheckContext, type CheckResult } from './check.ts';
 
 /** All checks of this site, in the order in which a person would look. */
 export const checks: readonly Check[] = [
@@ -48,6 +48,9 @@ export const checks: readonly Check[] = [
   signIn,
   site,
 ];
+
+/** These need a registry, or streams with other sites. */
+const notAtWorkstations: readonly Check[] = [registry, registryClock, readLoad, peerClocks];
 
 /** A shared check does not end with the request that began it, but after this time. */
 const sharedTimeoutMs = 60_000;
@@ -108,7 +111,9 @@ async function runOne(
   const startMs = context.clock.monotonicMs();
   const durationMs = (): number => context.clock.monotonicMs() - startMs;
   try {
-    return { id: check.id, ...(await check.run(context, signal)), durationMs: durationMs() };
+    const isMoot = context.isWorkstation === true && notAtWorkstations.includes(check);
+    const finding = isMoot ? skipped('doctor.text.workstation') : await check.run(context, signal);
+    return { id: check.id, ...finding, durationMs: durationMs() };
   } catch (thrown) {
     const detail = errorMessage(thrown);
     return {

@@ -7,7 +7,7 @@ import { shellWord } from '../../../proto/text/typed-text.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { clocksApart } from '../health/route-conditions.ts';
-import { skipped, type CheckContext, type OtherSite } from './check.ts';
+import { ok, skipped, type CheckContext, type OtherSite } from './check.ts';
 import { joined, type SiteFinding } from './site-probe.ts';
 
 /** More addresses of one site usually fail for the same reason. */
@@ -26,6 +26,7 @@ export function findingByClock(
 export function findingByRoute(
   site: OtherSite,
   routes: Routes | undefined,
+  isWorkstation = false,
 ): SiteFinding | undefined {
   const { cluster, syncers, stream } = site;
   const route = routes?.sites.get(cluster);
@@ -36,6 +37,9 @@ export function findingByRoute(
     const who = dialsOut ? 'there' : 'here';
     return { ...skipped('doctor.text.peer-needs-daemon', { who }), answers: undefined };
   }
+  // A workstation has no streams, and needs no more than a route.
+  if (isWorkstation && route?.isLinked === true)
+    return { ...ok('doctor.text.peer-routed'), answers: true };
   if (!dialsOut && (routes.dialsOut !== true || route?.isOlder === true)) return undefined;
 
   if (stream !== undefined) {

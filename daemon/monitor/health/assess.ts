@@ -39,6 +39,7 @@ import {
 } from './sync-conditions.ts';
 import { viewConditions } from './view-conditions.ts';
 import { visibilityConditions } from './visibility-conditions.ts';
+import { workstationConditions } from './workstation.ts';
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
@@ -52,6 +53,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
   return [
     ...registryConditions(input.sync),
+    ...workstationConditions(input),
     ...peers.flatMap((peer) =>
       peerConditions(
         withoutCalled(peer, input),

@@ -55,7 +55,8 @@ export interface HealthInput {
   /** The state of the configuration file, if it has changed since the start. */
   readonly config?: ConfigStatus;
   /** Who may take part in the pool, if known. */
-  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> & Partial<Pick<Pool, 'sites'>>;
+  readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> &
+    Partial<Pick<Pool, 'sites' | 'workstations'>>;
   readonly storage?: StorageState;
   readonly webhooks?: readonly FailingWebhook[];
   /** Only while this daemon runs that of the new site of a move. */

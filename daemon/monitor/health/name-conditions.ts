@@ -23,7 +23,12 @@ export function refusedPeerNames({
   nowMs,
 }: HealthInput): readonly Condition[] {
   if (pool?.standing !== 'closed' || pool.sites === undefined) return [];
-  const known = new Set([...pool.sites, ...pool.expelled, sync.cluster]);
+  const known = new Set([
+    ...pool.sites,
+    ...(pool.workstations?.names ?? []),
+    ...pool.expelled,
+    sync.cluster,
+  ]);
   return members.flatMap((member) => {
     const site = member.info?.cluster;
     const isRunning = member.status === 'alive' && nowMs - member.sinceMs >= admissionDelayMs;

@@ -7,6 +7,7 @@ import { goConditions } from './go-conditions.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { HealthInput } from './input.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
+import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */
 export function poolConditions(input: HealthInput): readonly Condition[] {
@@ -27,7 +28,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
       sameRegistry(shared, input.sync.cluster),
     ),
     ...replicaConditions(input),
-    ...goConditions(input),
+    ...(isWorkstation(input.sync) ? [] : goConditions(input)),
     ...expulsion(input),
     ...input.problems
       // A closed pool is supposed to keep out members without its key.
@@ -46,9 +47,17 @@ function expulsion({ pool }: HealthInput): readonly Condition[] {
   return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
 }
 
-function joinConditions({ join, members, node, pool, routes }: HealthInput): readonly Condition[] {
+function joinConditions({
+  join,
+  members,
+  node,
+  pool,
+  routes,
+  sync,
+}: HealthInput): readonly Condition[] {
   const company =
-    (members ?? []).some(({ name }) => name !== node) || (pool?.sites?.length ?? 0) > 1;
+    (members ?? []).some((one) => one.name !== node && one.info?.isWorkstation !== true) ||
+    (pool?.sites?.length ?? 0) > (isWorkstation(sync) ? 0 : 1);
   if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];
   if (join === undefined || join.state === 'joined') {
     return company ? [] : [condition('no-peers', { subject: '' })];

@@ -71,6 +71,8 @@ function chooseRemedy(
 ): RouteRemedy | undefined {
   const route = routes.sites.get(peer.cluster);
   const isCutOff = routes.dialsOut === true && !isLinked(routes);
+  if (pool?.workstations?.names.includes(peer.cluster) === true)
+    return 'health.route-remedy.workstation';
   if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {
     return 'health.route-remedy.outside';
   }

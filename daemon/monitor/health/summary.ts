@@ -10,6 +10,7 @@ import { textOf, type Overall } from '../../../proto/status/health.ts';
 import { concerns, factsOf, having, preventsSync } from '../../../proto/status/conditions.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isRetired, isStale } from './peer-conditions.ts';
+import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
 const clauseLimit = 2;
@@ -34,6 +35,7 @@ export function assessOverall(
   if (conditions.some(isDegrading)) return 'degraded';
   if (present.some(isImpaired)) return 'degraded';
   if (conditions.some(having('effect', 'holds'))) return 'holding';
+  if (conditions.some(({ code }) => code === 'workstation-connecting')) return 'starting';
   if (present.length === 0) return 'alone';
   if (present.some((peer) => peer.paused || hasPausedExport(peer))) return 'paused';
   const isDelayed = conditions.some(having('effect', 'delays'));
@@ -93,7 +95,9 @@ export function sentence(
   ).length;
   const unsaid = Math.max(0, spoken.length - clauseLimit) + rest;
   return [
-    main(overall, sync, conditions, nowMs),
+    isWorkstation(sync)
+      ? textOf('health.sentence.workstation')
+      : main(overall, sync, conditions, nowMs),
     ...(overall === 'in-sync' ? delay(sync, nowMs) : []),
     ...spoken.slice(0, clauseLimit),
     ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),

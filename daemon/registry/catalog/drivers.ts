@@ -13,6 +13,8 @@ import { completeOptions, splitCredentials } from '../plugin/option-values.ts';
 import { createPluginDriver } from '../plugin/plugin-driver.ts';
 import { driver as servicecenter } from '../drivers/servicecenter/index.ts';
 import { driver as zookeeper } from '../drivers/zookeeper/index.ts';
+import { noRegistry } from '../../../proto/status/workstation.ts';
+import { createEmptyDriver } from './no-registry.ts';
 
 const drivers: Readonly<Record<DriverName, BuiltInDefinition>> = {
   servicecenter,
@@ -38,6 +40,7 @@ export function createDriver(
   { registry, options = {} }: GivenSettings,
   environment: DriverEnvironment,
 ): RegistryDriver {
+  if (wanted === noRegistry) return createEmptyDriver(environment);
   const chosen = chooseDriver(wanted);
   if (chosen.kind === 'built-in') {
     return runInProcess(drivers[chosen.name])({ ...options, ...registry }, environment);

@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { listMoves, moveReport } from '../move/report.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
+import { requireRegistry } from './arguments.ts';
 
 export function moveHandlers(backend: ControlBackend, serve: Serve) {
   const { moves } = backend;
@@ -16,7 +17,10 @@ export function moveHandlers(backend: ControlBackend, serve: Serve) {
       finished: moves.finished(),
     })),
     getMove: serve.unary((request, _signal, _by, inTurn) => moveReport(backend, request, inTurn)),
-    startMove: serve.unary((request, _signal, by) => moves.start(request, by)),
+    startMove: serve.unary((request, _signal, by) => {
+      requireRegistry(backend);
+      return moves.start(request, by);
+    }),
     finishMove: serve.unary((request, _signal, by) =>
       moves.finish(request, by, reportWithout(request.except)),
     ),

@@ -11,7 +11,7 @@ import { runQuery } from '../query.ts';
 import { type Serve } from '../serve.ts';
 import { listMembers } from '../state-view.ts';
 import { audit, auditRestriction } from './audit.ts';
-import { requireText } from './arguments.ts';
+import { requireRegistry, requireText } from './arguments.ts';
 
 export function poolHandlers(backend: ControlBackend, serve: Serve) {
   const { storage } = backend;
@@ -110,12 +110,14 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     }),
     getReplicaSetup: serve.unary(() => backend.guide.setup()),
     inviteReplicas: serve.unary(async (request, _signal, by) => {
+      requireRegistry(backend);
       requireNoSecondDaemon(backend);
       const invitations = await backend.guide.invite(request);
       audit(backend, by, 'invited', because('invited-replicas'));
       return invitations;
     }),
     switchToCluster: serve.unary(async (_request, _signal, by) => {
+      requireRegistry(backend);
       requireNoSecondDaemon(backend);
       const reason = await storage.flush();
       if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });

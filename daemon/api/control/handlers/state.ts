@@ -21,7 +21,7 @@ import { serviceUse } from '../services/service-use.ts';
 import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
-import { requireText } from './arguments.ts';
+import { requireRegistry, requireText } from './arguments.ts';
 import { viewFor } from '../former-view.ts';
 
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
@@ -69,10 +69,12 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return viewExplanation(await engine.explain(subject));
     }),
     why: serve.unary(async ({ subject, service }) => {
+      requireRegistry(backend);
       requireText('subject', subject.trim());
       return why(backend, subject, service);
     }),
     getImpact: serve.unary(async (request, signal) => {
+      requireRegistry(backend);
       // Not forwarded as a whole, because the leader asks no other replica on behalf of one.
       const { replicaCalls } = backend;
       const leader = replicaCalls?.otherLeader();
@@ -94,6 +96,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     }),
     suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
     listDifferences: serve.unary(async (request, _signal, _by, inTurn) => {
+      requireRegistry(backend);
       while (await inTurn(() => engine.prepareDifferences())) await setImmediate();
       return inTurn(() => compareSites(backend, request));
     }),

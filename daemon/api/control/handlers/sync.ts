@@ -15,6 +15,7 @@ import { quarantineSite } from '../quarantine-site.ts';
 import { closeSite } from '../retire-site.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
+import { requireRegistry } from './arguments.ts';
 
 export function syncHandlers(backend: ControlBackend, serve: Serve) {
   const { engine, storage } = backend;
@@ -32,6 +33,7 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
       count: await engine.keep(parseSelection(backend, selection), untilMs, by),
     })),
     pause: serve.unary(async ({ cluster, untilMs, direction: asked }, _signal, by) => {
+      requireRegistry(backend);
       const [site, direction] = [knownPeer(backend, cluster), directionOf(asked)];
       if (site !== undefined && direction === 'both') requirePausableExport(backend, site);
       engine.pause(site, endOfPause(untilMs, backend.clock.nowMs()), by, direction);
@@ -52,6 +54,7 @@ export function syncHandlers(backend: ControlBackend, serve: Serve) {
       ended: await engine.stopWaiting(by),
     })),
     closeSite: serve.unary(async ({ cluster, action }, _signal, by) => {
+      requireRegistry(backend);
       const outcome = closeSite(backend, cluster, action, by);
       if (action === 'close' || action === 'reopen') await storage.confirmOverrides();
       return outcome;

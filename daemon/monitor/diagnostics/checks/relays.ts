@@ -9,12 +9,15 @@ import { clocksApart } from '../../health/route-conditions.ts';
 import { ok, skipped, warn, type Check, type CheckFinding } from '../check.ts';
 import { joined } from '../site-probe.ts';
 import { failureTexts } from '../site-route.ts';
+import { isWorkstation } from '../../../../proto/status/workstation.ts';
 
 export const relays: Check = {
   id: 'relays',
   async run({ running }) {
     if (running === undefined) return skipped('doctor.text.needs-daemon');
     const { routes = noRoutes, through = [], sync } = running;
+    // The only site of a pool may dial out, to a workstation.
+    if (routes.sites.size === 0 && through.length === 0) return skipped('doctor.text.relays-none');
     if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes, sync.cluster);
     const problem = pinnedProblem(through, routes, sync);
     if (problem !== undefined) return problem;
@@ -23,7 +26,11 @@ export const relays: Check = {
     const isOnlyHub = [...routes.sites.values()].every(
       (site) => !site.isLinked || site.dialsOut === true || site.refusesRelay,
     );
-    if (routes.refusesRelay === true && isOnlyHub && count > 1) return refused([sync.cluster]);
+    if (routes.refusesRelay === true && isOnlyHub && count > 1) {
+      return isWorkstation(sync)
+        ? warn('doctor.text.relays-workstation', 'doctor.remedy.relays-workstation')
+        : refused([sync.cluster]);
+    }
     if (count > 0) return ok('doctor.text.relays-edges', { count });
     if (through.length > 0) return ok('doctor.text.relays-pinned', { sites: through.join(', ') });
     return skipped('doctor.text.relays-none');
@@ -52,8 +59,10 @@ function pinnedProblem(
   const others = through.filter((site) => site !== sync.cluster);
   const refusing = others.filter((site) => routes.sites.get(site)?.refusesRelay);
   if (refusing.length > 0) return refused(refusing);
-  const away = others.filter(
-    (site) => !sync.peers.some(({ cluster, link }) => cluster === site && link === 'connected'),
+  const away = others.filter((site) =>
+    isWorkstation(sync)
+      ? routes.sites.get(site)?.isLinked !== true
+      : !sync.peers.some(({ cluster, link }) => cluster === site && link === 'connected'),
   );
   if (away.length === 0) return undefined;
   const values = { sites: away.join(', '), left: through.length - away.length };

@@ -169,7 +169,7 @@ export interface Pool {
    * authority that is configured; `waiting`: nobody, until this site has a place in a closed pool.
    */
   standing: string;
-  /** Sites that were admitted, this one among them. */
+  /** Sites that were admitted, this one among them unless it is a workstation. */
   sites: string[];
   /** Members that have no certificate yet, while it is closing. Other programs of the pool never have one. */
   waiting: string[];
@@ -182,7 +182,15 @@ export interface Pool {
     | number
     | undefined;
   /** Invitations of this syncer that were used, until they would have expired. */
-  used?: UsedInvitations | undefined;
+  used?:
+    | UsedInvitations
+    | undefined;
+  /** Members without a registry, if there are any. A closed pool also lists those that are switched off. */
+  workstations?: Workstations | undefined;
+}
+
+export interface Workstations {
+  names: string[];
 }
 
 export interface UsedInvitations {
@@ -667,6 +675,8 @@ export interface Member {
   roundTripMs?: number | undefined;
   sinceMs: number;
   self: boolean;
+  /** It has no registry. While it is away, its status is `left`, and never `failed`. */
+  workstation?: boolean | undefined;
 }
 
 export interface Member_TagsEntry {
@@ -2698,6 +2708,7 @@ function createBasePool(): Pool {
     expelled: [],
     certificateEndsMs: undefined,
     used: undefined,
+    workstations: undefined,
   };
 }
 
@@ -2723,6 +2734,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.used !== undefined) {
       UsedInvitations.encode(message.used, writer.uint32(402).fork()).join();
+    }
+    if (message.workstations !== undefined) {
+      Workstations.encode(message.workstations, writer.uint32(410).fork()).join();
     }
     return writer;
   },
@@ -2796,6 +2810,14 @@ export const Pool: MessageFns<Pool> = {
             message.used = UsedInvitations.decode(reader, reader.uint32());
             continue;
           }
+          case 51: {
+            if (tag !== 410) {
+              break;
+            }
+
+            message.workstations = Workstations.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2822,6 +2844,64 @@ export const Pool: MessageFns<Pool> = {
     message.used = (object.used !== undefined && object.used !== null)
       ? UsedInvitations.fromPartial(object.used)
       : undefined;
+    message.workstations = (object.workstations !== undefined && object.workstations !== null)
+      ? Workstations.fromPartial(object.workstations)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseWorkstations(): Workstations {
+  return { names: [] };
+}
+
+export const Workstations: MessageFns<Workstations> = {
+  encode(message: Workstations, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Workstations {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWorkstations();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Workstations>): Workstations {
+    return Workstations.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Workstations>): Workstations {
+    const message = createBaseWorkstations();
+    message.names = object.names?.map((e) => e) || [];
     return message;
   },
 };
@@ -6591,6 +6671,7 @@ function createBaseMember(): Member {
     roundTripMs: undefined,
     sinceMs: 0,
     self: false,
+    workstation: undefined,
   };
 }
 
@@ -6622,6 +6703,9 @@ export const Member: MessageFns<Member> = {
     }
     if (message.self !== false) {
       writer.uint32(72).bool(message.self);
+    }
+    if (message.workstation !== undefined) {
+      writer.uint32(80).bool(message.workstation);
     }
     return writer;
   },
@@ -6714,6 +6798,14 @@ export const Member: MessageFns<Member> = {
             message.self = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.workstation = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6748,6 +6840,7 @@ export const Member: MessageFns<Member> = {
     message.roundTripMs = object.roundTripMs ?? undefined;
     message.sinceMs = object.sinceMs ?? 0;
     message.self = object.self ?? false;
+    message.workstation = object.workstation ?? undefined;
     return message;
   },
 };

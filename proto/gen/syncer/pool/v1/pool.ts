@@ -39,7 +39,11 @@ export interface JoinRequest {
     | number
     | undefined;
   /** It knows that the invitation is for a replica, and takes the settings of the site. */
-  takesSettings?: boolean | undefined;
+  takesSettings?:
+    | boolean
+    | undefined;
+  /** It has no registry. */
+  workstation?: boolean | undefined;
 }
 
 export interface JoinResponse {
@@ -181,6 +185,7 @@ function createBaseJoinRequest(): JoinRequest {
     consent: "",
     nowMs: undefined,
     takesSettings: undefined,
+    workstation: undefined,
   };
 }
 
@@ -209,6 +214,9 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     }
     if (message.takesSettings !== undefined) {
       writer.uint32(64).bool(message.takesSettings);
+    }
+    if (message.workstation !== undefined) {
+      writer.uint32(72).bool(message.workstation);
     }
     return writer;
   },
@@ -290,6 +298,14 @@ export const JoinRequest: MessageFns<JoinRequest> = {
             message.takesSettings = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.workstation = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -315,6 +331,7 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     message.consent = object.consent ?? "";
     message.nowMs = object.nowMs ?? undefined;
     message.takesSettings = object.takesSettings ?? undefined;
+    message.workstation = object.workstation ?? undefined;
     return message;
   },
 };

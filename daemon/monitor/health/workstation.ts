@@ -1,0 +1,35 @@
+// The health of a workstation. It synchronises nothing, so only its connection to the pool counts.
+
+import { isWorkstation } from '../../../proto/status/workstation.ts';
+import { condition, type Condition } from './condition.ts';
+import type { HealthInput } from './input.ts';
+import { isBefore040 } from '../../../proto/compatibility.ts';
+
+/** For this long after its start, or after a site's admission, a workstation is still connecting. */
+const connectTimeoutMs = 10_000;
+
+/** Returns one condition about the connection if there is a site to connect to, and one about older sites. */
+export function workstationConditions(input: HealthInput): readonly Condition[] {
+  const { sync, pool, members = [], admissions, nowMs } = input;
+  if (!isWorkstation(sync) || (pool?.expelledBy ?? '') !== '') return [];
+  const admitted = pool?.standing === 'closed' ? pool.sites : undefined;
+  const syncers = members.flatMap(({ info, status }) =>
+    info === undefined || info.isWorkstation === true || admitted?.includes(info.cluster) === false
+      ? []
+      : { ...info, isAlive: status === 'alive' },
+  );
+  const sitesOf = (some: typeof syncers) => [...new Set(some.map(({ cluster }) => cluster))];
+  const sites = admitted ?? sitesOf(syncers);
+  if (sites.length === 0) return [];
+  const count = sitesOf(syncers.filter(({ isAlive }) => isAlive)).length;
+  const isEarly = sites.every(
+    (site) => nowMs - (admissions?.get(site)?.sinceMs ?? 0) < connectTimeoutMs,
+  );
+  const state = count > 0 ? 'connected' : isEarly ? 'connecting' : 'cut-off';
+  const older = sitesOf(syncers.filter(isBefore040));
+  const values = { sites: older.join(', '), count: older.length };
+  return [
+    condition(`workstation-${state}`, { subject: '', values: { count, total: sites.length } }),
+    ...(older.length === 0 ? [] : [condition('workstation-older-sites', { subject: '', values })]),
+  ];
+}

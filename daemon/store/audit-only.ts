@@ -1,0 +1,33 @@
+// The store of a workstation. Its data directory may have been that of a site, and may be so again. An engine without a
+// registry must not see that site's export, or it would record every instance as removed.
+
+import type { Store } from './ports.ts';
+
+const ignore = (): void => undefined;
+
+/** Returns a store that keeps the audit log, and neither reads nor changes anything else. */
+export function auditOnly(store: Store): Store {
+  return {
+    audit: store.audit,
+    origin: store.origin,
+    get writeError() {
+      return store.writeError;
+    },
+    flush: () => store.flush(),
+    close: () => store.close(),
+    loadState: () => Promise.resolve(new Map()),
+    loadExport: () => Promise.resolve(undefined),
+    loadMappings: () => Promise.resolve([]),
+    loadHeld: () => Promise.resolve([]),
+    putState: ignore,
+    deleteState: ignore,
+    startEpoch: ignore,
+    putExported: ignore,
+    putTombstone: ignore,
+    trimTombstones: ignore,
+    putMapping: ignore,
+    deleteMapping: ignore,
+    putHeld: ignore,
+    deleteHeld: ignore,
+  };
+}
