@@ -15,12 +15,7 @@ import { restartArguments, type CommandLine } from './command-line.ts';
 import { isRunning, openLocalDaemon } from './daemon/local-daemon.ts';
 import { ownLauncher, samplesLauncher } from './daemon/own-program.ts';
 import { daemonPaths, ensureConfigFile } from './daemon/paths.ts';
-import {
-  createSampleSites,
-  handlersOf,
-  type SampleSites,
-  type ShownDaemon,
-} from './daemon/sample-sites.ts';
+import { createSampleSites, type SampleSites, type ShownDaemon } from './daemon/sample-sites.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
@@ -28,6 +23,7 @@ import { localeFor, translatorFor } from './desktop/language.ts';
 import { mayEndCalls, mayQuit } from './desktop/stop-questions.ts';
 import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
+import { handlersOf } from './ipc/shown-handlers.ts';
 import { layoutOf } from './layout.ts';
 import { createLoginItem, restoreLoginItem } from './login/start-at-login.ts';
 import { createNotifier } from './notifications/notifier.ts';

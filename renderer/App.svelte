@@ -88,7 +88,7 @@
 <!-- Only in a browser: in the desktop window this would prevent closing without an explanation. -->
 <svelte:window
   onbeforeunload={(event: BeforeUnloadEvent) => {
-    if (host.desktop === undefined && (unsaved.rules || unsaved.settings)) event.preventDefault();
+    if (host.shell === undefined && (unsaved.rules || unsaved.settings)) event.preventDefault();
   }}
 />
 <a

@@ -1,6 +1,7 @@
 // What the desktop program adds to the support bundle, and its short form for the clipboard.
 
 import type { ControlLink } from '../../proto/control/contract-handlers.ts';
+import type { Target } from '../../proto/control/transport.ts';
 import type { BundleFile, DaemonProcess } from '../../proto/ipc/contract.ts';
 import { anonymise } from '../../proto/support-bundle/anonymise.ts';
 import { aboutProgram, collectBundle } from '../../proto/support-bundle/collect.ts';
@@ -12,8 +13,14 @@ export interface BundleSources {
   readonly control: () => ControlLink;
 }
 
-export function collectDesktopBundle(sources: BundleSources): Promise<readonly BundleFile[]> {
-  return collectBundle(sources.version, () => sources.control().client(), {
+/** The bundle of a managed site has none of this machine's files. */
+export function collectDesktopBundle(
+  sources: BundleSources,
+  at: Target | undefined,
+): Promise<readonly BundleFile[]> {
+  const own = () => sources.control().client();
+  if (at !== undefined) return collectBundle(sources.version, async () => (await own()).at(at));
+  return collectBundle(sources.version, own, {
     'process.json': sources.process,
     'desktop-settings.yaml': sources.settingsText,
   });

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { controlAddress } from '../../proto/control/address.ts';
 import { demoHome } from '../../proto/control/demo.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
+import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { createDaemonConnection } from './daemon-connection.ts';
 import type { LaunchedDaemon, Launcher } from './launcher.ts';
@@ -132,14 +132,6 @@ export function createSampleSites(options: SampleSitesOptions): SampleSites {
     end,
     onChange: changes.on,
   };
-}
-
-/** Returns handlers that pass each request to the daemon that is shown at that moment. */
-export function handlersOf(shown: () => ShownDaemon): DaemonHandlers {
-  const names = Object.keys(shown().handlers) as (keyof DaemonHandlers)[];
-  const forward = (name: keyof DaemonHandlers) => (request: never, signal: AbortSignal) =>
-    shown().handlers[name](request, signal);
-  return Object.fromEntries(names.map((name) => [name, forward(name)])) as DaemonHandlers;
 }
 
 async function stop(child: LaunchedDaemon, exited: Promise<unknown>): Promise<void> {

@@ -2,15 +2,15 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { app, dialog, type BrowserWindow } from 'electron';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
+import type { Addressed, BundlePreview, DesktopHandlers } from '../../proto/ipc/contract.ts';
 import type { SystemSupport } from '../../proto/ipc/settings.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { bundleFileName, zipBundle } from '../../proto/support-bundle/zip.ts';
-import type { BundleFile } from '../../proto/ipc/contract.ts';
 import { collectDesktopBundle, type BundleSources } from '../bundle/desktop-bundle.ts';
 import { setConfigAside } from '../daemon/config-file.ts';
 import { isRunning, type LocalDaemon } from '../daemon/local-daemon.ts';
@@ -46,7 +46,7 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
   const { daemon, samples, settings, updater } = parts;
   const shown = (): ShownDaemon => samples.shown ?? daemon;
   /** The bundle from the last preview, which is the one that is saved. */
-  let previewed: readonly BundleFile[] | undefined;
+  let previewed: Addressed<BundlePreview> | undefined;
   return {
     watchProcess: (_, signal) =>
       pushed(
@@ -115,13 +115,19 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
       return { path: path ?? '' };
     },
 
-    async previewBundle() {
-      previewed = await collectDesktopBundle(parts.bundle);
-      return { files: previewed };
+    async previewBundle({ at }) {
+      const files = await collectDesktopBundle(parts.bundle, at);
+      previewed = { at, files };
+      return { files };
     },
-    async saveBundle() {
-      const files = previewed ?? (await collectDesktopBundle(parts.bundle));
-      const path = await askWhereToSave(parts, 'desktop.bundle.title', bundleFileName(Date.now()));
+    async saveBundle({ at }) {
+      const seen = isDeepStrictEqual(previewed?.at, at) ? previewed?.files : undefined;
+      const files = seen ?? (await collectDesktopBundle(parts.bundle, at));
+      const path = await askWhereToSave(
+        parts,
+        'desktop.bundle.title',
+        bundleFileName(Date.now(), at?.site),
+      );
       await write(path, zipBundle(files));
       return { path };
     },

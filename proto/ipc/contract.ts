@@ -23,6 +23,14 @@ import type { Route } from '../control/request-spec.ts';
 
 const name = z.string().max(1024);
 const nothing = z.strictObject({});
+/** Every request for the daemon may name a site that it manages, which then answers. */
+const addressed = z.strictObject({
+  at: z.strictObject({ site: name.min(1), node: name.optional() }).optional(),
+});
+
+/** The type of an empty body forbids every key, so it is left out. */
+export type Addressed<Body = unknown> = (string extends keyof Body ? unknown : Body) &
+  z.infer<typeof addressed>;
 
 type RoutesOf<Method extends ControlMethod> = (typeof requests)[Method] extends {
   routes: infer Routes;
@@ -33,9 +41,9 @@ type RoutesOf<Method extends ControlMethod> = (typeof requests)[Method] extends 
 type VerbOf<Method extends ControlMethod, R> =
   R extends Pick<Route<infer Body>, 'schema'>
     ? Method extends StreamMethod
-      ? Stream<Body, ResponseOf<Method>>
+      ? Stream<Addressed<Body>, ResponseOf<Method>>
       : Call<
-          Body,
+          Addressed<Body>,
           R extends { toResponse(response: never): infer Response } ? Response : ResponseOf<Method>
         >
     : never;
@@ -51,11 +59,14 @@ export const daemonContract = {
   ...(Object.fromEntries(
     routes.map(({ name, route, isStream }) => [
       name,
-      { verb: isStream ? 'stream' : 'call', request: route.schema },
+      {
+        verb: isStream ? 'stream' : 'call',
+        request: (route.schema as z.ZodObject).safeExtend(addressed.shape),
+      },
     ]),
-  ) as Forwarded),
+  ) as unknown as Forwarded),
   /** The files of the support bundle, which are collected with several requests. */
-  bundle: stream<BundleFile>()(nothing),
+  bundle: stream<BundleFile>()(addressed),
 } as const;
 
 /** What the supervisor knows of the daemon's process (main/README.md). */
@@ -121,8 +132,8 @@ export const desktopContract = {
     z.strictObject({ kind: z.enum(['file', 'directory']), current: z.string().max(4096) }),
   ),
   /** The support bundle: what it would hold, then the file. */
-  previewBundle: call<BundlePreview>()(nothing),
-  saveBundle: call<{ readonly path: string }>()(nothing),
+  previewBundle: call<BundlePreview>()(addressed),
+  saveBundle: call<{ readonly path: string }>()(addressed),
   exportSettings: call<{ readonly path: string }>()(nothing),
   importSettings: call<SettingsState>()(nothing),
   openLogs: call<null>()(nothing),

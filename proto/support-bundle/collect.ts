@@ -30,7 +30,12 @@ export function collectBundle(
   const signal = AbortSignal.timeout(collectTimeoutMs);
   const parts: BundleOptions = {
     'about.json': () => ({ ...aboutProgram(version), collected: new Date() }),
-    'daemon-version.json': async () => (await daemon()).daemon,
+    'daemon-version.json': async () =>
+      (await daemon()).call('getVersion', {
+        clientVersion: version,
+        apiMin: controlApi.min,
+        apiMax: controlApi.max,
+      }),
     'state.json': async () => (await daemon()).call('getState', { strict: true }),
     'topology.json': async () => (await daemon()).call('getTopology', {}),
     'configuration.json': async () => (await daemon()).call('getConfig', {}),

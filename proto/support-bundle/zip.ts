@@ -8,6 +8,8 @@ export function zipBundle(files: readonly BundleFile[]): Uint8Array<ArrayBuffer>
   return new Uint8Array(zipSync(Object.fromEntries(entries)));
 }
 
-export function bundleFileName(nowMs: number): string {
-  return `syncer-${new Date(nowMs).toISOString().slice(0, 10)}.zip`;
+/** `site` tells the bundles of managed sites apart. */
+export function bundleFileName(nowMs: number, site?: string): string {
+  const name = site === undefined ? '' : `${site.replaceAll(/[^\p{L}\p{N}-]/gu, '_')}-`;
+  return `syncer-${name}${new Date(nowMs).toISOString().slice(0, 10)}.zip`;
 }

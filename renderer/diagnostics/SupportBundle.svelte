@@ -10,8 +10,10 @@
   import { loadPart } from '../lib/load-part.ts';
   import { carryOut } from '../lib/order.ts';
   import { router } from '../lib/router.svelte.ts';
+  import { shownMachine } from '../lib/host.ts';
+  import { target } from '../lib/target.ts';
 
-  const { daemon, desktop } = getHost();
+  const { daemon, shell } = getHost();
   const { t } = language;
   let preview = $state.raw<BundlePreview | undefined>();
   let busy = $state(false);
@@ -22,7 +24,9 @@
   async function look(): Promise<void> {
     busy = true;
     await carryOut(
-      (desktop?.previewBundle({}) ?? collect()).then((found) => (preview = found)),
+      (shell?.previewBundle({ at: shownMachine() }) ?? collect()).then(
+        (found) => (preview = found),
+      ),
       t,
       () => t('ui.bundle.collected'),
     );
@@ -46,7 +50,7 @@
       import('../../proto/support-bundle/zip.ts'),
     );
     const link = document.createElement('a');
-    link.download = bundleFileName(Date.now());
+    link.download = bundleFileName(Date.now(), target?.site);
     link.href = URL.createObjectURL(new Blob([zipBundle(files)], { type: 'application/zip' }));
     link.click();
     URL.revokeObjectURL(link.href);
@@ -55,7 +59,7 @@
 
   async function save(files: readonly BundleFile[]): Promise<void> {
     preview = undefined;
-    const saving = desktop?.saveBundle({}) ?? download(files);
+    const saving = shell?.saveBundle({ at: shownMachine() }) ?? download(files);
     await carryOut(saving, t, ({ path }) => t('ui.bundle.saved', { path }));
   }
 </script>

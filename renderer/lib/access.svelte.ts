@@ -4,6 +4,7 @@ import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
 import type { Person } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Host } from './host.ts';
+import { target } from './target.ts';
 
 const everything: Person = { name: '', via: 'local', role: 'administrator' };
 
@@ -18,7 +19,10 @@ class Access {
   }
 
   may(method: ControlMethod): boolean {
-    return suffices(this.person?.role ?? '', requests[method].role);
+    const { role, allowsManagers } = requests[method];
+    // `leave` stops the syncer, and nobody could start it from here.
+    if (target !== undefined && (!allowsManagers || method === 'leave')) return false;
+    return suffices(this.person?.role ?? '', role);
   }
 }
 

@@ -1,6 +1,7 @@
 // The page's other side: the desktop shell where the preload script left its bridge, else the web
 // server that the page came from. Both offer the same contract (proto/ipc/contract.ts).
 
+import { untrack } from 'svelte';
 import {
   daemonContract,
   desktopContract,
@@ -8,13 +9,30 @@ import {
   type DesktopClient,
 } from '../../proto/ipc/contract.ts';
 import { bridgeClient, type HostBridge } from '../../proto/ipc/bridge.ts';
+import type { Target } from '../../proto/control/transport.ts';
+import { daemonState } from './daemon-state.svelte.ts';
 import { slowness } from './slowness.svelte.ts';
+import { target } from './target.ts';
 import { createWebClient, signOut } from './web-client.ts';
 
 export interface Host {
+  /** Of the site that is shown. */
   readonly daemon: DaemonClient;
-  /** Only in the desktop shell. */
+  /** Only in the desktop shell, and not at a managed site, because it acts on this machine's daemon and files. */
   readonly desktop: DesktopClient | undefined;
+  /** What the desktop shell does for any site. */
+  readonly shell:
+    | Pick<
+        DesktopClient,
+        | 'settings'
+        | 'watchSettings'
+        | 'changeSettings'
+        | 'openHelp'
+        | 'endSamples'
+        | 'previewBundle'
+        | 'saveBundle'
+      >
+    | undefined;
   /** Only in a browser, which somebody has signed in with. */
   readonly signOut: (() => Promise<void>) | undefined;
 }
@@ -29,12 +47,33 @@ declare global {
 /** Returns the host of this page. */
 export function findHost(): Host {
   const bridge = window.syncerHost;
-  if (bridge === undefined) {
-    return { daemon: slowness.watch(createWebClient()), desktop: undefined, signOut };
-  }
+  const shell = bridge && bridgeClient('desktop', desktopContract, bridge);
   return {
-    daemon: slowness.watch(bridgeClient('daemon', daemonContract, bridge)),
-    desktop: bridgeClient('desktop', desktopContract, bridge),
-    signOut: undefined,
+    daemon: slowness.watch({ ...clientFor(shownMachine), watchState: daemonAt(target).watchState }),
+    desktop: target === undefined ? shell : undefined,
+    shell,
+    signOut: bridge === undefined ? signOut : undefined,
   };
+}
+
+/** Returns the client of a managed site, or without one, of the page's own daemon. */
+export function daemonAt(at: Target | undefined): DaemonClient {
+  return clientFor(() => at);
+}
+
+/** The syncer whose state is shown. A change and its restart must reach that one, even if another leads by then. */
+export function shownMachine(): Target | undefined {
+  return target && { node: untrack(() => daemonState.state?.identity?.node), ...target };
+}
+
+function clientFor(at: () => Target | undefined): DaemonClient {
+  const bridge = window.syncerHost;
+  const own =
+    bridge === undefined ? createWebClient() : bridgeClient('daemon', daemonContract, bridge);
+  type Method = (body: object, ...listeners: unknown[]) => unknown;
+  const methods = Object.entries(own).map(([name, send]): [string, Method] => [
+    name,
+    (body, ...listeners) => (send as Method)({ ...body, at: at() }, ...listeners),
+  ]);
+  return Object.fromEntries(methods) as unknown as DaemonClient;
 }

@@ -24,7 +24,7 @@ class Preferences {
     this.#showTheme(themes.find((known) => known === theme) ?? 'system');
     const kept = recall('language');
     const chosen = language.choose(kept === 'en' || kept === 'zh-CN' ? kept : 'system');
-    host.desktop?.watchSettings(
+    host.shell?.watchSettings(
       {},
       (settings) => {
         this.#showTheme(settings.theme);
@@ -35,7 +35,7 @@ class Preferences {
       // The shell is gone, and this page with it.
       () => undefined,
     );
-    host.desktop?.settings({}).then(
+    host.shell?.settings({}).then(
       ({ locked }) => (this.locked = locked),
       () => undefined,
     );
@@ -56,9 +56,9 @@ class Preferences {
 
   /** Changes the shell's settings, which then update the page. Returns false without a shell. */
   #notifyShell(changes: Partial<Pick<Settings, 'language' | 'theme'>>): boolean {
-    const desktop = this.#host?.desktop;
-    desktop?.changeSettings({ changes }).catch((error: unknown) => noteFailure(error, language.t));
-    return desktop !== undefined;
+    const shell = this.#host?.shell;
+    shell?.changeSettings({ changes }).catch((error: unknown) => noteFailure(error, language.t));
+    return shell !== undefined;
   }
 
   #showTheme(theme: Theme): void {

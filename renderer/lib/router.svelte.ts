@@ -1,6 +1,10 @@
 // Where the reader is: page, filter and selected row, all in the URL fragment, so that a link or a
 // reload leads back to the same view (`#/instances?text=orders&row=i-1`).
 
+import type { Target } from '../../proto/control/transport.ts';
+import { isShown, target, targetOf } from './target.ts';
+import { unsaved } from './unsaved.svelte.ts';
+
 export const pages = [
   'overview',
   'services',
@@ -27,26 +31,38 @@ export interface Route {
 }
 
 /** Returns the route of a fragment; an unknown page is the overview. */
-function parseRoute(fragment: string): Route {
+export function parseRoute(fragment: string): Route {
   const [path = '', search = ''] = fragment.replace(/^#\/?/, '').split('?');
   // The page of a site has replaced those of its two links, and reads their queries.
   const wanted = path === 'link' ? 'site' : path;
-  const query = Object.fromEntries(new URLSearchParams(search));
+  const { at, node: _node, ...query } = Object.fromEntries(new URLSearchParams(search));
+  // The wizard sets up this machine. Its steps are also sections of the settings.
+  if (path === 'wizard' && at) return { page: 'settings', query: { section: query.step ?? '' } };
   // The page of a service has replaced the panel beside the matrix.
   if (path === 'services' && query.row) return { page: 'service', query: { row: query.row } };
   const page = [...pages, ...otherPages].find((name) => name === wanted) ?? 'overview';
   return { page, query };
 }
 
-/** Returns the fragment of a route, without empty parts. */
-export function formatRoute({ page, query }: Route): string {
-  const filled = Object.entries(query).filter(([, value]) => value !== '');
+/** Returns the fragment of a route at the site that is shown, without empty parts. */
+export function formatRoute(route: Route): string {
+  return formatRouteAt(target, route);
+}
+
+/** The same at any site. The query cannot name another, because it may come from an answer. */
+export function formatRouteAt(at: Target | undefined, { page, query }: Route): string {
+  const filled = Object.entries({ ...query, at: at?.site ?? '', node: at?.node ?? '' }).filter(
+    ([, value]) => value !== '',
+  );
   const search = new URLSearchParams(filled).toString();
   return search === '' ? `#/${page}` : `#/${page}?${search}`;
 }
 
 class Router {
   #route = $state(parseRoute(location.hash));
+  /** An address at another site, which waits until somebody gives up the unsaved changes of this one. */
+  blocked = $state<string | undefined>();
+  #isLeaving = false;
 
   constructor() {
     // After a click on a link, `popstate` comes at once. `hashchange` may come after the next key.
@@ -55,8 +71,24 @@ class Router {
   }
 
   #follow(): void {
+    if (this.#isLeaving) return;
+    if (!isShown(targetOf(location.hash))) {
+      this.#leave();
+      return;
+    }
     const next = parseRoute(location.hash);
     if (formatRoute(next) !== formatRoute(this.#route)) this.#route = next;
+  }
+
+  #leave(): void {
+    if (unsaved.rules || unsaved.settings) {
+      this.blocked = location.hash;
+      this.refine({});
+      return;
+    }
+    this.#isLeaving = true;
+    document.body.inert = true;
+    location.reload();
   }
 
   get route(): Route {
@@ -65,7 +97,13 @@ class Router {
 
   /** Goes to a page, as a step that the back button undoes. */
   go(page: Page, query: Readonly<Record<string, string>> = {}): void {
-    location.hash = formatRoute({ page, query });
+    this.visit(formatRoute({ page, query }));
+  }
+
+  /** The same for a fragment, which may be of another site. */
+  visit(fragment: string): void {
+    if (this.#isLeaving) return;
+    location.hash = fragment;
     // `hashchange` comes later, possibly after the next key, which is meant for the new page.
     this.#follow();
   }
@@ -91,7 +129,11 @@ class Router {
 
   /** Changes parts of the query in place (typing in a filter makes no history). */
   refine(query: Readonly<Record<string, string>>): void {
-    const next = { ...this.#route, query: { ...this.#route.query, ...query } };
+    this.replace({ ...this.#route, query: { ...this.#route.query, ...query } });
+  }
+
+  replace(next: Route): void {
+    if (this.#isLeaving) return;
     history.replaceState(null, '', formatRoute(next));
     this.#route = next;
   }

@@ -10,7 +10,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { resume } from '../lib/pause.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRoute, parseRoute, router } from '../lib/router.svelte.ts';
   import StopWaitingDialog from '../removals/StopWaitingDialog.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
   import ExpelDialog from '../site/ExpelDialog.svelte';
@@ -90,7 +90,7 @@
 {:else if !isOpen}
   <Button
     {...look}
-    href="#/{routeOfAction(action)}"
+    href={formatRoute(parseRoute(routeOfAction(action)))}
     iconAfter={isMain ? ArrowRight : undefined}
     children={label}
   />

@@ -19,6 +19,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
   import { siteSize } from './view.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
 
   interface Props {
     title: string;
@@ -60,7 +61,11 @@
     {:else if setup.obstacle !== ''}
       <p class="second">{t('ui.replicas.obstacle', { obstacle: setup.obstacle })}</p>
       {#if setup.obstacle === 'open'}
-        <div class="tools"><Button href="#/clusters">{t('ui.page.clusters')}</Button></div>
+        <div class="tools">
+          <Button href={formatRoute({ page: 'clusters', query: {} })}>
+            {t('ui.page.clusters')}
+          </Button>
+        </div>
       {/if}
     {:else}
       <p class="second">{t('ui.replicas.invite-about')}</p>

@@ -6,6 +6,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { followSyncers } from './site-syncers.svelte.ts';
   import SyncerList from './SyncerList.svelte';
+  import { formatRoute } from '../lib/router.svelte.ts';
 
   const { t } = language;
   const syncers = followSyncers();
@@ -13,16 +14,17 @@
   const phase = $derived(
     access.may('inviteReplicas') ? syncers.resource.value?.setup?.phase : undefined,
   );
+  const href = formatRoute({ page: 'replicas', query: {} });
 </script>
 
 <SyncerList {syncers}>
   {#snippet actions()}
     {#if phase === 'alone'}
-      <Button size="low" icon={Plus} href="#/replicas">{t('ui.replicas.add')}</Button>
+      <Button size="low" icon={Plus} {href}>{t('ui.replicas.add')}</Button>
     {:else if phase === 'preparing' || phase === 'ready'}
-      <Button size="low" href="#/replicas">{t('ui.replicas.continue')}</Button>
+      <Button size="low" {href}>{t('ui.replicas.continue')}</Button>
     {:else}
-      <Button size="low" kind="quiet" href="#/replicas">{t('ui.replicas.open')}</Button>
+      <Button size="low" kind="quiet" {href}>{t('ui.replicas.open')}</Button>
     {/if}
   {/snippet}
 </SyncerList>

@@ -11,6 +11,7 @@
   import { describeProblem } from '../settings/problem.ts';
   import { applyRules, lockedText } from './apply.ts';
   import PlanEffects from './PlanEffects.svelte';
+  import { formatRoute } from '../lib/router.svelte.ts';
 
   interface Props {
     /** By its names here. An absent part means all, for example all versions. */
@@ -89,7 +90,7 @@
     />
   {:else if obstacle !== ''}
     <Notice tone="warn" word={t('ui.state.warning')} text={obstacle}>
-      <a href="#/rules">{t('ui.rules.sharing.open')}</a>
+      <a href={formatRoute({ page: 'rules', query: {} })}>{t('ui.rules.sharing.open')}</a>
     </Notice>
   {:else if effects === undefined}
     <p class="quiet" role="status">{t('ui.rules.planning')}</p>

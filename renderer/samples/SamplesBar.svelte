@@ -11,7 +11,7 @@
 
   const { demo }: { demo: Demo } = $props();
   const { t } = language;
-  const { daemon, desktop } = getHost();
+  const { daemon, shell } = getHost();
   let isBusy = $state(false);
 
   const actions: readonly DemoAction[] = $derived([
@@ -53,9 +53,9 @@
         {t(`ui.samples.do.${action}`, { site: demo.site })}
       </Button>
     {/each}
-    {#if desktop !== undefined}
+    {#if shell !== undefined}
       <span class="end">
-        <Button size="low" onclick={() => void desktop.endSamples({})}>
+        <Button size="low" onclick={() => void shell.endSamples({})}>
           {t('ui.samples.own')}
         </Button>
       </span>

@@ -6,10 +6,11 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
+  import { target } from '../lib/target.ts';
 
   const { t } = language;
-  /** The desktop program brings its own page. */
-  const isServed = getHost().desktop === undefined;
+  /** The desktop program brings its own page, and a managed site serves none. */
+  const isServed = getHost().shell === undefined && target === undefined;
   const version = $derived(daemonState.state?.identity?.version);
 </script>
 

@@ -14,7 +14,7 @@
   import { breadcrumb } from './breadcrumb.svelte.ts';
 
   const { t } = language;
-  const { desktop } = getHost();
+  const { shell } = getHost();
   const { title, parent } = $derived(breadcrumb);
   const { state: known, heardMs } = $derived(daemonState);
 
@@ -46,12 +46,12 @@
     <span class="truncate">{t('ui.why.ask')}</span>
     <kbd class="end wide" aria-hidden="true">{t('ui.why.key')}</kbd>
   </button>
-  {#if desktop !== undefined}
+  {#if shell !== undefined}
     <Button
       kind="quiet"
       icon={CircleQuestionMark}
       label={t('desktop.menu.help')}
-      onclick={() => void desktop.openHelp({})}
+      onclick={() => void shell.openHelp({})}
     />
   {/if}
 </header>

@@ -35,9 +35,9 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     .map(([name, , page, query]) =>
       action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
     );
-  const { desktop } = host;
+  const { shell } = host;
   const help =
-    desktop && action('help', language.t('desktop.menu.help'), () => void desktop.openHelp({}));
+    shell && action('help', language.t('desktop.menu.help'), () => void shell.openHelp({}));
   return [
     ...opening,
     ...(help ? [help] : []),
