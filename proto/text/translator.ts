@@ -76,7 +76,7 @@ export function pickLocale(
   return request !== undefined && /^zh\b|^zh_/i.test(request) ? 'zh-CN' : 'en';
 }
 
-function lookUp(catalogue: Catalogue, key: string): string | undefined {
+export function lookUp(catalogue: Catalogue, key: string): string | undefined {
   let node: string | Catalogue | undefined = catalogue;
   for (const name of key.split('.')) {
     if (typeof node !== 'object' || !Object.hasOwn(node, name)) return undefined;

@@ -1,5 +1,6 @@
 // The reader's language, switched without a reload: everything that is shown asks `language.t`.
 
+import { withCommandsAt } from '../../proto/text/commands-at.ts';
 import type { MessageKey, MessageParameters } from '../../proto/text/message-types.ts';
 import {
   englishCatalogue,
@@ -12,6 +13,7 @@ import { withRuleNumber } from '../rules/rule-number.ts';
 import { isolated } from './isolated.ts';
 import { loadPart } from './load-part.ts';
 import { noteFailure } from './order.ts';
+import { target } from './target.ts';
 
 const catalogues: Readonly<Record<Locale, () => Promise<{ default: Catalogue }>>> = {
   en: () => Promise.resolve({ default: englishCatalogue }),
@@ -43,7 +45,8 @@ class Language {
   }
 
   t = (key: MessageKey, parameters: MessageParameters = {}): string => {
-    const text = this.#translate(key, isolated(withRuleNumber(parameters, this.#translate)));
+    const translate = target ? withCommandsAt(this.#translate, target.site) : this.#translate;
+    const text = translate(key, isolated(withRuleNumber(parameters, this.#translate)));
     // A line does not break between a number and its unit.
     return key.startsWith('health.duration.') ? text.replaceAll(/(?<=\d) /g, '\u00a0') : text;
   };
