@@ -9,6 +9,7 @@ import { driver as servicecenter } from '../../daemon/registry/drivers/servicece
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
+import { startApplications } from '../support/application.ts';
 import { sampleInstance, sampleService, value } from './native-application.ts';
 import { observe } from './observed-driver.ts';
 
@@ -43,3 +44,31 @@ it('changes the lease of the only copy of a service while consumers always find 
   const { instances } = lab.registry.state();
   expect(instances.map(({ instance }) => instance.healthCheck.interval)).toEqual([21_600]);
 });
+
+it.each([false, true])(
+  'removes a service that a consumer has asked for, unless an application is in it (%s)',
+  async (hasNative) => {
+    const lab = await startLabRegistry({ port: 0 });
+    onTestFinished(() => lab.close());
+    const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
+    const { driver, stop } = observe(
+      runInProcess(servicecenter)({ addresses: [lab.url] }, environment),
+    );
+    onTestFinished(() => stop());
+    const applications = startApplications(lab.url);
+    onTestFinished(() => applications.stop());
+    const service = sampleService({ environment: '' });
+    const { serviceId } = value(await driver.ensureService(service, 'west', signal));
+    const consumer = await applications.service({ appId: service.app, serviceName: 'cart' });
+    const base = `${lab.url}/v4/default/registry`;
+    await fetch(`${base}/instances?appId=${service.app}&serviceName=${service.name}&version=0%2B`, {
+      headers: { 'x-consumerid': consumer },
+    });
+    await expect
+      .poll(async () => (await fetch(`${base}/microservices/${serviceId}/consumers`)).text())
+      .toContain('cart');
+    if (hasNative) await applications.instance(serviceId, {});
+    expect((await driver.removeService({ ...service, serviceId }, signal)).ok).toBe(!hasNative);
+    expect((await fetch(`${base}/microservices/${serviceId}`)).ok).toBe(hasNative);
+  },
+);

@@ -16,6 +16,7 @@ import type { Clock } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
 import type { Logger } from '../../../support/logger.ts';
 import type { StoredServices } from '../../assemble.ts';
+import { defaultKey } from '../../codec/service-ids.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
 import { objectOf } from '../../http/json.ts';
 import { conflict, done } from '../../write-failure.ts';
@@ -200,12 +201,28 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       putServiceProperties(api, existing, withoutStamp(existing.properties), signal),
 
     async delete(existing, signal) {
+      const what = `remove service ${existing.name}`;
       const path = `/registry/microservices/${encodeURIComponent(existing.serviceId)}`;
-      const answer = await api.raw(existing, 'DELETE', path, undefined, signal);
+      let answer = await api.raw(existing, 'DELETE', path, undefined, signal);
+      if (isRefusal(answer, codes.hasConsumers) && mayBlockBuild(existing)) {
+        // The server looks at consumers before instances, and `force` would delete those too.
+        const list = await api.instances(existing, existing.serviceId, signal);
+        if (!list.ok) return failedBy(list.error, what);
+        if ((list.value ?? []).length > 0) return conflict(`${what}: it has instances`);
+        answer = await api.raw(existing, 'DELETE', `${path}?force=1`, undefined, signal);
+      }
       if (answer.kind === 'ok' || isRefusal(answer, codes.serviceGone)) return done;
-      return failedBy(answer, `remove service ${existing.name}`);
+      return failedBy(answer, what);
     },
   };
+}
+
+/**
+ * Whether an application may want this key for other contracts. If not, the service can stay, and the registry still
+ * tells who misses it.
+ */
+function mayBlockBuild({ schemaIds, version }: ListedService): boolean {
+  return schemaIds.length > 0 || version !== defaultKey.version;
 }
 
 function existed({ serviceId, properties }: ListedService): WriteResult<EnsuredService> {
