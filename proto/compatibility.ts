@@ -161,6 +161,22 @@ export const changes = {
     },
     formerDefaults: { 'notify.strict': false },
   },
+  'down-at-servicecenter': {
+    since: '0.4.0',
+    about: {
+      en: 'At a ServiceCenter, the copy of an instance that is OUTOFSERVICE or STARTING is DOWN, because some frameworks fail on these words or call such instances.',
+      'zh-CN':
+        '在 ServiceCenter 中，状态为 OUTOFSERVICE 或 STARTING 的实例，其同步实例为 DOWN，因为有些框架无法识别这些状态，或仍会调用这类实例。',
+    },
+  },
+  'public-key-ids': {
+    since: '0.4.0',
+    about: {
+      en: 'At a ServiceCenter, the copy of a java-chassis instance with a public key has the id of its original, so that public key authentication works between sites.',
+      'zh-CN':
+        '在 ServiceCenter 中，带公钥的 java-chassis 实例，其同步实例沿用原实例的 ID，使公钥认证可以跨站点使用。',
+    },
+  },
   'unstable-leader': {
     since: '0.4.0',
     about: {

@@ -58,7 +58,7 @@ export type AbsencePolicy =
   | { readonly kind: 'keep' }
   /** They are removed after `seconds`. */
   | { readonly kind: 'grace'; readonly seconds: number }
-  /** They are marked OUTOFSERVICE, and removed after `seconds` (0: never). */
+  /** They are marked out of service, and removed after `seconds` (0: never). */
   | { readonly kind: 'quarantine'; readonly seconds: number }
   /** They are removed at once. */
   | { readonly kind: 'drop' };

@@ -20,6 +20,7 @@ import type { CallChain, ImportedCalls } from './types/imported-calls.ts';
 import type { PlanView } from './types/plan.ts';
 import type {
   ClosingService,
+  FrameworkFacts,
   HeldRow,
   HeldSelection,
   InstanceFilter,
@@ -71,6 +72,8 @@ export interface Queries {
   prepareDifferences(): boolean;
   explain(subject: string): Promise<Explanation>;
   trace(row: InstanceRow): Trace;
+  /** `undefined` if the registry here does not know the frameworks of its applications. */
+  frameworkFacts(key: InstanceRow['key']): FrameworkFacts | undefined;
   /** `undefined` if no import rule has `via: pool`. Cheap enough for every state push. */
   importedCalls(): ImportedCalls | undefined;
   /** One for each endpoint; none if the instance is not called through the pool. */

@@ -3,8 +3,14 @@
 import type { Text, WhyAnswer } from '../gen/syncer/control/v1/control.ts';
 import { textOf } from '../status/health.ts';
 
-/** Returns what the sentence does not say: other differences, the name to ask for, and whether the address was tried. */
-export function whyNotes({ sentence, view, probe, instances }: WhyAnswer): readonly Text[] {
+/** Returns what the sentence does not say: what hinders frameworks, other differences, the name to ask for, and whether the address was tried. */
+export function whyNotes({
+  sentence,
+  view,
+  probe,
+  instances,
+  frameworks,
+}: WhyAnswer): readonly Text[] {
   const said = JSON.stringify(sentence);
   const notes = (view?.differences ?? []).flatMap(({ reason }) => {
     if (reason === undefined || said.includes(JSON.stringify(reason))) return [];
@@ -17,5 +23,13 @@ export function whyNotes({ sentence, view, probe, instances }: WhyAnswer): reado
   if (!isAsExpected && !differences.some(({ kind }) => kind === 'renamed')) {
     notes.push(textOf('why.asked-as', { name }));
   }
+  notes.unshift(
+    ...frameworks
+      .toSorted((one, other) => Number(other.blocking) - Number(one.blocking))
+      .flatMap(({ text, remedy }, index) =>
+        index === 0 && sentence?.key === 'why.text.framework' ? [remedy] : [text, remedy],
+      )
+      .filter((text) => text !== undefined),
+  );
   return probe?.text === undefined ? notes : [...notes, probe.text];
 }

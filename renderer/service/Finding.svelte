@@ -19,13 +19,14 @@
   import ActionButton from '../overview/ActionButton.svelte';
   import { methodOf, takeAction } from '../why/take-action.ts';
   import { whyBox } from '../why/why-box.svelte.ts';
+  import Frameworks from './Frameworks.svelte';
 
   /** Without a `row`, the service is not known here. */
   const { name, app, row }: { name: string; app: string; row: MatrixRow | undefined } = $props();
   const { t } = language;
   const { daemon } = getHost();
-  /** The cards of the page say these. */
-  const calmCodes = ['here', 'kept-home'];
+  /** Other parts of the page say these. */
+  const calmCodes = ['here', 'kept-home', 'framework'];
   /** The page has buttons for these anyway. */
   const shownVerbs = ['show-instances', 'show-services', 'show-activity'];
   /** An answer with a chain connects to instances at another site, so it is not renewed with each change. */
@@ -69,7 +70,9 @@
       ? ''
       : t(`ui.services.about.${row.health}` as MessageKey);
   });
-  const notes = $derived(finding === undefined ? [] : whyNotes({ ...finding, probe: undefined }));
+  const notes = $derived(
+    finding === undefined ? [] : whyNotes({ ...finding, probe: undefined, frameworks: [] }),
+  );
 </script>
 
 {#if text !== ''}
@@ -107,6 +110,7 @@
     {/snippet}
   </Notice>
 {/if}
+<Frameworks findings={answer?.frameworks ?? []} />
 {#if answer?.chain !== undefined}
   {@const { atMs = 0, text: outcome } = answer.probe ?? {}}
   <Card

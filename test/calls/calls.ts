@@ -50,11 +50,7 @@ export async function copyIn(url: string, name: string): Promise<Address & { sta
   return { host: hostname, port: Number(port), status };
 }
 
-export function untilCopy(
-  url: string,
-  name: string,
-  status: 'UP' | 'OUTOFSERVICE',
-): Promise<Address> {
+export function untilCopy(url: string, name: string, status: 'UP' | 'DOWN'): Promise<Address> {
   const look = async (): Promise<Address> => {
     const { status: found, ...address } = await copyIn(url, name);
     expect(found, name).toBe(status);

@@ -57,7 +57,7 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
   expect(sites.all.map(({ daemon }) => gatewayPid(daemon))).toEqual([undefined, undefined]);
 
   expect(await ask(importer, 'calls request shanghai --yes')).toContain('calls allow beijing');
-  const copy = await untilCopy(url, 'orders', 'OUTOFSERVICE');
+  const copy = await untilCopy(url, 'orders', 'DOWN');
   expect(await call(copy)).toBe('ended');
   await expect
     .poll(() => ask(importer, 'why orders', 1), patiently)
@@ -81,7 +81,7 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
   };
   for (const [name, port] of Object.entries(targets)) {
     await register(exporter.applications, name, { host: '127.0.0.1', port });
-    await untilCopy(url, name, 'OUTOFSERVICE');
+    await untilCopy(url, name, 'DOWN');
   }
   await expect.poll(() => ask(exporter, 'calls --json'), patiently).toContain('"waitingCount": 3');
   const services = Object.keys(targets).map((name) => `--service ${name}`);
@@ -91,7 +91,7 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
     await expect
       .poll(() => ask(importer, `why ${name}`, 1), patiently)
       .toMatch(name === 'unlisted' ? /calls\.serve/ : /never/);
-    expect(await call(await untilCopy(url, name, 'OUTOFSERVICE'))).toBe('ended');
+    expect(await call(await untilCopy(url, name, 'DOWN'))).toBe('ended');
   }
 
   const open = openCall(copy);
@@ -110,7 +110,7 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
 
   await ask(exporter, 'calls revoke beijing --yes');
   await expect.poll(open.ask, patiently).toBe('ended');
-  expect(await call(await untilCopy(url, 'orders', 'OUTOFSERVICE'))).toBe('ended');
+  expect(await call(await untilCopy(url, 'orders', 'DOWN'))).toBe('ended');
 
   await ask(exporter, 'calls allow beijing --service orders --yes');
   const last = openCall(await untilCallable(url, 'orders'));
@@ -119,7 +119,7 @@ it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, a
   const stopped = gatewayPid(importer.daemon);
   const leaving = ask(importer, 'leave');
   await expect.poll(last.ask, { ...patiently, interval: 5 }).toBe('ended');
-  expect(await copyIn(url, 'orders')).toEqual({ ...copy, status: 'OUTOFSERVICE' });
+  expect(await copyIn(url, 'orders')).toEqual({ ...copy, status: 'DOWN' });
   expect(await leaving).toMatch(/1 open c/);
   await expect.poll(() => isGatewayRunning(stopped)).toBe(false);
   await watched.end();

@@ -160,7 +160,7 @@ it('does not exist if one of two sites does not know it, or has switched it off'
 
 it('is hidden from consumers by each registry, and comes back as it was written', () => {
   const of = { origin: 'beijing', writer: 'shanghai', epoch: 3, text: '5', serviceId: 's' };
-  const canary = buildCanary(of);
+  const canary = buildCanary({ ...of, status: 'OUTOFSERVICE' });
   const isAsWritten = (
     back: Instance,
     normalise: (instance: Instance) => Instance = (each) => each,

@@ -331,6 +331,7 @@ function engineOf(
     differences: () => [],
     prepareDifferences: () => false,
     trace: () => ({}),
+    frameworkFacts: () => undefined,
     rewrittenAt: () => [],
     knowsMove: () => false,
     allowsCalls: () => false,

@@ -15,7 +15,8 @@ import { rulesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
-import { serviceTitle } from '../../model/service.ts';
+import { hasPublicKey, serviceCenterKind } from '../../model/frameworks.ts';
+import { serviceTitle, type Instance } from '../../model/service.ts';
 import { uncopiedKey } from '../../model/stamp.ts';
 import { receiversOf } from '../../monitor/notify/receivers.ts';
 import { dubboGroupKey } from '../../registry/codec/dubbo/metadata.ts';
@@ -95,6 +96,9 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
           const [first] = subject.instances();
           return first !== undefined && capitalsOf(subject.service, () => first) !== undefined;
         }),
+  'down-at-servicecenter': (site) =>
+    copiedToServiceCenter(site, ({ status }) => status === 'OUTOFSERVICE' || status === 'STARTING'),
+  'public-key-ids': (site) => copiedToServiceCenter(site, hasPublicKey),
   'further-addresses': (site) => servicesWhere(site, hasFurtherAddresses),
   // It only matters after a registry has lost data.
   'return-at-address': () => [],
@@ -243,5 +247,14 @@ function choosesOthers({ subject, before, after }: Judged): boolean {
   return [...subject.instances()].some(
     (each) =>
       choiceFor(before, each, service).included !== choiceFor(after, each, service).included,
+  );
+}
+
+function copiedToServiceCenter(site: Comparison, test: (instance: Instance) => boolean) {
+  if (site.before.registry.kind !== serviceCenterKind) return [];
+  return servicesWhere(
+    site,
+    ({ subject, after }) =>
+      subject.cluster !== '' && after.included && [...subject.instances()].some(test),
   );
 }

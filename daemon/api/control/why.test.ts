@@ -61,6 +61,8 @@ it('takes case and unexported places from the driver, whatever the kind of the r
   const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
     const engine: WhySources['engine'] = {
       trace: () => ({}),
+      services: () => [],
+      frameworkFacts: () => undefined,
       rewrittenAt: () => [],
       instances: () => rows,
       knownServices: () => [],

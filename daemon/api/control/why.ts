@@ -1,12 +1,14 @@
 // Answers `why`: collects what is known of the subject, and asks the other sites if that is not
 // enough.
 
-import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { FrameworkFinding, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
+import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
 import { tryChains } from '../../monitor/explain/calls.ts';
 import { chooseProbe, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
+import { blockedFramework, frameworkFindings } from '../../monitor/explain/frameworks.ts';
 import {
   isAt,
   isNamed,
@@ -19,6 +21,7 @@ import { answerWhy } from '../../monitor/explain/why.ts';
 import { unheardAfterMs } from '../../monitor/health/peer-conditions.ts';
 import type { InstanceRow, Queries, Trace } from '../../sync/types.ts';
 import { presentFacts, withDecisions, type FactSource } from '../../sync/views/facts.ts';
+import { askCallers } from './callers.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
 import { sitesNotTaking } from './state-view.ts';
@@ -27,8 +30,9 @@ import { formerView, type ViewSetting, viewFor } from './former-view.ts';
 /** The parts of the backend that the answer needs. */
 export interface WhySources extends ViewSetting {
   readonly engine: FactSource &
-    Pick<Queries, 'trace' | 'rewrittenAt'> &
+    Pick<Queries, 'trace' | 'rewrittenAt' | 'services' | 'frameworkFacts'> &
     Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
+  readonly consumersOf?: ControlBackend['consumersOf'];
   readonly gateway?: ControlBackend['gateway'];
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
@@ -40,8 +44,10 @@ export interface WhySources extends ViewSetting {
 /** How many instances an answer shows. The rest is only counted. */
 const shownInstances = 20;
 const shownDecisions = 20;
-/** The longest wait for other sites. */
+/** The longest wait for other sites, and for the registry. */
 const lookupTimeoutMs = 2_000;
+/** An application or a host may have thousands of services, and each costs requests to the registry. */
+const judgedServices = 10;
 
 /** `service` tells services of one name apart, as in `InstanceFilter`. */
 export async function why(
@@ -85,14 +91,17 @@ export async function why(
       chainsOf: (row) => engine.callChains?.(row) ?? [],
       nowMs: sources.clock.nowMs(),
     }));
-  const { sentence, action, ...answer } = answerWhy(facts, tried?.answer);
+  const frameworks = await judgeFrameworks(sources, rows, sites);
+  const general = answerWhy(facts, tried?.answer);
+  const blocked = isReachable(general.code) ? blockedFramework(frameworks) : undefined;
+  const { sentence, action, ...answer } = blocked ?? general;
   const code = viewFor(sources).whyCode(answer.code);
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
     code,
-    reachable: isReachable(code),
+    reachable: isReachable(answer.code),
     sentence,
     action: {
       ...action,
@@ -104,9 +113,33 @@ export async function why(
     total: listed.length,
     history: facts.decisions.map(viewActivity),
     view: viewOf(listed),
+    frameworks,
     chain: tried?.chain,
     probe: tried?.probe ?? chooseProbe(listed, sources.clock.nowMs()),
   };
+}
+
+/** Judges the services of these rows in all their versions, because a caller gets all of them. */
+async function judgeFrameworks(
+  { engine, consumersOf }: WhySources,
+  rows: readonly InstanceRow[],
+  sites: readonly Site[],
+): Promise<FrameworkFinding[]> {
+  const services = new Map<string, InstanceRow['key']>();
+  for (const { key } of rows) {
+    if (services.set(withoutVersion(serviceKeyText(key)), key).size === judgedServices) break;
+  }
+  const findings = Array.from(services, async ([service, key]) => {
+    const facts = engine.frameworkFacts(key);
+    if (facts === undefined || facts.versions.every(({ copyIds }) => copyIds.size === 0)) return [];
+    const instances = [...engine.instances({ service })];
+    const versions =
+      facts.applications.length === 0 ? [] : facts.versions.map((each) => each.service);
+    const callers = await askCallers({ engine, consumersOf }, versions, lookupTimeoutMs);
+    const askedBy = [...callers.values()].flat().flatMap(({ serviceId }) => serviceId ?? []);
+    return frameworkFindings(facts, instances, sites, new Set(askedBy));
+  });
+  return (await Promise.all(findings)).flat();
 }
 
 /** The exact name of a service is not taken apart, whatever characters it has. */

@@ -120,7 +120,7 @@ it('says how many calls a revocation ends, and keeps the addresses that others m
 });
 
 it.each([
-  ['allow shanghai', 'has not asked'],
+  ['allow shanghai', 'Start the services here'],
   ['allow shanghai --service ord*', 'without * and ?'],
   ['allow shanghai --serve 10.0.0.0/8', 'NETWORK:PORTS'],
   ['request shanghai --service orders', 'No service orders'],

@@ -104,7 +104,10 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
 }
 
 /** Whether a copy only has addresses in the private networks of its own site. */
-function isPrivate({ instance: { endpoints } }: InstanceRow, site: Site | undefined): boolean {
+export function isPrivate(
+  { instance: { endpoints } }: InstanceRow,
+  site: Site | undefined,
+): boolean {
   if (site?.privateNetworks === undefined || endpoints.length === 0) return false;
   const isThere = inNetworks(site.privateNetworks);
   return endpoints.every((endpoint) => isThere(hostOf(endpoint)));

@@ -1,11 +1,13 @@
 // Writes the services that copies live in, as jobs for the write queue, or at once for a copy that waits for them.
 
+import { serviceCenterKind } from '../../model/frameworks.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { Service } from '../../model/service.ts';
 import { stampService } from '../../model/stamp.ts';
 import type { RegistryDriver, WriteResult } from '../../registry/driver.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import { refOf, type LocalService } from '../local/local-view.ts';
+import { completed } from '../plan/contracts.ts';
 import type { Contribution } from '../plan/desired.ts';
 import type { DirtySet } from '../plan/dirty-set.ts';
 import type { SyncState } from '../plan/state.ts';
@@ -172,12 +174,15 @@ export class ServiceWriter {
   }
 
   async #create(contribution: ServiceTemplate, signal: AbortSignal): Promise<WriteResult<string>> {
-    const { service, peer } = contribution;
-    const result = await this.#options.driver.ensureService(service, peer.cluster, signal);
+    const { driver, state } = this.#options;
+    const { peer, keyText } = contribution;
+    const others = driver.kind === serviceCenterKind ? state.desired.contributions(keyText) : [];
+    const service = completed(contribution.service, others);
+    const result = await driver.ensureService(service, peer.cluster, signal);
     if (!result.ok) return result;
     const { serviceId, created, ours } = result.value;
-    const { view } = this.#options.state;
-    const goneId = view.byKey(contribution.keyText)?.service.serviceId ?? serviceId;
+    const { view } = state;
+    const goneId = view.byKey(keyText)?.service.serviceId ?? serviceId;
     // An application has registered it again, so the view has its content.
     const isBack = this.#gone.delete(goneId) && goneId === serviceId && !created;
     const content = ours ? stamped(service, peer.cluster) : service;

@@ -21,6 +21,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Router } from '../routes/router.ts';
 import { copyHash, copyIdOf } from '../rules/copy.ts';
+import { outOfServiceAt } from '../rules/copy-status.ts';
 import { isRouted } from '../rules/routed-copy.ts';
 import { isReplaced } from './replaced.ts';
 import { ServiceWriter, type ServiceWriterOptions } from './service-writer.ts';
@@ -162,12 +163,15 @@ export class Writer {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
     const peer = state.peers.originOf(stamp.originCluster);
+    // Earlier versions have marked routed copies with this word at every registry.
+    if (instance.status === 'OUTOFSERVICE' && isRouted(instance))
+      return outOfServiceAt(driver.kind);
     const wasUp = instance.status === 'UP' || this.#quarantined.has(instance.instanceId);
     if (!wasUp || peer === undefined) return instance.status;
     const isOut =
       peer.isQuarantined || router.isBroken(copy, peer) || isInQuarantine(state, copy, service);
     // A registry may know no other status.
-    if (isOut) return driver.normalise({ ...instance, status: 'OUTOFSERVICE' }).status;
+    if (isOut) return driver.normalise({ ...instance, status: outOfServiceAt(driver.kind) }).status;
     // Only a record shows whether a route works again.
     return peer.position === undefined || isRouted(instance) ? instance.status : 'UP';
   }
@@ -189,7 +193,7 @@ export class Writer {
         const copy = state.view.copy(planned.instance);
         if (service === undefined || copy === undefined || !this.needsMark(copy)) return undefined;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
-        const status = this.#statusFor(copy, service) === 'UP' ? 'UP' : 'OUTOFSERVICE';
+        const status = this.#statusFor(copy, service) === 'UP' ? 'UP' : outOfServiceAt(driver.kind);
         if (isInQuarantine(state, copy, service)) this.#quarantined.add(instanceId);
         const instance = driver.normalise({ ...copy.instance, status, properties });
         const result = await verifier.put(service, instance, signal);

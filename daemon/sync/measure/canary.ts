@@ -15,6 +15,7 @@ import { refOf } from '../local/local-view.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { SyncState } from '../plan/state.ts';
 import { copyHash, copyInstanceId, leaseCheck } from '../rules/copy.ts';
+import { outOfServiceAt } from '../rules/copy-status.ts';
 import type { ReadBack } from './read-back.ts';
 
 const canaryName = canaryKey.name;
@@ -262,7 +263,15 @@ export class Canary {
         this.#serviceId = ensured.value.serviceId;
       }
       const serviceId = this.#serviceId;
-      const copy = buildCanary({ origin, writer: cluster, epoch: role.epoch, text, serviceId });
+      const status = outOfServiceAt(driver.kind);
+      const copy = buildCanary({
+        status,
+        origin,
+        writer: cluster,
+        epoch: role.epoch,
+        text,
+        serviceId,
+      });
       const written = await driver.putInstance(service, copy, signal);
       if (written.ok) {
         const ref = { ...refOf({ ...service, serviceId }), instanceId: copy.instanceId };
@@ -345,8 +354,9 @@ export function buildCanary(of: {
   readonly epoch: number;
   readonly text: string;
   readonly serviceId: string;
+  readonly status: Instance['status'];
 }): Instance {
-  const { origin, writer, epoch, text, serviceId } = of;
+  const { origin, writer, epoch, text, serviceId, status } = of;
   const identity = { cluster: origin, serviceId: canaryName, instanceId: writer };
   const stamp = { originCluster: origin, originService: canaryName, originInstance: writer, epoch };
   return {
@@ -354,7 +364,7 @@ export function buildCanary(of: {
     instanceId: copyInstanceId(identity),
     endpoints: [],
     hostName: canaryName,
-    status: 'OUTOFSERVICE',
+    status,
     properties: stampInstance({ [stampKeys.canary]: text }, stamp, undefined),
     healthCheck: leaseCheck(leaseSeconds),
     dataCenterInfo: undefined,

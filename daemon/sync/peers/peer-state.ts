@@ -119,6 +119,10 @@ export class PeerState implements ImportSink {
   get health(): ExportHealth {
     return this.#health;
   }
+  /** `undefined` until it has told. */
+  get registryKind(): string | undefined {
+    return this.#health.registryNames?.kind;
+  }
   /** The `UnknownReason` of its registry; `other` if it reports none. */
   get healthCode(): string {
     return decodeHealthReason(this.#health.reason).code ?? 'other';

@@ -1,5 +1,6 @@
 // Derives the copy of one instance of a peer under one set of rules: its id, its content, or why there is none.
 
+import { serviceCenterKind } from '../../model/frameworks.ts';
 import { because, verbatim, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import type { Instance } from '../../model/service.ts';
@@ -17,13 +18,17 @@ import {
   endpointKeys,
   type CopyOptions,
 } from '../rules/copy.ts';
+import { copiedStatus, outOfServiceAt } from '../rules/copy-status.ts';
 import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
+import { isIdFree, needsOwnId } from './kept-ids.ts';
 
 /** Derived from the payload of a peer's instance, and cached with it until the payload, the rules or its route change. */
 export interface Derived {
   readonly rulesVersion: number;
+  /** The kind of its registry, which a site may tell after its records. */
+  readonly originKind: string | undefined;
   readonly quarantined: boolean;
   readonly adopted: Instance | undefined;
   readonly copyId: string;
@@ -43,21 +48,30 @@ type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' 
 let rulesVersions = 0;
 
 export interface DerivedOptions {
+  /** The kind of the registry here. */
+  readonly kind: string;
   readonly normalise: (instance: Instance) => Instance;
   /** Copies get at least this lease, even if their policy is shorter. */
   readonly minLeaseSeconds: number;
-  readonly view: Pick<LocalView, 'adopted'>;
+  readonly view: Pick<LocalView, 'adopted' | 'byKey'>;
 }
 
 export class DerivedCopies {
   readonly #version = ++rulesVersions;
+  readonly #kind: string;
+  readonly #contributionsTo: (keyText: string) => Iterable<Contribution>;
   readonly #normalise: DerivedOptions['normalise'];
   readonly #minLeaseSeconds: number;
   readonly #view: DerivedOptions['view'];
   /** An instance has room for one `Derived` only. */
   readonly #ofAliases = new WeakMap<Contribution, WeakMap<PeerInstance, Derived>>();
 
-  constructor({ normalise, minLeaseSeconds, view }: DerivedOptions) {
+  constructor(
+    { kind, normalise, minLeaseSeconds, view }: DerivedOptions,
+    contributionsTo: (keyText: string) => Iterable<Contribution>,
+  ) {
+    this.#kind = kind;
+    this.#contributionsTo = contributionsTo;
     this.#normalise = normalise;
     this.#minLeaseSeconds = minLeaseSeconds;
     this.#view = view;
@@ -72,7 +86,20 @@ export class DerivedCopies {
     }
     return (
       this.#adoptedOf(contribution, source)?.instanceId ??
-      copyInstanceId({ cluster, serviceId, instanceId: source.instanceId })
+      (this.#keepsId(contribution, source)
+        ? source.instanceId
+        : copyInstanceId({ cluster, serviceId, instanceId: source.instanceId }))
+    );
+  }
+
+  #keepsId(contribution: Contribution, source: PeerInstance): boolean {
+    if (this.#kind !== serviceCenterKind || !needsOwnId(contribution, source)) return false;
+    const { keyText } = contribution;
+    return isIdFree(
+      contribution,
+      source,
+      this.#view.byKey(keyText),
+      this.#contributionsTo(keyText),
     );
   }
 
@@ -98,7 +125,10 @@ export class DerivedCopies {
       known?.rulesVersion === this.#version &&
       known.quarantined === quarantined &&
       known.routeKey === route?.contentKey &&
-      known.adopted === this.#adoptedOf(contribution, source);
+      known.originKind === contribution.peer.registryKind &&
+      known.adopted === this.#adoptedOf(contribution, source) &&
+      (known.adopted !== undefined ||
+        (known.copyId === source.instanceId) === this.#keepsId(contribution, source));
     if (isCurrent) return known;
     const derived = this.read(contribution, source, quarantined, route);
     if (contribution.aliasOf === undefined) source.derived = derived;
@@ -116,11 +146,20 @@ export class DerivedCopies {
     route?: Route,
   ): Derived {
     const rulesVersion = this.#version;
+    const originKind = contribution.peer.registryKind;
     const adopted = this.#adoptedOf(contribution, source);
     const copyId = this.copyId(contribution, source);
     const unusable = (code: NonNullable<Derived['problem']>['code'], reason: Reason): Derived => {
       const nothing = { hash: 0, endpoints: [], isHostLocal: false };
-      return { rulesVersion, quarantined, adopted, copyId, ...nothing, problem: { code, reason } };
+      return {
+        rulesVersion,
+        originKind,
+        quarantined,
+        adopted,
+        copyId,
+        ...nothing,
+        problem: { code, reason },
+      };
     };
     try {
       const original = originalOf(source);
@@ -144,6 +183,7 @@ export class DerivedCopies {
       const problem = undefined;
       const derived = {
         rulesVersion,
+        originKind,
         quarantined,
         adopted,
         copyId,
@@ -180,7 +220,12 @@ export class DerivedCopies {
     options: CopyContent,
     adopted: Instance | undefined,
   ): Instance {
-    const copy = copyOf(contribution, original, options, this.#minLeaseSeconds);
+    const { peer, verdict } = contribution;
+    const built = copyOf(contribution, original, options, this.#minLeaseSeconds);
+    const status = options.quarantined
+      ? outOfServiceAt(this.#kind)
+      : copiedStatus(built.status, peer.registryKind, this.#kind, verdict.level);
+    const copy = status === built.status ? built : { ...built, status };
     if (adopted === undefined) return this.#normalise(copy);
     // An announced absence needs the longer lease.
     const check = this.#minLeaseSeconds === 0 ? adopted.healthCheck : undefined;

@@ -50,7 +50,7 @@ export class DesiredState extends Contributions {
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
     super(rules, options.ignoresCase ? undefined : new Spellings(options));
-    this.#copies = new DerivedCopies(options);
+    this.#copies = new DerivedCopies(options, (keyText) => this.contributions(keyText));
     this.#fallbacks = new Fallbacks(options.clock);
     this.#whyUnreachable = options.whyUnreachable;
     this.#routeOf = (contribution, source) => {

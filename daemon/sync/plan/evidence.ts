@@ -1,6 +1,7 @@
 // Gathers what is known about an unwanted copy; guard.ts weighs it.
 
 import { hasChange } from '../../../proto/compatibility.ts';
+import { hasPublicKey } from '../../model/frameworks.ts';
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle, addressText } from '../../model/service.ts';
@@ -63,7 +64,10 @@ export function findRemovalCause(
   const cause = removalCause({
     cluster: originCluster,
     leftOut: excluded,
-    replacement: live && contribution ? replacementOf(copy, contribution, state.view) : undefined,
+    replacement:
+      live && contribution
+        ? replacementOf(copy, contribution, state.view, desiredState)
+        : undefined,
     // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
     live,
@@ -142,7 +146,7 @@ function aliasCause(
       return { kind: 'unproven', reason: because('unproven', { cluster: stamp.originCluster }) };
     }
   }
-  const replacement = replacementOf(copy, contribution, view);
+  const replacement = replacementOf(copy, contribution, view, desiredState);
   const copyId = copyIdOf(copy.instance, copy.stamp);
   const isAwaited =
     !replacement.present &&
@@ -157,10 +161,17 @@ function aliasCause(
 /** Returns where a misplaced copy belongs, for an instance that is still exported. */
 function replacementOf(
   { stamp, instance }: LocalCopy,
-  { keyText, service }: Contribution,
+  contribution: Contribution,
   view: LocalView,
+  desiredState: DesiredState,
 ): Replacement {
-  const copyId = copyIdOf(instance, stamp);
+  const { keyText, service, source } = contribution;
+  // The id of a copy with a public key depends on the level, and on other sites (kept-ids.ts).
+  const original = hasPublicKey(instance) ? source.instances.get(stamp.originInstance) : undefined;
+  const copyId =
+    original === undefined
+      ? copyIdOf(instance, stamp)
+      : desiredState.copyId(contribution, original);
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
   return { keyText, where, present: view.byKey(keyText)?.copies.has(copyId) === true };

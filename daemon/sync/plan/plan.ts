@@ -1,10 +1,12 @@
 // The plan for one service: the difference between what should be there and what is there. It has no side effects.
 
+import { serviceCenterKind } from '../../model/frameworks.ts';
 import { because } from '../../model/reason.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { serviceContentHash } from '../rules/copy.ts';
 import { contentOwner } from './conflicts.ts';
+import { whenEmpty, withContracts, type EmptyService } from './contracts.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
 import { findRemovalCause } from './evidence.ts';
 import type { RemovalCause } from './guard.ts';
@@ -31,7 +33,7 @@ export interface ServicePlan {
   readonly update: Contribution | undefined;
   /** A syncer made the service, and an application has registered in it since: it becomes native. */
   readonly release: boolean;
-  /** A syncer made the service, it is empty, and no peer exports it any more. */
+  /** A syncer made the service, it is empty, and no peer exports it any more, or its contracts are in the way. */
   readonly remove: boolean;
   readonly adds: readonly DesiredInstance[];
   readonly updates: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
@@ -48,6 +50,8 @@ export interface PlanInput {
   readonly contributions: readonly Contribution[];
   /** The site that the service was made from provably no longer exports it. */
   readonly abandoned: boolean;
+  /** Set if a syncer made the service at a registry that stores contracts. */
+  readonly contracts?: EmptyService | undefined;
   readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
@@ -61,11 +65,21 @@ export function computePlan(
   const desired = desiredBesideOthers(state, keyText, desiredState);
   const leftOut = new Map(desired.leftOut.map((each) => [each.copyId, each]));
   const maker = local?.madeBy === undefined ? undefined : state.peers.all.get(local.madeBy);
+  const offered = [...desiredState.withAliases(keyText)];
+  const contracts =
+    local?.madeBy === undefined || state.driver.kind !== serviceCenterKind
+      ? undefined
+      : whenEmpty(local, maker, {
+          rules: desiredState.rules,
+          isMoving: state.moves.isAnyKnown,
+          isExcluded: offered.some(({ verdict }) => !verdict.included),
+        });
   return planService({
     keyText,
     local,
     desired,
-    contributions: [...desiredState.withAliases(keyText)].filter(isWanted),
+    contributions: offered.filter(isWanted),
+    contracts,
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
       echoCause(state, copy) ??
@@ -92,7 +106,7 @@ function isWanted({ verdict, peer }: Contribution): boolean {
 
 /** Compares what should be there with what is there. The write queue puts the steps in order. */
 export function planService(input: PlanInput): ServicePlan {
-  const { keyText, local, desired, contributions } = input;
+  const { keyText, local, desired, contributions, contracts } = input;
   const adds: DesiredInstance[] = [];
   const updates: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
   const unchanged: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
@@ -115,12 +129,21 @@ export function planService(input: PlanInput): ServicePlan {
   const ours = local?.madeBy !== undefined;
   const release = ours && local.natives.size > 0;
   const empty = local?.natives.size === 0 && local.copies.size === 0;
+  const isUnused =
+    contracts === 'goes'
+      ? adds.length === 0
+      : contracts !== 'stays' && input.abandoned && contributions.length === 0;
+  const remove = ours && empty && isUnused;
+  const content = owner && local && contracts ? withContracts(owner, local, contributions) : owner;
   return {
     keyText,
     create: local === undefined && adds.length > 0 ? owner : undefined,
-    update: ours && !release && owner !== undefined && differs(local, owner) ? owner : undefined,
+    update:
+      ours && !release && !remove && content !== undefined && differs(local, content)
+        ? content
+        : undefined,
     release,
-    remove: ours && empty && input.abandoned && contributions.length === 0,
+    remove,
     adds,
     updates,
     unchanged,

@@ -110,6 +110,7 @@ export class SyncState {
       moves: this.moves,
       whyUnreachable,
       routeOf,
+      kind: driver.kind,
       ignoresCase: driver.ignoresCase === true,
       lowersCase: lowersCase(driver.kind),
       minLeaseSeconds: this.#minLeaseSeconds,

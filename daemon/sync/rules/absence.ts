@@ -24,7 +24,7 @@ export type AbsencePhase =
   | { readonly phase: 'present' }
   /** Silent. Copies stay for `remainingMs`, or for ever if it is `undefined`. */
   | { readonly phase: 'kept'; readonly remainingMs: number | undefined }
-  /** As `kept`, and marked OUTOFSERVICE. */
+  /** As `kept`, and marked out of service. */
   | { readonly phase: 'quarantined'; readonly remainingMs: number | undefined }
   /** The policy's time is over: the copies are removed. */
   | { readonly phase: 'expired' };

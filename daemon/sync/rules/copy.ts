@@ -2,6 +2,7 @@
 
 import { hash } from 'node:crypto';
 import type { Level } from '../../../proto/compatibility.ts';
+import { hasPublicKey } from '../../model/frameworks.ts';
 import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
@@ -33,7 +34,14 @@ export function copyInstanceId(origin: Origin): string {
 }
 
 /** Returns the id that this copy should have. */
-export function copyIdOf({ properties }: Instance, stamp: InstanceStamp): string {
+export function copyIdOf({ instanceId, properties }: Instance, stamp: InstanceStamp): string {
+  // It has the id of its original (plan/kept-ids.ts), or is a driver's stand-in for such a copy.
+  if (
+    stamp.originInstance.length >= 32 &&
+    instanceId.endsWith(stamp.originInstance) &&
+    hasPublicKey({ properties })
+  )
+    return stamp.originInstance;
   return (
     properties[stampKeys.adopted] ??
     copyInstanceId({

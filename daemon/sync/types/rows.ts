@@ -145,3 +145,21 @@ export type HeldSelection =
   | { readonly ids: readonly string[] }
   | { readonly cluster: string }
   | { readonly all: true };
+
+/** A service at a ServiceCenter, and the applications that may call it. */
+export interface FrameworkFacts {
+  readonly versions: readonly {
+    /** As the registry here has it. */
+    readonly service: Service;
+    readonly isNative: boolean;
+    /** As other sites have it, each with its kind of registry. */
+    readonly offers: readonly {
+      readonly site: string;
+      readonly kind: string | undefined;
+      readonly service: Service;
+    }[];
+    readonly copyIds: ReadonlySet<string>;
+  }[];
+  /** Those with a known framework that run here, and can find it. */
+  readonly applications: readonly { readonly service: Service; readonly hasKey: boolean }[];
+}

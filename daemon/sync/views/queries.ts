@@ -35,6 +35,7 @@ import { backlogOf } from './backlog.ts';
 import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
+import { frameworkFacts } from './framework-facts.ts';
 import { createCallQueries, type CallSources } from './imported-calls.ts';
 import { countServicesDown, computePresence } from './presence.ts';
 import { previewPlan } from './preview.ts';
@@ -113,6 +114,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => buildTrace(state, deps.driver, row),
+    frameworkFacts: (key) => frameworkFacts(state, key),
     ...calls,
     tryAddresses: createAddressTrial(
       deps.prober,

@@ -26,7 +26,7 @@ it('two edges: an unwilling relay, killed gateways, a stop, a taken port, a new 
   const callable = () => untilCallable(kiosk.url, 'orders');
 
   await expect.poll(() => kiosk.ask('why orders'), patiently).toContain('peers.relayCalls');
-  const copy = await untilCopy(kiosk.url, 'orders', 'OUTOFSERVICE');
+  const copy = await untilCopy(kiosk.url, 'orders', 'DOWN');
   expect(await call(copy)).toBe('ended');
   expect(gatewayPid(hub.daemon)).toBeUndefined();
   await askJson(hub, 'config set peers.relayCalls=true');
@@ -45,13 +45,13 @@ it('two edges: an unwilling relay, killed gateways, a stop, a taken port, a new 
   }
 
   await lab.daemon.stop();
-  await printDuration('lab has stopped', () => untilCopy(kiosk.url, 'orders', 'OUTOFSERVICE'));
+  await printDuration('lab has stopped', () => untilCopy(kiosk.url, 'orders', 'DOWN'));
   expect(await call(copy)).toBe('ended');
   await lab.start();
   expect(await callable()).toEqual(copy);
 
   await kiosk.daemon.stop();
-  expect(await copyIn(kiosk.url, 'orders')).toEqual({ ...copy, status: 'OUTOFSERVICE' });
+  expect(await copyIn(kiosk.url, 'orders')).toEqual({ ...copy, status: 'DOWN' });
   expect(await missing()).toEqual([]);
   const other = `net.createServer((socket) => socket.on('error', () => {}).end('another program'))
     .listen(${copy.port}, () => console.log('READY'))`;

@@ -53,7 +53,7 @@ export async function allowCalls(
 ): Promise<void> {
   const services = names.map((name) => `--service ${name}`).join(' ');
   await askJson(from, `calls request ${to.cluster} ${services} --yes`);
-  for (const name of names) await untilCopy(from.url, name, 'OUTOFSERVICE');
+  for (const name of names) await untilCopy(from.url, name, 'DOWN');
   await expect
     .poll(() => to.ask('calls --json'), patiently)
     .toContain(`"waitingCount": ${names.length}`);

@@ -144,10 +144,7 @@ describe.skipIf(missing !== '')(`a Consul site and a ServiceCenter site${missing
       return there ? true : undefined;
     }, limitMs);
     await agent('maintenance/billing-1?enable=true');
-    await poll(
-      async () => ((await atCenter())[0]?.status === 'OUTOFSERVICE' ? true : undefined),
-      limitMs,
-    );
+    await poll(async () => ((await atCenter())[0]?.status === 'DOWN' ? true : undefined), limitMs);
     await agent('maintenance/billing-1?enable=false');
     await poll(async () => ((await atCenter())[0]?.status === 'UP' ? true : undefined), limitMs);
   });

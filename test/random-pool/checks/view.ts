@@ -81,7 +81,7 @@ function compare(
   if (copy.service !== `default/${service}`) return 'changed';
   const isCalled = copy.address !== copy.endpoint;
   if (requested === (isCalled ? 'no' : 'yes')) return 'misaddressed';
-  if (isCalled && copy.status === 'OUTOFSERVICE')
+  if (isCalled && copy.status === 'DOWN' && status === 'UP')
     return working === 'yes' ? 'out-of-service' : undefined;
   if (isCalled && copy.status === 'UP' && working === 'no') return 'in-service';
   return copy.status === status ? undefined : 'changed';

@@ -111,7 +111,10 @@ function compareInstance(
       });
     }
   }
-  const expected = sortedJson(instanceContent(native));
+  // Only a ServiceCenter has `content`. What another kind has taken out of service is DOWN there.
+  const isDown =
+    native.status === 'OUTOFSERVICE' && there.content === undefined && here.content !== undefined;
+  const expected = sortedJson(instanceContent(isDown ? { ...native, status: 'DOWN' } : native));
   const actual = sortedJson(instanceContent(copy));
   if (expected !== actual) {
     findings.push({

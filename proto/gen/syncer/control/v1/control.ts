@@ -920,7 +920,26 @@ export interface WhyAnswer {
     | Probe
     | undefined;
   /** For a copy that is called through the pool. `probe.text` has it as a sentence. */
-  chain?: CallChain | undefined;
+  chain?:
+    | CallChain
+    | undefined;
+  /** Only at a ServiceCenter, and of ten services at most. */
+  frameworks: FrameworkFinding[];
+}
+
+/** What keeps a framework from using the copies of a service. */
+export interface FrameworkFinding {
+  /** Of `why.framework.text` in the message catalogues (`no-contract`, `highest-version`, ...). */
+  cause: string;
+  /** `java-chassis 2`, `java-chassis 3`, `go-chassis` or `Spring Cloud Huawei`. */
+  framework: string;
+  service: string;
+  /** The running applications with that framework that have asked for the service. */
+  callers: string[];
+  /** Their calls fail. Otherwise nobody has asked yet, or it depends on settings of the applications. */
+  blocking: boolean;
+  text: Text | undefined;
+  remedy: Text | undefined;
 }
 
 /** Whether this syncer has tried to connect to the address, and with what result. */
@@ -9255,6 +9274,7 @@ function createBaseWhyAnswer(): WhyAnswer {
     view: undefined,
     probe: undefined,
     chain: undefined,
+    frameworks: [],
   };
 }
 
@@ -9295,6 +9315,9 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     }
     if (message.chain !== undefined) {
       CallChain.encode(message.chain, writer.uint32(98).fork()).join();
+    }
+    for (const v of message.frameworks) {
+      FrameworkFinding.encode(v!, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -9408,6 +9431,14 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
             message.chain = CallChain.decode(reader, reader.uint32());
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.frameworks.push(FrameworkFinding.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -9444,6 +9475,136 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     message.probe = (object.probe !== undefined && object.probe !== null) ? Probe.fromPartial(object.probe) : undefined;
     message.chain = (object.chain !== undefined && object.chain !== null)
       ? CallChain.fromPartial(object.chain)
+      : undefined;
+    message.frameworks = object.frameworks?.map((e) => FrameworkFinding.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseFrameworkFinding(): FrameworkFinding {
+  return { cause: "", framework: "", service: "", callers: [], blocking: false, text: undefined, remedy: undefined };
+}
+
+export const FrameworkFinding: MessageFns<FrameworkFinding> = {
+  encode(message: FrameworkFinding, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cause !== "") {
+      writer.uint32(10).string(message.cause);
+    }
+    if (message.framework !== "") {
+      writer.uint32(18).string(message.framework);
+    }
+    if (message.service !== "") {
+      writer.uint32(26).string(message.service);
+    }
+    for (const v of message.callers) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.blocking !== false) {
+      writer.uint32(40).bool(message.blocking);
+    }
+    if (message.text !== undefined) {
+      Text.encode(message.text, writer.uint32(50).fork()).join();
+    }
+    if (message.remedy !== undefined) {
+      Text.encode(message.remedy, writer.uint32(58).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FrameworkFinding {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFrameworkFinding();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cause = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.framework = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.service = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.callers.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.blocking = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.text = Text.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.remedy = Text.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FrameworkFinding>): FrameworkFinding {
+    return FrameworkFinding.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FrameworkFinding>): FrameworkFinding {
+    const message = createBaseFrameworkFinding();
+    message.cause = object.cause ?? "";
+    message.framework = object.framework ?? "";
+    message.service = object.service ?? "";
+    message.callers = object.callers?.map((e) => e) || [];
+    message.blocking = object.blocking ?? false;
+    message.text = (object.text !== undefined && object.text !== null) ? Text.fromPartial(object.text) : undefined;
+    message.remedy = (object.remedy !== undefined && object.remedy !== null)
+      ? Text.fromPartial(object.remedy)
       : undefined;
     return message;
   },
