@@ -14,6 +14,9 @@ const allowedMethods: ReadonlySet<ControlMethod> = new Set([
   'applyRules',
   'rollBackConfig',
   'listTokens',
+  // Only sample sites are in the pool.
+  'allowManager',
+  'revokeManager',
 ]);
 const allowedKeys = /^(?:rules|guard|log\.level)(?:\.|$)/;
 

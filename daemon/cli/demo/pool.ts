@@ -49,7 +49,7 @@ export class DemoPool {
     return site;
   }
 
-  /** The first site invites the others. Each is a member before its syncer starts, which saves it a restart. */
+  /** The first site invites and manages the others. Each is a member before its syncer starts, which saves it a restart. */
   async start(): Promise<void> {
     const [first, ...others] = this.#sites;
     if (first === undefined) return;
@@ -63,6 +63,7 @@ export class DemoPool {
     for (const { site, code } of invited) {
       await joinPool(code, memberOf(site), systemClock.nowMs());
       await site.startSyncer();
+      await site.allowManager(first.cluster);
     }
   }
 

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { newestLevel } from '../../../proto/compatibility.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
-import { connectControl } from '../../../proto/control/client.ts';
+import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import type { DemoAccess } from '../../api/control/demo.ts';
 import { configOf, loadChecked } from '../../app/load-checked.ts';
 import { runDaemon } from '../../app/run-daemon.ts';
@@ -37,6 +37,7 @@ export interface DemoSite {
   startSyncer(): Promise<void>;
   stopSyncer(): Promise<void>;
   pageLink(): Promise<string>;
+  allowManager(site: string): Promise<void>;
 }
 
 const anyPort = '127.0.0.1:0';
@@ -68,6 +69,10 @@ export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> 
     environment: {},
     machine: { hostname: node, stateRoot: dataDir },
     readFile: readConfigText,
+  };
+  const ask = async <Answer>(send: (client: ControlClient) => Promise<Answer>): Promise<Answer> => {
+    const client = await connectControl(controlAddress(dataDir), { version });
+    return send(client).finally(() => client.close());
   };
 
   return {
@@ -107,10 +112,10 @@ export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> 
       await running?.stop();
       running = undefined;
     },
-    async pageLink() {
-      const client = await connectControl(controlAddress(dataDir), { version });
-      const { url } = await client.call('makeUiLink', { role: '' }).finally(() => client.close());
-      return url;
+    pageLink: () => ask(async (client) => (await client.call('makeUiLink', { role: '' })).url),
+    async allowManager(site) {
+      const grant = { site, role: 'administrator', dryRun: false, key: '' };
+      await ask((client) => client.call('allowManager', grant));
     },
   };
 }
