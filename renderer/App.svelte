@@ -9,8 +9,9 @@
   import { access } from './lib/access.svelte.ts';
   import { clock, daemonState } from './lib/daemon-state.svelte.ts';
   import { dependOn } from './lib/depend-on.ts';
-  import type { Host } from './lib/host.ts';
+  import { daemonAt, type Host } from './lib/host.ts';
   import { language } from './lib/language.svelte.ts';
+  import { managedSites } from './lib/managed-sites.svelte.ts';
   import { processState } from './lib/process-state.svelte.ts';
   import { router, type Page } from './lib/router.svelte.ts';
   import { installShortcuts } from './lib/shortcuts.ts';
@@ -35,6 +36,7 @@
   onMount(() => {
     const closing = new AbortController();
     const stopListening = daemonState.follow(host.daemon);
+    const stopReports = managedSites.follow(daemonAt(undefined));
     const stopClock = clock.start();
     if (host.desktop !== undefined) {
       processState.follow(host.desktop);
@@ -44,6 +46,7 @@
     return () => {
       closing.abort();
       stopListening();
+      stopReports();
       stopClock();
     };
   });

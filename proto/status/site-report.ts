@@ -1,6 +1,7 @@
 // The report of a site to its managers: how it follows from the state, and what a manager accepts of it. Pure.
 
-import type { SiteReport, State } from '../gen/syncer/control/v1/control.ts';
+import type { ManagedSite, SiteReport, State } from '../gen/syncer/control/v1/control.ts';
+import { textOf } from './health.ts';
 import { siteTones } from './site-kinds.ts';
 import { siteStates } from './site-state.ts';
 import { judgeStatus } from './verdict.ts';
@@ -34,6 +35,16 @@ export function siteReport(state: State, level: string): SiteReport {
     dialsOut: identity?.dialsOut === true,
     peers: sites.map(({ name, kind, relay = '' }) => ({ site: name, state: kind, relay })),
   };
+}
+
+/** Returns a site that no longer reports: its verdict is unknown, whatever it last said. */
+export function asAway(site: ManagedSite): ManagedSite {
+  const { connected, seenMs, report } = site;
+  if (!connected || report === undefined) return { ...site, connected: false };
+  const was = report.verdict?.headline ?? '';
+  const detail = [textOf('health.verdict.away-detail', { age: { elapsedSinceMs: seenMs }, was })];
+  const verdict = { tone: 'unknown', headline: textOf('health.verdict.away'), detail };
+  return { ...site, connected: false, report: { ...report, verdict }, lastVerdict: report.verdict };
 }
 
 /** Returns a text that changes if a manager should hear of it at once. The figures within sentences can wait. */

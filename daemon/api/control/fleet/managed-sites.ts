@@ -4,12 +4,11 @@
 import { isRole } from '../../../../proto/control/roles.ts';
 import { ManagedSite, type SiteReport } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
-import { textOf } from '../../../../proto/status/health.ts';
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { StateStore } from '../../../store/ports.ts';
 import type { Clock } from '../../../support/clock.ts';
 import { heartbeatMs } from './reporter.ts';
-import { acceptReport } from '../../../../proto/status/site-report.ts';
+import { acceptReport, asAway } from '../../../../proto/status/site-report.ts';
 
 const prefix = 'managed-site/';
 /** For a stream that stays open and says nothing. A lost connection is noticed much sooner. */
@@ -117,11 +116,7 @@ export class ManagedSites {
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
     const { role, seenMs, report } = last;
-    const was = report.verdict?.headline ?? '';
-    const detail = [textOf('health.verdict.away-detail', { age: { elapsedSinceMs: seenMs }, was })];
-    const verdict = { tone: 'unknown', headline: textOf('health.verdict.away'), detail };
-    const lastVerdict = report.verdict;
-    return { name, role, report: { ...report, verdict }, connected: false, seenMs, lastVerdict };
+    return asAway({ name, role, report, connected: true, seenMs });
   }
 
   #read({ nowMs, node, role, report, samePeers }: ReportRequest, before?: Heard): Heard {

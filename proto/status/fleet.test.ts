@@ -1,0 +1,115 @@
+import { expect, it } from 'vitest';
+import { Pool, State, type ManagedSite, type Text } from '../gen/syncer/control/v1/control.ts';
+import { createTranslator } from '../text/translate.ts';
+import { fleetIncidents, remedyOf, routeAt } from './fleet-incidents.ts';
+import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
+import { fleetSites, judgeFleet, withReports } from './fleet.ts';
+import { renderText } from './health.ts';
+import { asAway } from './site-report.ts';
+import { siteStates } from './site-state.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
+
+const t = createTranslator('en');
+const say = (text: Text): string => renderText(text, t, nowMs);
+const workstation = State.fromPartial({
+  identity: { cluster: 'ops' },
+  registry: { kind: 'none' },
+  pool: { sites: ['ops', 'laptop', 'hub'] },
+});
+const away = (name: string) => asAway(managedOf(name));
+const seesRegistryDown = {
+  peers: [peerOf('b', { originHealth: 'unknown', originReason: 'unreachable: refused' })],
+  conditions: [conditionOf('peer-origin-unknown', 'b')],
+};
+
+it.each<[string, string, ManagedSite[]]>([
+  ['No site is managed from here yet', 'off', []],
+  ['Both sites are in sync', 'good', [managedOf('a'), managedOf('b')]],
+  ['No site reports a problem', 'off', [managedOf('a', { peers: [] })]],
+  ['1 of 2 sites is unknown', 'unknown', [managedOf('a'), away('b')]],
+  ['No site reports to this machine', 'unknown', [away('a'), asAway(managedOf('b', holding))]],
+  ['1 of 2 sites needs you', 'warn', [managedOf('a', missing('b')), away('b')]],
+  [
+    '1 of 2 sites needs you',
+    'bad',
+    [managedOf('a', seesRegistryDown), managedOf('b', registryDown)],
+  ],
+  ['2 of 2 sites need you', 'silent', [managedOf('a', missing('b')), managedOf('b', missing('a'))]],
+  [
+    '1 of 3 sites needs you',
+    'warn',
+    [managedOf('a', missing('hub')), managedOf('b', missing('hub'))],
+  ],
+  [
+    '1 of 2 sites has a pause',
+    'paused',
+    [
+      managedOf('a', { conditions: [conditionOf('paused-all')] }),
+      managedOf('b', { outward: { hub: 'paused' } }),
+    ],
+  ],
+  [
+    'a needs you',
+    'warn',
+    [
+      managedOf('a', {
+        conditions: [conditionOf('paused-all'), conditionOf('certificate-ending')],
+      }),
+    ],
+  ],
+])('says "%s" (%s, case %#)', (headline, tone, managed) => {
+  const verdict = judgeFleet(fleetSites(managed, workstation));
+  expect([say(verdict.headline), verdict.tone]).toEqual([headline, tone]);
+});
+
+it('lists trouble first, and neither workstations nor names that only a report has', () => {
+  const managed = [
+    managedOf('lab-10', { peers: [peerOf('made-up')] }, '0.10.0'),
+    managedOf('lab-2', {}, '0.10.0-rc.1'),
+    away('lab-4'),
+    managedOf('lab-1', holding),
+    managedOf('lab-8', registryDown),
+  ];
+  expect(
+    fleetSites(managed, workstation).map(({ name, text, isBehind }) => [name, say(text), isBehind]),
+  ).toEqual([
+    ['lab-8', 'The registry does not answer', true],
+    ['lab-1', '33 removals from hub wait for you', true],
+    ['lab-4', 'Unknown; was in sync', true],
+    ['lab-2', 'In sync with 1 site', false],
+    ['lab-10', 'In sync with 1 site', false],
+    ['hub', 'Not managed from here', false],
+  ]);
+});
+
+it('counts a manager that has a registry, and knows nothing without its daemon', () => {
+  const state = { ...stateOf({ peers: [peerOf('a')] }), pool: Pool.fromPartial({ sites: ['a'] }) };
+  const tones = (isOutdated: boolean) =>
+    fleetSites([managedOf('a')], state, { isOutdated }).map(({ tone }) => tone);
+  expect([tones(false), tones(true)]).toEqual([
+    ['good', 'good'],
+    ['unknown', 'unknown'],
+  ]);
+});
+
+it('does not call a site fine that reports a problem', () => {
+  const seen = siteStates(stateOf({ peers: [peerOf('a'), peerOf('b'), peerOf('c')] }));
+  const pausing = { peers: [peerOf('hub', { paused: true })] };
+  const fleet = fleetSites([managedOf('a', holding), managedOf('b', pausing), managedOf('c')]);
+  expect(withReports(seen, fleet).map(({ tone }) => tone)).toEqual(['held', 'paused', 'good']);
+});
+
+it('has one incident for one cause, and none from an old report', () => {
+  const sites = fleetSites([
+    managedOf('a', seesRegistryDown),
+    managedOf('b', registryDown),
+    managedOf('c', holding),
+    managedOf('d', holding),
+    asAway(managedOf('e', holding)),
+    managedOf('hub', { conditions: [conditionOf('held-there')] }),
+  ]);
+  const routes = [...fleetIncidents(sites).values()].map((group) =>
+    group.map(({ site, condition }) => routeAt(site, remedyOf(condition))),
+  );
+  expect(routes).toEqual([['settings?key=registry.addresses&at=b'], ['held?at=c', 'held?at=d']]);
+});

@@ -1,0 +1,67 @@
+// The sites that this machine manages, whichever site the page shows.
+
+import type { ManagedSite } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { asAway } from '../../proto/status/site-report.ts';
+import { daemonState } from './daemon-state.svelte.ts';
+import { isOfConnection } from './failure.ts';
+import { keepEqual } from './keep-equal.ts';
+import { whileVisible } from './visibility.ts';
+
+const retryMs = 1_000;
+/** A daemon of an earlier version refuses the request until it is upgraded. */
+const refusedRetryMs = 30_000;
+
+/** Only changes are sent, so a connected site was seen for as long as the daemon was heard. */
+function lost(site: ManagedSite): ManagedSite {
+  const seenMs = Math.max(site.seenMs, daemonState.heardMs + daemonState.offsetMs);
+  return site.connected ? asAway({ ...site, seenMs }) : site;
+}
+
+class ManagedSites {
+  /** Whether the daemon has answered once. */
+  isLoaded = $state(false);
+  #heard = $state.raw<readonly ManagedSite[]>([]);
+  #hasEnded = $state(false);
+  /** Only the stream of the state notices a daemon that hangs. */
+  readonly #isLost = $derived(
+    this.#hasEnded ||
+      (daemonState.connection.state === 'lost' && isOfConnection(daemonState.connection.error)),
+  );
+  /** By name. All are away while our own daemon does not answer. */
+  readonly sites = $derived(this.#isLost ? this.#heard.map(lost) : this.#heard);
+
+  get(name: string): ManagedSite | undefined {
+    return this.sites.find((site) => site.name === name);
+  }
+
+  /** Keeps them up to date while the page is seen. `daemon` is that of this machine. Returns what ends it. */
+  follow(daemon: DaemonClient): () => void {
+    return whileVisible(() => {
+      let timer: ReturnType<typeof setTimeout>;
+      const listen = (): (() => void) =>
+        daemon.watchManagedSites(
+          {},
+          ({ sites }) => {
+            this.#heard = keepEqual(this.#heard, sites);
+            this.#hasEnded = false;
+            this.isLoaded = true;
+          },
+          (error) => {
+            const isRefused =
+              error !== undefined && !isOfConnection(error) && this.#heard.length === 0;
+            this.#hasEnded = true;
+            this.isLoaded ||= isRefused;
+            timer = setTimeout(() => (stop = listen()), isRefused ? refusedRetryMs : retryMs);
+          },
+        );
+      let stop = listen();
+      return () => {
+        clearTimeout(timer);
+        stop();
+      };
+    });
+  }
+}
+
+export const managedSites = new ManagedSites();
