@@ -134,6 +134,6 @@ export function controlBackend(
     accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
     rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,
-    leave: parts.leave,
+    leave: (forMs, beforeGoodbye) => parts.leave(forMs, 'leave', beforeGoodbye),
   };
 }

@@ -1,4 +1,4 @@
-// Tells the operator which tokens are valid after a restore, in the log and in the status.
+// Tells the operator which tokens and grants are valid after a restore, in the log and in the status.
 
 import { createTranslator } from '../../proto/text/translate.ts';
 import type { Tokens } from '../api/auth/tokens.ts';
@@ -14,7 +14,9 @@ export function reportRestore(atMs: number, tokens: Tokens, logger: Logger): () 
     const valid = tokens.all.filter((token) => tokens.counts(token));
     const named = valid.slice(0, maxNames).map(({ name, role }) => `${name} (${role})`);
     const names = named.join(', ') + (valid.length > maxNames ? ', …' : '');
-    return { atMs, count: valid.length, names };
+    const managers =
+      tokens.grants.map(({ name, role }) => `${name} (${role})`).join(', ') || 'none';
+    return { atMs, count: valid.length, names, managers };
   };
   const english = createTranslator('en');
   const text = english('health.text.state-restored', report());

@@ -257,10 +257,12 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   const leave = async (
     forMs: number | undefined,
     reason: ExitReason = 'leave',
+    beforeGoodbye?: (shortLeases: number) => void,
   ): Promise<number> => {
     awayForMs = forMs;
     const ofSite = isLast() ? forMs : undefined;
     const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
+    beforeGoodbye?.(tooShort);
     membership.stop();
     goSites.stop();
     await sayGoodbye();

@@ -116,10 +116,10 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       replicas,
       guide,
       // A waiting replica leads as soon as this syncer has left.
-      leave: (forMs) =>
+      leave: (forMs, reason, beforeGoodbye) =>
         stopCalls()
           .then(() => guide.stop())
-          .then(() => mesh.leave(forMs)),
+          .then(() => mesh.leave(forMs, reason, beforeGoodbye)),
     });
     signal.throwIfAborted();
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);

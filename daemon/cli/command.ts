@@ -18,6 +18,15 @@ export interface OptionSpec {
 
 export const dryRunOption: OptionSpec = { flags: '--dry-run', about: 'cli.option.move-dry-run' };
 
+/** `--dry-run` for a command that has its plan in fleet/plans.ts, and so does not run at all. */
+export const planOnlyOption: OptionSpec = { ...dryRunOption };
+
+/** For a command that only asks if it runs at several sites. */
+export const planOptions: readonly OptionSpec[] = [
+  { flags: '--yes', about: 'cli.option.yes-at-sites' },
+  planOnlyOption,
+];
+
 /** Option values by commander's camel-case names. */
 export type OptionValues = Readonly<Record<string, string | string[] | boolean | undefined>>;
 
@@ -39,6 +48,8 @@ export interface CommandSpec {
   readonly local?: boolean;
   /** It defines `--data-dir` and the like itself. */
   readonly ownDataDir?: boolean;
+  /** It takes `--at` despite `ownDataDir`. */
+  readonly allowsAt?: boolean;
   /** It changes one daemon and not its site, so of several replicas on this machine one must be named. */
   readonly oneDaemon?: boolean;
   /** Exit codes in addition to those of every command. */

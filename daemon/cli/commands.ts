@@ -31,7 +31,7 @@ export const commands: readonly CommandEntry[] = [
     entry(
       'sites',
       '[options]',
-      async () => (await import('./commands/sites.ts')).sitesCommand,
+      async () => (await import('./fleet/sites.ts')).sitesCommand,
       'clusters',
     ),
     entry(
@@ -122,6 +122,7 @@ export const commands: readonly CommandEntry[] = [
     ),
     entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),
     entry('keys', '', async () => (await import('./commands/keys.ts')).keysCommand),
+    entry('managers', '', async () => (await import('./fleet/managers.ts')).managersCommand),
     entry('leave', '[options]', async () => (await import('./commands/leave.ts')).leaveCommand),
     entry(
       'force-leave',
@@ -167,6 +168,12 @@ export const commands: readonly CommandEntry[] = [
       async () => (await import('./commands/service.ts')).serviceCommand(),
       'service',
     ),
+    entry(
+      'restart',
+      '[options]',
+      async () => (await import('./commands/restart.ts')).restartCommand,
+    ),
+    entry('stop', '[options]', async () => (await import('./commands/restart.ts')).stopCommand),
     entry('ui', '[options]', async () => (await import('./commands/ui.ts')).uiCommand),
     entry('token', '', async () => (await import('./commands/token.ts')).tokenCommand),
     entry('notify', '[options]', async () => (await import('./commands/notify.ts')).notifyCommand),

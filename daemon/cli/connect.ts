@@ -1,4 +1,4 @@
-// Connects a command to its daemon, over the socket or over the page.
+// Connects a command to its daemon, over the socket or over the page, and from there to a managed site.
 
 import { thisAccount } from '../../proto/control/caller.ts';
 import { connectControl, connectOver, type ControlClient } from '../../proto/control/client.ts';
@@ -9,6 +9,24 @@ import { locateDaemon, type DaemonOptions } from './locate.ts';
 
 /** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */
 export async function connect(
+  url: string,
+  options: DaemonOptions,
+  environment: Environment,
+  version: string,
+): Promise<ControlClient> {
+  const { target } = options;
+  if (target === undefined) return connectDirectly(url, options, environment, version);
+  const withoutDaemon = (error: unknown): never => {
+    // Without a daemon, some commands would go on with the files of this machine.
+    const isDown = error instanceof SyncerError && error.code === 'control.not-running';
+    throw isDown ? new SyncerError('manage.no-daemon', { site: target.site }, error) : error;
+  };
+  const manager = await connectDirectly(url, options, environment, version).catch(withoutDaemon);
+  manager.close();
+  return manager.at(target).reconnect().catch(withoutDaemon);
+}
+
+async function connectDirectly(
   url: string,
   options: DaemonOptions,
   environment: Environment,

@@ -9,6 +9,7 @@ import {
 import { connectControl } from '../../proto/control/client.ts';
 import { probeControl } from '../../proto/control/probe.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
+import type { Target } from '../../proto/control/transport.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts';
 import { servicePaths, type Environment } from '../../proto/service/paths.ts';
@@ -20,6 +21,8 @@ export interface DaemonOptions {
   readonly dataDir: string | undefined;
   /** The address of the page of a daemon on another machine. */
   readonly url?: string | undefined;
+  /** A site that this daemon manages. */
+  readonly target?: Target | undefined;
   /** The command changes one daemon, so no replica can stand in for its site. */
   readonly oneDaemon?: boolean;
 }

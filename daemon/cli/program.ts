@@ -6,7 +6,13 @@ import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
 import { commandIn, flagsOf, namesOf, pathOf, subcommand } from './command-tree.ts';
-import type { CommandEntry, CommandSpec, OptionSpec, OptionValues } from './command.ts';
+import {
+  planOnlyOption,
+  type CommandEntry,
+  type CommandSpec,
+  type OptionSpec,
+  type OptionValues,
+} from './command.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 import { wrap } from './width.ts';
@@ -31,10 +37,12 @@ const outputOption: OptionSpec = {
   about: 'cli.option.output',
   choices: ['table', 'wide'],
 };
+const atOption: OptionSpec = { flags: '--at <sites>', about: 'cli.option.at', repeats: true };
 const daemonOptions: readonly OptionSpec[] = [
   { flags: '--data-dir <directory>', about: 'cli.option.data-dir' },
   { flags: '--socket <path>', about: 'cli.option.socket' },
   { flags: '--url <address>', about: 'cli.option.url' },
+  atOption,
 ];
 
 export interface ProgramOptions {
@@ -175,7 +183,14 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
       parts.version,
     );
     try {
-      done((await run(session, own, options)) ?? 0);
+      const isPlanOnly = options.dryRun === true && optionsOf(spec).includes(planOnlyOption);
+      if (options.at === undefined && !isPlanOnly) done((await run(session, own, options)) ?? 0);
+      else {
+        const { runAtSites } = await import('./fleet/at-sites.ts');
+        done(
+          await runAtSites(session, { path: pathOf(command), run, args: own, options }, isPlanOnly),
+        );
+      }
     } finally {
       session.close();
     }
@@ -190,6 +205,7 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
     ...(spec.list === true ? [outputOption] : []),
     langOption,
     ...(spec.local === true || spec.ownDataDir === true ? [] : daemonOptions),
+    ...(spec.allowsAt === true ? [atOption] : []),
   ];
 }
 

@@ -40,7 +40,13 @@ export async function runningConfig(
   const { io } = session;
   const input = configInput(options, io);
   const alone = { options: orOfService(options, io) };
-  const isNamed = isFileNamed(input);
+  const isNamed = session.target === undefined && isFileNamed(input);
+  const flag = Object.keys(input.flags).find((name) => name !== 'dataDir');
+  if (session.target !== undefined && flag !== undefined) {
+    throw new SyncerError('manage.local-flag', {
+      flag: flag.replaceAll(/[A-Z]/g, '-$&').toLowerCase(),
+    });
+  }
   // Other settings, or a file here while the daemon is elsewhere.
   const isOther = Object.keys(input.flags).some((flag) => !['config', 'dataDir'].includes(flag));
   if (isOther || (isNamed && session.isElsewhere)) return alone;
@@ -72,7 +78,7 @@ export async function runningConfig(
     return { options: { ...options, ...target }, daemon };
   } catch (error) {
     const isNone = error instanceof SyncerError && error.code === 'control.not-running';
-    if (isNamed || isNone) return alone;
+    if (isNamed || (isNone && session.target === undefined)) return alone;
     throw error;
   }
 }

@@ -4,6 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { harmless } from '../../proto/text/harmless.ts';
 import type { ControlClient } from '../../proto/control/client.ts';
 import { isDenial } from '../../proto/control/probe.ts';
+import type { Target } from '../../proto/control/transport.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/status/health.ts';
 import type { Locale, Translate } from '../../proto/text/translate.ts';
@@ -27,10 +28,14 @@ export interface Session {
   readonly wide: boolean;
   readonly version: string;
   /**
-   * The daemon's files are out of reach: it is reached over its page or, which is known once it is connected, by an
-   * operator of the system service.
+   * The daemon's files are out of reach: it is reached over its page, through a manager or, which is known once it is
+   * connected, by an operator of the system service.
    */
   readonly isElsewhere: boolean;
+  /** The managed site at which the command runs. */
+  readonly target: Target | undefined;
+  /** Returns a session for a managed site, or for the manager itself. It closes with this one. */
+  at(target: Target | undefined, output?: Partial<CliIo>): Session;
   /** The time by the daemon's clock, once it is connected: that of another machine may differ. */
   nowMs(): number;
   /** Connects to the daemon on first use. Rejects with `SyncerError`. */
@@ -63,7 +68,8 @@ export function createSession(
   const { t, locale } = language;
   const style = createStyle(io);
   const page = pageOf(options, io.environment);
-  const isRemote = page !== '';
+  const isRemote = page !== '' || options.target !== undefined;
+  const others: Session[] = [];
   let isElsewhere = isRemote;
   let client: Promise<ControlClient> | undefined;
   let aheadMs = 0;
@@ -90,6 +96,18 @@ export function createSession(
     version,
     get isElsewhere() {
       return isElsewhere;
+    },
+    target: options.target,
+    at(target, output) {
+      // Any replica of the manager can pass a request on.
+      const other = createSession(
+        { ...io, ...output },
+        language,
+        { ...options, target, oneDaemon: false },
+        version,
+      );
+      others.push(other);
+      return other;
     },
     nowMs,
     connect() {
@@ -125,6 +143,7 @@ export function createSession(
       line(compact ? JSON.stringify(plain) : JSON.stringify(plain, undefined, 2));
     },
     close() {
+      for (const other of others) other.close();
       client?.then(
         (connected) => connected.close(),
         // The caller of `connect` has already received this error.

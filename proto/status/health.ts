@@ -51,6 +51,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.remedy.peer-foreign-version': { why: 'other' },
   'health.remedy.pool-waiting': { mode: 'other' },
   'health.sentence.paused': { direction: 'import' },
+  'health.text.state-restored': { managers: 'none' },
   'health.text.paused-all': { direction: 'import' },
   'health.text.peer-paused': { direction: 'import' },
   'health.text.paused-there': { direction: 'import' },

@@ -118,3 +118,22 @@ it('a damaged file is set aside and lets nobody in; one of a newer version is le
   writeFileSync(file, '{"format":2,"tokens":[]}');
   expect(codeOf(open)).toBe('store.newer-version');
 });
+
+it('keeps a grant apart from a token of its name, and shares it and its end with a replica', () => {
+  const [tokens, replica] = [open(), open(mkdtempSync(join(folder, 'replica-')))];
+  expect(tokens.list).not.toContain('managers');
+  const grant = { name: 'ops', key: 'k1', role: 'administrator', createdMs: 1, by } as const;
+  tokens.grant(grant, []);
+  tokens.create({ name: 'ops', role: 'viewer', forMs: undefined, by });
+  tokens.withdraw('ops');
+  expect([open().all, open().grants]).toEqual([[], [grant]]);
+
+  replica.learn(tokens.list);
+  const outdated = replica.list;
+  tokens.grant({ ...grant, role: 'viewer' }, tokens.grants);
+  replica.learn(tokens.list);
+  expect(replica.grants).toEqual([{ ...grant, role: 'viewer' }]);
+  tokens.revoke('ops', tokens.grants);
+  tokens.learn(outdated);
+  expect(open().grants).toEqual([]);
+});

@@ -8,6 +8,10 @@ import { printCondition } from '../status-view.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { having } from '../../../proto/status/conditions.ts';
 import { printCalls, printCallsPlan } from './view.ts';
+import type { CallsChange, CallsPlan } from '../../../proto/gen/syncer/control/v1/calls.ts';
+import type { ConfigProblem } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { siteOf } from '../fleet/targets.ts';
+import type { Session } from '../session.ts';
 
 const statusCommand: CommandSpec = {
   name: 'status',
@@ -44,33 +48,67 @@ function changeCommand(
     exits: ['notFound', 'config'],
     async run(session, [site = ''], given) {
       const { t, json } = session;
-      const client = await session.connect();
       const [services, serve] = [repeatedOption(given, 'service'), repeatedOption(given, 'serve')];
-      const change = { action, site, services, serve };
-      const plan = await client.call('planCalls', change);
-      if (!json) printCallsPlan(session, change, plan);
-      const isWanted = plan.changes && given.dryRun !== true;
-      if (
-        !isWanted ||
-        !(given.yes === true || (await isConfirmed(session, t('cli.say.move-ask'))))
-      ) {
-        if (json) session.printJson({ done: !plan.changes, ...plan });
-        else if (isWanted) session.paragraph(t('cli.say.move-needs-yes'));
-        return exitCodes.ok;
-      }
-      const { problems } = await client.call('changeCalls', {
-        change,
-        expectedVersion: plan.version,
-      });
-      const done = problems.length === 0;
-      if (json) session.printJson({ done, ...plan, problems });
-      else if (done) {
-        const own = shellWord((await client.call('getState', {})).identity?.cluster ?? '');
-        session.paragraph(t('cli.calls.done', { action, site, own }));
-      } else printProblems(session, problems);
-      return done ? exitCodes.ok : exitCodes.config;
+      const here = await planAt(session, { action, site, services, serve });
+      const there = given.allow === true ? await planConsent(here) : undefined;
+      // The consent comes first, so that no copy is out of service meanwhile.
+      const ends = [...(there ? [there] : []), here].filter(({ plan }) => plan.changes);
+      const isWanted = ends.length > 0 && given.dryRun !== true;
+      const isAgreed =
+        isWanted && (given.yes === true || (await isConfirmed(session, t('cli.say.move-ask'))));
+      const problems = isAgreed ? await applyAll(ends) : [];
+      if (json) session.printJson({ ...asJson(here), allowed: there && asJson(there) });
+      else if (problems.length > 0) printProblems(session, problems);
+      else if (isAgreed) {
+        const own = shellWord(await siteOf(session));
+        session.paragraph(
+          t(there ? 'cli.calls.both-done' : 'cli.calls.done', { action, site, own }),
+        );
+      } else if (isWanted) session.paragraph(t('cli.say.move-needs-yes'));
+      return problems.length === 0 ? exitCodes.ok : exitCodes.config;
     },
   };
+}
+
+/** A change at one of the two sites. */
+interface End {
+  readonly session: Session;
+  readonly change: CallsChange;
+  readonly plan: CallsPlan;
+  /** Set once it was sent. */
+  problems?: ConfigProblem[];
+}
+
+async function planAt(session: Session, change: CallsChange): Promise<End> {
+  const plan = await (await session.connect()).call('planCalls', change);
+  if (!session.json) printCallsPlan(session, change, plan);
+  return { session, change, plan };
+}
+
+/** Plans the answer of the other site to a request. The requesting site cannot add to the services that a person has named. */
+async function planConsent({ session, change: { site, services }, plan }: End): Promise<End> {
+  const isManager = site === (await siteOf(session.at(undefined)));
+  if (!session.json) session.line(`\n${session.t('cli.calls.there', { site })}`);
+  return planAt(session.at(isManager ? undefined : { site }), {
+    action: 'allow',
+    site: await siteOf(session),
+    services: services.length > 0 ? services : [...new Set(plan.services.map(({ name }) => name))],
+    serve: [],
+  });
+}
+
+/** Stops at the first change that has problems, and returns them. */
+async function applyAll(ends: readonly End[]): Promise<readonly ConfigProblem[]> {
+  for (const end of ends) {
+    const request = { change: end.change, expectedVersion: end.plan.version };
+    end.problems = (await (await end.session.connect()).call('changeCalls', request)).problems;
+    if (end.problems.length > 0) return end.problems;
+  }
+  return [];
+}
+
+function asJson({ plan, problems }: End): object {
+  return { done: !plan.changes || problems?.length === 0, ...plan, problems };
 }
 
 const service: OptionSpec = {
@@ -86,7 +124,11 @@ export const callsCommand: CommandSpec = {
   defaultSubcommand: 'status',
   subcommands: [
     statusCommand,
-    changeCommand('request', ['lab-2', 'lab-2 --service orders --yes'], [service]),
+    changeCommand(
+      'request',
+      ['lab-2', 'lab-2 --service orders --yes', 'lab-2 --at hub --allow'],
+      [service, { flags: '--allow', about: 'cli.option.calls-allow' }],
+    ),
     changeCommand('cancel', ['lab-2']),
     changeCommand(
       'allow',

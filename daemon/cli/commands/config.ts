@@ -36,6 +36,7 @@ const checkCommand: CommandSpec = {
   examples: ['syncer config check --config syncer.yaml'],
   options: configOptions,
   ownDataDir: true,
+  allowsAt: true,
   exits: ['config'],
   async run(session, _args, given) {
     const running = await runningConfig(session, given);
@@ -114,6 +115,7 @@ const showCommand: CommandSpec = {
   options: configOptions,
   list: true,
   ownDataDir: true,
+  allowsAt: true,
   exits: ['config'],
   async run(session, _args, given) {
     const running = await runningConfig(session, given);
@@ -227,7 +229,8 @@ function loadedOf(session: Session, { options, daemon }: RunningConfig): LoadedC
 
 /** Viewers may see the configuration, but only administrators have it checked. */
 function hiddenFromViewers(error: unknown): readonly ConfigProblem[] {
-  if (error instanceof SyncerError && error.code === 'access.role') return [];
+  if (error instanceof SyncerError && ['access.role', 'manage.role'].includes(error.code))
+    return [];
   throw error;
 }
 

@@ -1,14 +1,14 @@
 // `syncer dismiss`: stops reporting a service that is meant to have nothing up.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import type { CommandSpec } from '../command.ts';
+import { planOptions, type CommandSpec } from '../command.ts';
 
 export const dismissCommand: CommandSpec = {
   name: 'dismiss',
   arguments: '[services...]',
   about: 'cli.about.dismiss',
   examples: ['syncer dismiss shop/orders', 'syncer dismiss --all'],
-  options: [{ flags: '--all', about: 'cli.option.dismiss-all' }],
+  options: [{ flags: '--all', about: 'cli.option.dismiss-all' }, ...planOptions],
   exits: ['notFound'],
   async run(session, services, options) {
     const all = options.all === true;

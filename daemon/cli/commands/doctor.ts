@@ -26,6 +26,7 @@ export const doctorCommand: CommandSpec = {
   examples: ['syncer doctor', 'syncer doctor peers', 'syncer doctor registry ports --json'],
   options: doctorOptions,
   ownDataDir: true,
+  allowsAt: true,
   exits: ['config'],
   async run(session, checks, options) {
     const client = await connectIfRunning(session);

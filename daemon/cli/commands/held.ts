@@ -2,7 +2,13 @@
 
 import type { HeldSelection } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import { textOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
+import {
+  textOption,
+  planOptions,
+  type CommandSpec,
+  type OptionSpec,
+  type OptionValues,
+} from '../command.ts';
 import { durationFrom, fetchEndTime } from '../duration.ts';
 import { printEmpty, unknownSite } from '../empty-list.ts';
 import {
@@ -19,6 +25,7 @@ const selectionOptions: readonly OptionSpec[] = [
   { flags: '--site <name>', alias: '--cluster', about: 'cli.option.held-cluster' },
   { flags: '--service <name>', about: 'cli.option.held-service' },
   { flags: '--all', about: 'cli.option.held-all' },
+  ...planOptions,
 ];
 
 /** Services that are printed without `--limit`. With the facts above them, they fit on a small screen. */
@@ -92,6 +99,7 @@ const approveCommand: CommandSpec = {
     'syncer held approve 3f1c',
     'syncer held approve --site shanghai',
     'syncer held approve --site shanghai --service orders',
+    'syncer held approve --site shanghai --at all',
   ],
   options: selectionOptions,
   exits: ['notFound'],

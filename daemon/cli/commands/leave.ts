@@ -1,6 +1,8 @@
 // `syncer leave` and `syncer force-leave`.
 
+import { SyncerError } from '../../../proto/errors.ts';
 import { textOption, type CommandSpec } from '../command.ts';
+import { isConfirmed } from '../confirm.ts';
 import { durationFrom } from '../duration.ts';
 
 export const leaveCommand: CommandSpec = {
@@ -8,12 +10,23 @@ export const leaveCommand: CommandSpec = {
   oneDaemon: true,
   about: 'cli.about.leave',
   examples: ['syncer leave', 'syncer leave --for 2h'],
-  options: [{ flags: '--for <duration>', about: 'cli.option.leave-for' }],
+  options: [
+    { flags: '--for <duration>', about: 'cli.option.leave-for' },
+    { flags: '--confirm <site>', about: 'cli.option.leave-confirm' },
+  ],
   async run(session, _args, options) {
     const text = textOption(options, 'for');
     const forMs = text === undefined ? undefined : durationFrom('--for', text);
     const { t, json } = session;
     const client = await session.connect();
+    const site = session.target?.site;
+    if (
+      site !== undefined &&
+      options.confirm !== site &&
+      !(await isConfirmed(session, t('cli.fleet.leave-ask', { site }), [site]))
+    ) {
+      throw new SyncerError('manage.unconfirmed', { site });
+    }
     // An older daemon does not know the request, and no failure here may prevent the stop.
     const calls = await client.call('getCalls', {}).catch(() => undefined);
     const endedCalls =

@@ -2,7 +2,7 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { timeOfDay } from '../../../proto/status/health.ts';
-import { textOption, type CommandSpec } from '../command.ts';
+import { textOption, planOptions, type CommandSpec } from '../command.ts';
 import { durationFrom, fetchEndTime } from '../duration.ts';
 import type { Session } from '../session.ts';
 
@@ -18,6 +18,7 @@ export const pauseCommand: CommandSpec = {
   options: [
     { flags: '--for <duration>', about: 'cli.option.pause-for' },
     { flags: '--direction <direction>', about: 'cli.option.pause-direction' },
+    ...planOptions,
   ],
   exits: ['notFound'],
   run(session, [cluster = ''], options) {
@@ -32,6 +33,7 @@ export const resumeCommand: CommandSpec = {
   arguments: '[site]',
   about: 'cli.about.resume',
   examples: ['syncer resume', 'syncer resume shanghai'],
+  options: planOptions,
   exits: ['notFound'],
   run: (session, [cluster = '']) => change(session, 'resume', cluster),
 };

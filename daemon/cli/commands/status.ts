@@ -17,6 +17,7 @@ const timeoutMs = 60_000;
 /** Errors that end a connection, but not the command. */
 const cuts: ReadonlySet<string> = new Set([
   ...['control.not-running', 'control.no-answer', 'control.page-away'],
+  ...['manage.away', 'manage.interrupted'],
 ]);
 
 export const statusCommand: CommandSpec = {

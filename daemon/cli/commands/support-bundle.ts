@@ -17,6 +17,7 @@ export const supportBundleCommand: CommandSpec = {
   examples: ['syncer support-bundle', 'syncer support-bundle report.zip --json'],
   options: doctorOptions,
   ownDataDir: true,
+  allowsAt: true,
   exits: ['io'],
   async run(session, [given], options) {
     const { collectBundle } = await import('../../../proto/support-bundle/collect.ts');
@@ -41,7 +42,8 @@ export const supportBundleCommand: CommandSpec = {
         : await collectBundle(session.version, () => Promise.resolve(client), {
             'data-directory.json'() {
               const { dataDirectory, pid } = client.daemon;
-              if (readHolder(dataDirectory)?.pid === pid) return inventoryOf(dataDirectory);
+              if (session.target === undefined && readHolder(dataDirectory)?.pid === pid)
+                return inventoryOf(dataDirectory);
               throw new Error('the daemon runs as another user, or on another machine');
             },
           });

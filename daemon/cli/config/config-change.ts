@@ -60,6 +60,7 @@ export const setCommand: CommandSpec = {
     yesOption,
   ],
   ownDataDir: true,
+  allowsAt: true,
   exits: ['config', 'temporary', 'io'],
   async run(session, args, given) {
     if (args.length === 0 && given.changes === undefined) {
@@ -148,6 +149,7 @@ export const backCommand: CommandSpec = {
     yesOption,
   ],
   ownDataDir: true,
+  allowsAt: true,
   exits: ['config', 'temporary', 'io', 'notFound'],
   async run(session, _args, given) {
     if (typeof given.change === 'string') return undoChange(session, given.change, given);

@@ -49,6 +49,20 @@ it('admits roots that members have admitted, back to the founder', () => {
   expect(names([admit(a, a, 'a'), admit(d, c, 'c'), admit(e, e, 'e')])).toEqual(['a']);
 });
 
+it('passes a grant on to replicas and successors, but not to guests, namesakes or expelled keys', () => {
+  const heirs = (statements: Statement[]) => {
+    const roster = new Roster(a.id, texts(statements));
+    return keys.filter(({ id }) => roster.lineageOf(id).has(b.id)).map(({ id }) => id);
+  };
+  const successor = admit(b, d, 'd', d.sign(successionText(b.id)));
+  const expelled = [...founding, expel(a, b, founding)];
+  expect(heirs([...founding, admit(b, d, 'b'), admit(a, e, 'b')])).toEqual([b.id, d.id]);
+  expect(heirs([...founding, successor, expel(a, b, [successor])])).toEqual([d.id]);
+  expect(heirs([...expelled, admit(a, d, 'b')])).toEqual([]);
+  // The stolen key appoints a member after its expulsion.
+  expect(heirs([...expelled, admit(a, d, 'd'), successor])).toEqual([]);
+});
+
 it('knows a successor by the signatures of both sites, also after the expulsion of the old one', () => {
   const appoint = (by: SiteKey, who: SiteKey, site: string) =>
     admit(by, who, site, who.sign(successionText(by.id)));

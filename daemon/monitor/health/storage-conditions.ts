@@ -8,6 +8,7 @@ export interface RestoreReport {
   readonly atMs: number;
   readonly count: number;
   readonly names: string;
+  readonly managers: string;
 }
 
 export interface StorageState {

@@ -5,7 +5,6 @@ import { BinaryReader } from '@bufbuild/protobuf/wire';
 
 /** Tags and lengths. Enough for a list of 10,000 instances; without a limit, every two bytes could become an object. */
 const maxIntegers = 1_000_000;
-const maxDepth = 48;
 /** Rules and logs need tabs and line ends. */
 const controlCharacters = /(?![\t\n]|\r\n)\p{Cc}/gu;
 
@@ -35,13 +34,5 @@ export function decodeUntrusted<Message>(
   bytes: Buffer,
 ): Message {
   // The generated decoders also take a reader, which the definitions of gRPC do not declare.
-  const message = deserialize(new UntrustedReader(bytes) as unknown as Buffer);
-  checkDepth(message, maxDepth);
-  return message;
-}
-
-function checkDepth(value: unknown, allowed: number): void {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
-  if (allowed === 0) throw new RangeError('nested too deeply');
-  for (const inner of Object.values(value)) checkDepth(inner, allowed - 1);
+  return deserialize(new UntrustedReader(bytes) as unknown as Buffer);
 }

@@ -28,7 +28,10 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       poolOf(backend);
       const absence = absenceOf(forMs);
       audit(backend, by, 'left-pool', because('left-pool'));
-      const shortLeases = await backend.leave(absence);
+      const shortLeases = await new Promise<number>((resolve, reject) => {
+        // The goodbye closes the port on which a manager waits for its answer.
+        backend.leave(absence, by.via === 'manager' ? resolve : undefined).then(resolve, reject);
+      });
       const reason = await storage.flush();
       if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
       return { shortLeases };

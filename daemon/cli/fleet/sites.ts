@@ -1,8 +1,13 @@
 // `syncer sites`: the sites of the pool, with their replicas and their state.
 
-import type { TopologyCluster } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  ManagedSite,
+  Topology,
+  TopologyCluster,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { CommandSpec } from '../command.ts';
 import { markOf } from '../style.ts';
+import { fetchManagedSites } from './targets.ts';
 
 export const sitesCommand: CommandSpec = {
   name: 'sites',
@@ -13,8 +18,9 @@ export const sitesCommand: CommandSpec = {
   async run(session) {
     const client = await session.connect();
     const topology = await client.call('getTopology', {});
+    const managed = session.target === undefined ? await fetchManagedSites(session) : [];
     if (session.json) {
-      session.printJson(topology);
+      session.printJson({ ...topology, clusters: withReports(topology, managed) });
       return;
     }
     const { t, words } = session;
@@ -43,6 +49,17 @@ export const sitesCommand: CommandSpec = {
     ]);
   },
 };
+
+/** A managed site stays listed after the pool has forgotten its syncers. */
+function withReports({ clusters, nowMs }: Topology, managed: readonly ManagedSite[]): object[] {
+  const byName = new Map<string, object>(clusters.map((one) => [one.name, one]));
+  for (const { name, report, ...facts } of managed) {
+    const site = byName.get(name) ?? { name, self: false, replicas: [] };
+    const ageMs = Math.max(0, nowMs - facts.seenMs);
+    byName.set(name, { ...site, report: { ...report, ...facts, ageMs } });
+  }
+  return [...byName.values()];
+}
 
 /** Each replica with its mark. */
 function replicas({ replicas: list }: TopologyCluster): string {

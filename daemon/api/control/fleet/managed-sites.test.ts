@@ -1,0 +1,91 @@
+import { PassThrough } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { beforeEach, expect, it } from 'vitest';
+import { SiteReport } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
+import { ManagedSites } from './managed-sites.ts';
+import { heartbeatMs } from './reporter.ts';
+
+let clock: VirtualClock, sites: ManagedSites;
+const saved = new Map<string, string>();
+const store = {
+  loadState: async () => saved,
+  putState: (key: string, value: string) => void saved.set(key, value),
+  deleteState: (key: string) => void saved.delete(key),
+};
+
+beforeEach(() => {
+  saved.clear();
+  clock = new VirtualClock();
+  sites = new ManagedSites(store, saved, clock);
+});
+
+const reportWith = (tone: string, more: object = {}) => ({
+  ...SiteReport.decode(new Uint8Array()),
+  verdict: { tone, detail: [] },
+  ...more,
+});
+const tones = (of = sites) => of.list().map(({ report }) => report?.verdict?.tone);
+
+function connect(node: string) {
+  const stream = new PassThrough({ objectMode: true });
+  const received = sites.receive({ site: 'lab', root: node }, stream, () => stream.end());
+  return {
+    send(message: object) {
+      stream.write({ nowMs: clock.nowMs(), node, role: 'viewer', ...message });
+      return setImmediate();
+    },
+    end: () => (stream.end(), received),
+  };
+}
+
+it('shows the report of the leader, then that of a follower, then nothing known', async () => {
+  const syncers = [{ node: 'two', status: 'alive', leader: true }];
+  const [follower, leader] = [connect('one'), connect('two')];
+  await follower.send({ report: reportWith('good', { syncers }) });
+  await leader.send({ report: reportWith('held', { syncers }) });
+  expect(tones()).toEqual(['held']);
+  await leader.end();
+  expect(tones()).toEqual(['good']);
+  await follower.end();
+  expect(tones()).toEqual(['unknown']);
+});
+
+it('does not believe an open stream without heartbeats', async () => {
+  const site = connect('one');
+  await site.send({ report: reportWith('good') });
+  clock.advance(heartbeatMs);
+  await site.send({});
+  clock.advance(heartbeatMs);
+  sites.endSilent();
+  expect(tones()).toEqual(['good']);
+  clock.advance(heartbeatMs);
+  sites.endSilent();
+  expect(sites.list()).toMatchObject([
+    { connected: false, seenMs: clock.nowMs() - 2 * heartbeatMs },
+  ]);
+});
+
+it('knows a site after a crash, as unknown, until it is forgotten', async () => {
+  await connect('one').send({ report: reportWith('good') });
+  expect(tones(new ManagedSites(store, saved, clock))).toEqual(['unknown']);
+  sites.forget('lab');
+  expect([tones(), saved.size]).toEqual([[], 0]);
+});
+
+it('corrects a wrong clock, keeps unchanged peers, and takes no strange tone', async () => {
+  const site = connect('one');
+  const peers = [{ site: 'hub', state: 'in-sync', relay: '' }];
+  await site.send({ report: reportWith('good', { peers }) });
+  const nowMs = clock.nowMs() + 3_600_000;
+  await site.send({
+    nowMs,
+    samePeers: true,
+    report: reportWith('splendid', { conditions: [{ sinceMs: nowMs }] }),
+  });
+  expect(sites.list()[0]?.report).toMatchObject({
+    peers,
+    conditions: [{ sinceMs: clock.nowMs() }],
+    verdict: { tone: 'unknown' },
+  });
+});

@@ -1,0 +1,45 @@
+// Which sites `--at` means.
+
+import type { Target } from '../../../proto/control/transport.ts';
+import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Session } from '../session.ts';
+
+/** Reads `lab-1,lab-2`, `hub/node-2` and `all`. An unset variable in a script must not mean this machine. */
+export function parseTargets(values: readonly string[]): readonly Target[] | 'all' {
+  const text = values.join(',');
+  const words = [...new Set(text.split(/[,，]/).map((word) => word.trim()))];
+  if (words.join() === 'all') return 'all';
+  return words.map((word) => {
+    // With a slash at its end, any name is a site: `all/`, `eu/lab/`.
+    const [, site = word, node = ''] = /^(.*)\/(.*)$/.exec(word) ?? [];
+    if (site === '' || word === 'all') {
+      throw wrongArgument('--at', text, 'SITE | SITE,SITE | SITE/NODE | all');
+    }
+    return node === '' ? { site } : { site, node };
+  });
+}
+
+export function targetName({ site, node }: Target): string {
+  return node === undefined ? site : `${site}/${node}`;
+}
+
+/** An older daemon manages none. */
+export async function fetchManagedSites(session: Session): Promise<readonly ManagedSite[]> {
+  const client = await session.connect();
+  try {
+    for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt)) {
+      return sites;
+    }
+  } catch (error) {
+    if (!(error instanceof SyncerError && error.code === 'control.unsupported')) throw error;
+  }
+  return [];
+}
+
+/** Returns the site at which a session runs its command. A managed site is not asked for its name. */
+export async function siteOf(session: Session): Promise<string> {
+  if (session.target !== undefined) return session.target.site;
+  const client = await session.connect();
+  return (await client.call('getState', {})).identity?.cluster ?? '';
+}
