@@ -114,6 +114,13 @@ it('keeps the contracts of a moved service across restarts of syncer and provide
   expect(site.contracts()).toEqual([]);
 });
 
+it('keeps contracts that no site has while the provider restarts at a ServiceCenter', async () => {
+  const site = await serviceCenter();
+  await site.offer('b', 'servicecenter', chassis, {});
+  await site.offer('b', 'servicecenter', { ...chassis, schemas: [] });
+  expect(site.contracts()).toEqual([schemas]);
+});
+
 it('takes the contracts from the site that has some', async () => {
   const site = await serviceCenter();
   await site.offer('b', 'consul', service, {});

@@ -74,10 +74,12 @@ const checks = {
         !((framework.instanceProperty ?? '') in row.instance.properties),
     );
     if (copy === undefined) return undefined;
-    // A copy from a ZooKeeper does not show its framework.
+    // A copy does not show its framework if it comes from a ZooKeeper, or has moved to another kind of registry.
+    const { service } = copy.version;
+    const mayAnswer = copy.offer?.kind === 'zookeeper' || frameworkOf(service) === framework;
     return {
       copy,
-      isCertain: !hasContract(copy.version.service) && copy.offer?.kind !== 'zookeeper',
+      isCertain: !mayAnswer && !hasContract(service),
     };
   },
 

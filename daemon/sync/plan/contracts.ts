@@ -14,8 +14,7 @@ export function withContracts(
   local: LocalService,
   contributions: readonly Contribution[],
 ): Contribution {
-  const isNeeded = local.copies.size > 0 || owner.peer.registryKind !== serviceCenterKind;
-  const service = completed(owner.service, contributions, isNeeded ? local.service.schemas : []);
+  const service = completed(owner.service, contributions, local.service.schemas);
   return service === owner.service ? owner : { ...owner, service };
 }
 
@@ -41,15 +40,23 @@ export type EmptyService = 'goes' | 'stays' | 'as-usual';
 export function whenEmpty(
   { service }: LocalService,
   maker: PeerState | undefined,
-  { rules, isMoving, isExcluded }: { rules: CompiledRules; isMoving: boolean; isExcluded: boolean },
+  {
+    rules,
+    isMoving,
+    offered,
+  }: { rules: CompiledRules; isMoving: boolean; offered: readonly Contribution[] },
 ): EmptyService {
   if (maker?.registryKind === undefined) return 'as-usual';
   if (maker.registryKind === serviceCenterKind) {
+    const comesBack =
+      service.schemas.length === 0 || offered.some((each) => each.service.schemas.length > 0);
     // During a move, the next instance may come from a registry without contracts.
-    return !isMoving && hasFixedContracts(service) ? 'goes' : 'as-usual';
+    return comesBack && !isMoving && hasFixedContracts(service) ? 'goes' : 'as-usual';
   }
   // Such a registry forgets a service whose provider restarts, and no site could bring its contracts back.
   const isWanted =
-    !maker.isClosed && !isExcluded && rules.importVerdict(service, maker.cluster).included;
+    !maker.isClosed &&
+    offered.every(({ verdict }) => verdict.included) &&
+    rules.importVerdict(service, maker.cluster).included;
   return isWanted && service.schemas.length > 0 ? 'stays' : 'as-usual';
 }

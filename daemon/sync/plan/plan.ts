@@ -72,7 +72,7 @@ export function computePlan(
       : whenEmpty(local, maker, {
           rules: desiredState.rules,
           isMoving: state.moves.isAnyKnown,
-          isExcluded: offered.some(({ verdict }) => !verdict.included),
+          offered,
         });
   return planService({
     keyText,
