@@ -103,6 +103,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./edges/hub.ts')).runHubBench(context),
     hasQuick: true,
   },
+  fleet: {
+    run: async (context) => (await import('./edges/fleet.ts')).runFleetBench(context),
+    hasQuick: true,
+  },
   calls: {
     run: async (context) => (await import('./calls/run.ts')).runCallsBench(context),
     hasQuick: true,

@@ -21,6 +21,7 @@ import { operations, recovery, targetOf } from './operations/index.ts';
 import type { Operation, Target } from './operations/operation.ts';
 import type { Pool } from './pool/pool.ts';
 import { Inconclusive, setUp } from './pool/set-up.ts';
+import { consoleFor } from './pool/workstation.ts';
 import { Stopwatch } from './stopwatch.ts';
 
 interface Running {
@@ -105,7 +106,9 @@ export class Execution {
     const pool = this.#pool;
     const { operation, target } = running;
     const real = pool.machine(target.machine);
-    const outcome = await operation.run?.({ ...target, pool, real, syncer: real.syncer });
+    const manager = operation.needsNoDaemon === true ? undefined : pool.workstation?.syncer;
+    const syncer = await consoleFor(operation, real.syncer, manager);
+    const outcome = await operation.run?.({ ...target, pool, real, syncer });
     if (running.mustBeRefused && outcome === 'done') {
       const detail = `${real.name} has not refused ${name} ${target.value}`;
       pool.recorder.fail({ kind: `accepted:${name}`, sites: [target.site.id], detail });
@@ -145,6 +148,7 @@ export class Execution {
       await this.#replaceInstances();
       await pool.clock.pass(noticeMs);
       await settler.checkAnswers();
+      await settler.checkReports(false);
       await settler.checkDecisions();
     }
     this.stopwatch.begin('recoveries');
@@ -154,6 +158,8 @@ export class Execution {
     if (isRecovered) this.#recovered();
     await settler.checkDecisions();
     if (isRecovered) await settler.checkReplicas();
+    await pool.workstation?.start();
+    await settler.checkReports(isRecovered);
     this.#checkWrites();
     this.stopwatch.begin('steps');
     return isRecovered;

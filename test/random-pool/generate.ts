@@ -177,8 +177,11 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
   const hasCalls = isClosed && chance(0.5);
   const mayCall = ({ isUninvited }: SiteLayout): boolean =>
     hasCalls && isUninvited !== true && chance(0.9);
+  // The last release warns about a workstation.
+  const hasManager = isClosed && !sites.some(({ isReleased }) => isReleased) && chance(0.5);
   return {
     isClosed,
+    ...(hasManager && { hasManager }),
     ...(hasFastClock && { hasFastClock }),
     sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)),
   };

@@ -37,6 +37,8 @@ export interface Layout {
   readonly hasFastClock?: boolean;
   /** Tunnels carry exports without gRPC, as in a pool of more than 50 sites. */
   readonly isFramed?: boolean;
+  /** A workstation behind NAT manages all members, and sends the operations that it may. */
+  readonly hasManager?: boolean;
   /** The first one can be dialled, invites the others, and is never expelled. */
   readonly sites: readonly SiteLayout[];
 }

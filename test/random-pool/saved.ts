@@ -32,6 +32,7 @@ const schema = z.strictObject({
   isClosed: z.boolean(),
   hasFastClock: flag,
   isFramed: flag,
+  hasManager: flag,
   sites: z.array(
     z.strictObject({
       id: z.string(),
@@ -83,9 +84,17 @@ export function savedHistories(): readonly Saved[] {
 export function save(
   name: string,
   about: string,
-  { isClosed, hasFastClock, isFramed, sites, steps }: History,
+  { isClosed, hasFastClock, isFramed, hasManager, sites, steps }: History,
 ): string {
-  const document = new Document({ about, isClosed, hasFastClock, isFramed, sites, steps });
+  const document = new Document({
+    about,
+    isClosed,
+    hasFastClock,
+    isFramed,
+    hasManager,
+    sites,
+    steps,
+  });
   // One line for each site and step.
   visit(document, (key, node) => {
     if (typeof key === 'number' && isMap(node)) node.flow = true;

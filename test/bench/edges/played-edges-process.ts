@@ -27,7 +27,8 @@ import { systemRandom as random } from '../../../daemon/support/random.ts';
 import { startSite } from '../../replication/models/site.ts';
 import { generateExport } from '../generated-export.ts';
 import type { PlayedCounts, PlayedOrder } from './played-edges.ts';
-import { ports, type Membership } from './pool.ts';
+import { playReports } from './played-reports.ts';
+import { ports, workstation, type Membership } from './pool.ts';
 
 /** The service of the tunnels between played edges. A relay passes on any. */
 const playedService = 'played';
@@ -87,6 +88,7 @@ async function play(
     logger,
   });
   transport.paths.updateSelf(asAnnounced(network.self));
+  const manage = playReports(pool, transport, memberships);
   network.onRoutes((changes) => {
     for (const { before, now } of changes) {
       const member = (now ?? before)?.member;
@@ -94,7 +96,8 @@ async function play(
       // Its roster has only the real daemons.
       if (roster.rootsOf(member.site).length > 0) {
         transport.paths.update(asAnnounced(member), now && asTunnelRoute(network, now));
-        replication.connect({ cluster: member.site, addresses: [member.rpc], tls: true });
+        if (member.site === workstation) manage(now && { site: workstation, address: member.rpc });
+        else replication.connect({ cluster: member.site, addresses: [member.rpc], tls: true });
       } else if (before === undefined && now !== undefined) holdTunnel(now);
     }
   });

@@ -19,6 +19,8 @@ import { configFile, startMeasuredDaemon, type MeasuredDaemon } from '../measure
 
 /** The default ports, because every daemon has a host of its own. */
 export const ports = { gossipPort: 30_190, rpcPort: 30_191 } as const;
+/** A guest of this name has no registry. */
+export const workstation = 'ops';
 /** The pause between two changes is random, so that changes do not fall in step with polls. */
 const longestPauseMs = 400;
 
@@ -67,7 +69,15 @@ export function foundPool(
   const admitted = guests.map((site) => {
     const key = makeSiteKey();
     const consent = key.sign(consentText(site));
-    const { signed } = admission(pool.key, { site, node: site, root: key.root, atMs, consent });
+    const kind = site === workstation && { isWorkstation: true };
+    const { signed } = admission(pool.key, {
+      site,
+      node: site,
+      root: key.root,
+      atMs,
+      consent,
+      ...kind,
+    });
     return { site, key, signed };
   });
   const gossip = `${address}:${ports.gossipPort}`;

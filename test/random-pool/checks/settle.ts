@@ -10,6 +10,7 @@ import { lostDecisions } from './decisions.ts';
 import { falseGreens } from './green.ts';
 import { noticeLimitMs } from './notice.ts';
 import { disagreements } from './replicas.ts';
+import { wrongReports } from './reports.ts';
 import { findingAt, viewOf, type View } from './view.ts';
 
 /** The slowest case in the manual is an edge that is noticed after 40 s, and gossip tries a failed member every 30 s. */
@@ -51,6 +52,11 @@ export class Settler {
   async checkDecisions(): Promise<void> {
     const { model } = this.#pool;
     await this.#until(sitePatienceMs, (views) => each(views, (view) => lostDecisions(model, view)));
+  }
+
+  async checkReports(isRecovered: boolean): Promise<void> {
+    if (this.#pool.workstation?.isStarted !== true) return;
+    await this.#until(networkPatienceMs, () => wrongReports(this.#pool, isRecovered));
   }
 
   async checkReplicas(): Promise<void> {

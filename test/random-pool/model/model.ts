@@ -6,6 +6,7 @@ export interface Model {
   isClosed: boolean;
   readonly hasFastClock: boolean;
   readonly isFramed: boolean;
+  readonly hasManager: boolean;
   readonly sites: Site[];
   readonly instances: Instance[];
 }
@@ -46,6 +47,8 @@ export interface Decisions {
   pausedBoth?: readonly string[];
   isWithdrawn: boolean;
   tokens: readonly string[];
+  /** The workstation has a grant. */
+  isManaged?: boolean;
 }
 
 export interface Machine {
@@ -117,12 +120,14 @@ export function createModel({
   isClosed,
   hasFastClock = false,
   isFramed = false,
+  hasManager = false,
   sites,
 }: Layout): Model {
   const model: Model = {
     isClosed,
     hasFastClock,
     isFramed,
+    hasManager,
     sites: sites.map((site) => createSite(site, sites)),
     instances: [],
   };

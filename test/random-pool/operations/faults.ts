@@ -190,7 +190,13 @@ export const faults: Operations = {
       if (site.movingTo !== undefined) abandonMove(target);
       if (hasReplicas(site)) site.decisions = withOwnTokens(target, [{ tokens: [] }]);
       else
-        decide(site, true, () => ({ paused: [], pausedBoth: [], isWithdrawn: false, tokens: [] }));
+        decide(site, true, () => ({
+          paused: [],
+          pausedBoth: [],
+          isWithdrawn: false,
+          tokens: [],
+          isManaged: false,
+        }));
       machine.hasLostKey = model.isClosed;
       forget(target);
     },

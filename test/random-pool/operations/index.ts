@@ -8,6 +8,7 @@ import { calls } from './calls.ts';
 import { decisions } from './decisions.ts';
 import { faults } from './faults.ts';
 import { maintenance } from './maintenance.ts';
+import { management } from './management.ts';
 import { membership } from './membership.ts';
 import { moves } from './moves.ts';
 import type { Choice, Operation, Operations, Place, Target } from './operation.ts';
@@ -22,6 +23,7 @@ export const groups = [
   settings,
   calls,
   membership,
+  management,
   maintenance,
   replicas,
   moves,

@@ -38,6 +38,8 @@ export interface Operation {
   readonly weight?: number;
   /** It is also possible while no daemon of the site runs. */
   readonly needsNoDaemon?: boolean;
+  /** A manager may not do it, although it may send its requests. */
+  readonly isLocal?: boolean;
   /** No other step overlaps with it. */
   readonly isExclusive?: boolean;
   /** Returns the ways in which it is possible here. By default, there is one. */

@@ -45,7 +45,8 @@ export const replicas: Operations = {
       return when(canInvite(place) && isReady && !model.sites.some(hasReplicas));
     },
     mustBeRefused: isMoving,
-    run: async ({ pool, site }) => ((await addReplicas(pool, site)) ? 'done' : 'refused'),
+    run: async ({ pool, site, syncer }) =>
+      (await addReplicas(pool, site, syncer)) ? 'done' : 'refused',
     apply({ site }) {
       site.machines.push(...replicaNames(site.id).map(createMachine));
       changeIdentity(site);

@@ -73,6 +73,7 @@ export const settings: Operations = {
     apply: ({ site, value }) => void Object.assign(site, { absence: value, undo: undefined }),
   },
   'set-certificate': {
+    isLocal: true,
     weight: 0.5,
     choices: (place) => when(keepsIdentity(place), values(['tls', 'ui.tls'])),
     run(target) {

@@ -8,6 +8,7 @@ import type {
   ResponseOf,
   StreamMethod,
 } from '../../../proto/control/requests.ts';
+import type { Target } from '../../../proto/control/transport.ts';
 import { asSyncerError, exitCodes } from '../../../proto/errors.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { poll } from '../../support/poll.ts';
@@ -36,11 +37,19 @@ export class Console {
   readonly name: string;
   readonly dataDir: string;
   readonly #recorder: Recorder;
+  #route: { readonly manager: Console; readonly target: Target } | undefined;
 
   constructor(name: string, dataDir: string, recorder: Recorder) {
     this.name = name;
     this.dataDir = dataDir;
     this.#recorder = recorder;
+  }
+
+  /** Returns a console whose changes go through a manager. It still reads at the machine. */
+  through(manager: Console, target: Target): Console {
+    const remote = new Console(this.name, this.dataDir, this.#recorder);
+    remote.#route = { manager, target };
+    return remote;
   }
 
   /** Runs a command that only reads. Spaces separate its words. */
@@ -53,6 +62,11 @@ export class Console {
 
   /** Runs a command, and records it. */
   async run(command: string): Promise<Reply> {
+    if (this.#route !== undefined) {
+      const { site, node } = this.#route.target;
+      const confirmation = command.startsWith('leave') ? ` --confirm ${site}` : '';
+      return this.#route.manager.run(`${command} --at ${site}/${node}${confirmation}`);
+    }
     const words = command.replace(/^join \S+/, 'join CODE').split(' ');
     const comment = this.#recorder.say(
       `${this.name}$ syncer ${words.map((word) => shellWord(word)).join(' ')}`,
@@ -67,10 +81,13 @@ export class Console {
     method: Name,
     request: RequestOf<Name>,
     onError?: (message: string) => void,
+    target?: Target,
   ): Promise<ResponseOf<Name> | undefined> {
     try {
       const client = await connectControl(controlAddress(this.dataDir), { version: 'test' });
-      return await client.call(method, request).finally(() => client.close());
+      return await (target ? client.at(target) : client)
+        .call(method, request)
+        .finally(() => client.close());
     } catch (thrown) {
       const { exitCode, message } = asSyncerError(thrown);
       this.#check(method, exitCode, message);
@@ -84,8 +101,9 @@ export class Console {
     method: Name,
     request: RequestOf<Name>,
   ): Promise<ResponseOf<Name> | undefined> {
-    const line = `${this.name}: control API ${method} ${JSON.stringify(request)}`;
-    return this.read(method, request, this.#recorder.say(line));
+    const { manager = this, target } = this.#route ?? {};
+    const line = `${this.name}${target ? ` from ${manager.name}` : ''}: control API ${method} ${JSON.stringify(request)}`;
+    return manager.read(method, request, this.#recorder.say(line), target);
   }
 
   /** Runs something that restarts the daemon if it succeeds, and waits for that. Later checks notice a daemon that stays away. */

@@ -42,6 +42,7 @@ export class Pool {
   readonly knownPorts = new KnownPorts();
   /** By the id of their site. */
   readonly routers = new Map<string, { readonly router: Router; readonly proxy?: string }>();
+  workstation: RealMachine | undefined;
   #deployment = Promise.resolve();
 
   constructor(model: Model, recorder: Recorder, clock: TestClock) {

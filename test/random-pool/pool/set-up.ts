@@ -2,6 +2,7 @@
 
 import { levels, type Level } from '../../../proto/compatibility.ts';
 import {
+  decide,
   hasReplicas,
   isEdge,
   isMember,
@@ -9,8 +10,10 @@ import {
   replicaNames,
   type Site,
 } from '../model/model.ts';
-import type { Console, Reply } from './console.ts';
+import { within, type Console, type Reply } from './console.ts';
+import { RealMachine } from './machine.ts';
 import type { Pool } from './pool.ts';
+import { allowWorkstation, workstation } from './workstation.ts';
 
 /** Thrown if the model cannot know what state the pool is in. */
 export class Inconclusive extends Error {}
@@ -42,10 +45,29 @@ export async function setUp(pool: Pool): Promise<void> {
   for (const guest of guests) {
     if (!(await admit(hub!, guest))) throw new Inconclusive(`${guest.name} could not join`);
   }
+  if (pool.model.hasManager) await addWorkstation(pool, members);
   for (const site of sites.filter(hasReplicas)) {
     if (!(await addReplicas(pool, site))) throw new Inconclusive(`${site.id} invited no replicas`);
   }
   await Promise.all(sites.filter((site) => !isMember(site)).map(start));
+}
+
+async function addWorkstation(pool: Pool, members: readonly Site[]): Promise<void> {
+  const { internet, recorder, clock } = pool;
+  const machine = new RealMachine(workstation, internet.addRouter().addHost(), recorder, clock);
+  pool.workstation = machine;
+  pool.machines.set(workstation, machine);
+  machine.onCrash = (detail) => recorder.fail({ kind: 'crash:workstation', sites: [], detail });
+  machine.configure({ clusterName: workstation, registry: { kind: 'none' } });
+  await machine.start();
+  if (!(await admit(pool.machine(members[0]!).syncer, machine.syncer)))
+    throw new Inconclusive('the workstation could not join');
+  for (const site of members) {
+    const { syncer } = pool.machine(site);
+    await within(30_000, async () => (await syncer.ask(`${allowWorkstation} --dry-run`)).isOk);
+    await required(syncer.run(allowWorkstation));
+    decide(site, true, () => ({ isManaged: true }));
+  }
 }
 
 function settingsOf(pool: Pool, site: Site): object {
@@ -94,8 +116,11 @@ export async function admit(
 }
 
 /** Goes from one syncer to three. Returns false if the site refuses to begin with that. */
-export async function addReplicas(pool: Pool, site: Site): Promise<boolean> {
-  const { syncer } = pool.machine({ name: site.id });
+export async function addReplicas(
+  pool: Pool,
+  site: Site,
+  syncer = pool.machine({ name: site.id }).syncer,
+): Promise<boolean> {
   const { isOk, json } = await syncer.run('cluster invite');
   if (!isOk) return false;
   const joins = replicaNames(site.id).map(async (name, index) => {
