@@ -15,6 +15,8 @@ import { protobufFacts } from './protobuf.ts';
 import { schemaFacts } from './schema.ts';
 import { openSource, type Source } from './source.ts';
 import { kitFacts, pathFacts, variableFacts, webhookFacts } from './source-facts.ts';
+import { runAtSites } from '../../daemon/cli/fleet/at-sites.ts';
+import { say } from '../../daemon/cli/fleet/plans.ts';
 
 export async function describeCommands(
   source: Source,
@@ -25,6 +27,11 @@ export async function describeCommands(
     spec.run === undefined
       ? []
       : [{ name, run: spec.run, flags: optionsOf(spec).map(({ flags }) => flags) }],
+  );
+  // These two flags replace the code of several commands.
+  runnable.push(
+    { name: '--at all', run: runAtSites, flags: [] },
+    { name: '--dry-run', run: say, flags: [] },
   );
   return [
     ...commands.flatMap(([name, spec]) => [...commandFacts(`command ${name}`, spec)]),

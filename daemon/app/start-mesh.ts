@@ -257,12 +257,12 @@ export function startMembership(context: StartContext, parts: WithGossip) {
   const leave = async (
     forMs: number | undefined,
     reason: ExitReason = 'leave',
-    beforeGoodbye?: (shortLeases: number) => void,
+    beforeGoodbye?: (shortLeases: number) => Promise<void>,
   ): Promise<number> => {
     awayForMs = forMs;
     const ofSite = isLast() ? forMs : undefined;
     const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
-    beforeGoodbye?.(tooShort);
+    await beforeGoodbye?.(tooShort);
     membership.stop();
     goSites.stop();
     await sayGoodbye();

@@ -1,6 +1,7 @@
 // One run of a command: its output, language, format and connection.
 
 import { readdir } from 'node:fs/promises';
+import { withCommandsAt } from '../../proto/text/commands-at.ts';
 import { harmless } from '../../proto/text/harmless.ts';
 import type { ControlClient } from '../../proto/control/client.ts';
 import { isDenial } from '../../proto/control/probe.ts';
@@ -65,7 +66,8 @@ export function createSession(
   options: SessionOptions,
   version: string,
 ): Session {
-  const { t, locale } = language;
+  const { locale } = language;
+  const t = options.target ? withCommandsAt(language.t, options.target.site) : language.t;
   const style = createStyle(io);
   const page = pageOf(options, io.environment);
   const isRemote = page !== '' || options.target !== undefined;

@@ -370,7 +370,7 @@ const markedAs: Readonly<Record<SiteTone, string>> = {
 };
 
 /** The worst of a site's stream, registry and removals, in the words of the page. */
-export function siteCell(session: Session, site: SiteState): Cell {
+export function siteCell(session: Session, site: Pick<SiteState, 'tone' | 'word'>): Cell {
   const { mark, tone } = markOf(markedAs[site.tone]);
   return { text: `${mark} ${session.renderText(site.word)}`, tone };
 }

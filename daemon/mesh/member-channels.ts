@@ -27,6 +27,8 @@ export interface MemberChannel {
 export interface MemberChannels {
   readonly roster: Pick<Roster, 'has' | 'identities' | 'lineageOf' | 'rootIds' | 'siteOf'>;
   syncers(): readonly SyncerEndpoint[];
+  /** Returns the name under which the machine of a site runs, after a rename or a finished move. */
+  presentName(site: string): string;
   /** Resolves once the syncer has proven its site, so a rejection means that nothing was sent. */
   connect(to: Endpoint): Promise<MemberChannel>;
   serve(services: Services): void;
@@ -58,6 +60,19 @@ export function memberChannels(
         isAlive: syncer.status === 'alive',
         version: syncer.info.version,
       })),
+    presentName(site) {
+      const { roster } = pool;
+      const successions = [...roster.successions()].filter(([, former]) => former.includes(site));
+      if (successions.length === 0) return site;
+      const running = directory.syncers().filter(({ status }) => status === 'alive');
+      if (running.some(({ info }) => info.cluster === site)) return site;
+      // Until a move is finished, the successor runs under a node name of its own.
+      const heir = running.find(
+        ({ name, info }) =>
+          successions.some(([next]) => next === info.cluster) && roster.hasNode(site, name),
+      );
+      return heir?.info.cluster ?? site;
+    },
     async connect(to) {
       if (!pool.roster.isClosed) throw new Error('the pool is not closed yet');
       const wasDirect = transport.paths.isDirect(to);

@@ -77,7 +77,7 @@ function blocks(language: string): readonly (readonly [page: string, text: strin
 }
 
 /** Flags that every command has. */
-const common = ['json', 'lang', 'output', 'data-dir', 'socket', 'help', 'version'];
+const common = ['json', 'lang', 'output', 'data-dir', 'socket', 'at', 'help', 'version'];
 
 describe('each command in the manual', () => {
   const lines = new Set(

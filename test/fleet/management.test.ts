@@ -191,6 +191,17 @@ it.each([
   expect(await json(beijing, line)).toMatchObject({ error: { code } });
 });
 
+it('answers while many pages are open', async () => {
+  const site = manager.at({ site: 'shanghai' });
+  const closed = new AbortController();
+  const pages = Array.from({ length: 20 }, () =>
+    site.stream('watchState', { minIntervalMs: 60_000 }, closed.signal),
+  );
+  await Promise.all(pages.map((page) => page[Symbol.asyncIterator]().next()));
+  expect(await site.call('whoAmI', {})).toMatchObject({ via: 'manager' });
+  closed.abort();
+});
+
 it('says that a frozen site is late', async () => {
   const site = manager.at({ site: 'shanghai' });
   await site.call('whoAmI', {});

@@ -108,7 +108,15 @@ export class Execution {
     const real = pool.machine(target.machine);
     const manager = operation.needsNoDaemon === true ? undefined : pool.workstation?.syncer;
     const syncer = await consoleFor(operation, real.syncer, manager);
+    const isCalm = (): boolean =>
+      this.#running.size === 1 &&
+      !pool.model.sites.some((site) => hasFault(site) || site.recent.outage === true);
+    const wasCalm = isCalm();
+    manager?.lostAnswers.splice(0);
     const outcome = await operation.run?.({ ...target, pool, real, syncer });
+    const [lost] = manager?.lostAnswers ?? [];
+    if (lost !== undefined && wasCalm && isCalm())
+      pool.recorder.fail({ kind: `unanswered:${name}`, sites: [target.site.id], detail: lost });
     if (running.mustBeRefused && outcome === 'done') {
       const detail = `${real.name} has not refused ${name} ${target.value}`;
       pool.recorder.fail({ kind: `accepted:${name}`, sites: [target.site.id], detail });

@@ -186,5 +186,8 @@ export interface ControlBackend {
    * Leaves the pool, and then ends the daemon. Peers are told that it will be away for `forMs`.
    * Returns how many copies here expire before that.
    */
-  leave(forMs: number | undefined, beforeGoodbye?: (shortLeases: number) => void): Promise<number>;
+  leave(
+    forMs: number | undefined,
+    beforeGoodbye?: (shortLeases: number) => Promise<void>,
+  ): Promise<number>;
 }

@@ -107,7 +107,7 @@ async function applyAll(ends: readonly End[]): Promise<readonly ConfigProblem[]>
   return [];
 }
 
-function asJson({ plan, problems }: End): object {
+function asJson({ plan, problems }: End) {
   return { done: !plan.changes || problems?.length === 0, ...plan, problems };
 }
 

@@ -55,6 +55,11 @@ export const membersCommand: CommandSpec = {
       },
       { title: t('cli.column.since'), cell: ({ sinceMs }) => words.ago(sinceMs, nowMs) },
       {
+        title: t('cli.column.version'),
+        spare: true,
+        cell: ({ tags }) => tags['syncer-version'] ?? '–',
+      },
+      {
         title: t('cli.column.tags'),
         wide: true,
         cell: ({ tags }) =>

@@ -2,7 +2,7 @@
 
 import { countsOf, listOf, lossText } from '../../../proto/control/held-facts.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import type { HeldSelection } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { HeldSelection, Manager } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { durationFrom, fetchEndTime } from '../duration.ts';
 import { unknownSite } from '../empty-list.ts';
@@ -57,8 +57,13 @@ export const plans: Readonly<Record<string, Plan>> = {
     if (site === session.target?.site) return nothingToDo(session);
     const role = roleOption(options);
     const client = await session.connect();
-    const { key } = await client.call('allowManager', { site, role, dryRun: true, key: '' });
-    say(session, { site, role, key }, session.t('cli.fleet.consent', { site, role, key }));
+    const planned = await client.call('allowManager', { site, role, dryRun: true, key: '' });
+    const { key } = planned;
+    say(
+      session,
+      { done: false, manager: planned },
+      session.t('cli.fleet.consent', { site, role, key }),
+    );
     return async () => {
       const manager = await client.call('allowManager', { site, role, dryRun: false, key });
       say(session, { done: true, manager }, session.t('cli.fleet.allowed', { site }));
@@ -83,7 +88,18 @@ export async function printPlan(session: Session, invocation: Invocation): Promi
   return typeof step === 'number' ? step : 0;
 }
 
-function say(session: Session, json: object, ...paragraphs: string[]): void {
+/** What `--json` prints of a plan or of its result. */
+interface Facts {
+  readonly action?: string;
+  readonly subject?: string | undefined;
+  readonly services?: readonly string[];
+  readonly held?: readonly { readonly cluster: string; readonly count: number }[];
+  readonly count?: number;
+  readonly manager?: Manager;
+  readonly done?: boolean;
+}
+
+export function say(session: Session, json: Facts, ...paragraphs: string[]): void {
   if (session.json) session.printJson(json);
   else for (const text of paragraphs) session.paragraph(text);
 }

@@ -1,11 +1,21 @@
-// `syncer sites`: the sites of the pool, with their replicas and their state.
+// `syncer sites`: the sites of the pool, with their replicas. At a manager, with their own reports.
 
 import type {
   ManagedSite,
+  SiteReport,
   Topology,
   TopologyCluster,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import {
+  fleetSites,
+  judgeFleet,
+  syncerVersions,
+  type FleetSite,
+} from '../../../proto/status/fleet.ts';
+import { harmless } from '../../../proto/text/harmless.ts';
 import type { CommandSpec } from '../command.ts';
+import type { Session } from '../session.ts';
+import { printCondition, siteCell } from '../status-view.ts';
 import { markOf } from '../style.ts';
 import { fetchManagedSites } from './targets.ts';
 
@@ -23,6 +33,12 @@ export const sitesCommand: CommandSpec = {
       session.printJson({ ...topology, clusters: withReports(topology, managed) });
       return;
     }
+    const state = await client.call('getState', { strict: true });
+    if (managed.length > 0) {
+      printFleet(session, fleetSites(managed, state));
+      return;
+    }
+    const versions = syncerVersions(state);
     const { t, words } = session;
     const count = (value: number | undefined): string =>
       value === undefined ? t('cli.say.unknown') : words.count(value);
@@ -46,23 +62,76 @@ export const sitesCommand: CommandSpec = {
         align: 'right',
         cell: ({ instances }) => count(instances),
       },
+      {
+        title: t('cli.column.version'),
+        spare: true,
+        cell: ({ name }) => (versions.get(name) ?? '') || '–',
+      },
     ]);
   },
 };
 
 /** A managed site stays listed after the pool has forgotten its syncers. */
-function withReports({ clusters, nowMs }: Topology, managed: readonly ManagedSite[]): object[] {
-  const byName = new Map<string, object>(clusters.map((one) => [one.name, one]));
-  for (const { name, report, ...facts } of managed) {
-    const site = byName.get(name) ?? { name, self: false, replicas: [] };
-    const ageMs = Math.max(0, nowMs - facts.seenMs);
-    byName.set(name, { ...site, report: { ...report, ...facts, ageMs } });
+function withReports({ clusters, nowMs }: Topology, managed: readonly ManagedSite[]) {
+  const reports = new Map(
+    managed.map(({ name, report, ...facts }) => [
+      name,
+      report && { ...report, ...facts, ageMs: Math.max(0, nowMs - facts.seenMs) },
+    ]),
+  );
+  const forgotten = [...reports.keys()]
+    .filter((name) => !clusters.some((one) => one.name === name))
+    .map((name): TopologyCluster => ({ name, self: false, replicas: [] }));
+  return [...clusters, ...forgotten].map((site) => ({ ...site, report: reports.get(site.name) }));
+}
+
+/** The verdict, the sites with trouble first, and their problems. */
+function printFleet(session: Session, sites: readonly FleetSite[]): void {
+  const { t, words, style } = session;
+  const { headline, detail } = judgeFleet(sites);
+  session.line(style.paint(session.renderText(headline), 'strong'));
+  if (detail.length > 0) session.paragraph(detail.map(session.renderText).join(' '));
+  session.line();
+  const reported =
+    (read: (report: SiteReport) => string) =>
+    ({ managed }: FleetSite) =>
+      (managed?.report === undefined ? '' : read(managed.report)) || '–';
+  const seen = ({ connected, seenMs }: ManagedSite): string =>
+    connected ? t('cli.fleet.now') : words.ago(seenMs, session.nowMs());
+  session.table(sites, [
+    {
+      title: t('cli.column.cluster'),
+      cell: ({ name, isOwn }) => (isOwn ? t('cli.say.own', { name }) : name),
+    },
+    {
+      title: t('cli.column.state'),
+      cell: ({ tone, text }) => siteCell(session, { tone, word: text }),
+    },
+    { title: t('cli.column.registry'), spare: true, cell: reported((one) => one.registryKind) },
+    { title: t('cli.column.address'), wide: true, cell: reported((one) => one.registryAddress) },
+    {
+      title: t('cli.column.replicas'),
+      wide: true,
+      cell: reported((one) => replicas({ replicas: one.syncers })),
+    },
+    {
+      title: t('cli.column.version'),
+      cell: ({ version, isBehind }) =>
+        isBehind ? t('cli.fleet.behind', { version }) : version || '–',
+    },
+    { title: t('cli.fleet.level'), cell: reported((one) => one.level) },
+    { title: t('cli.column.role'), wide: true, cell: ({ managed }) => managed?.role ?? '–' },
+    { title: t('cli.fleet.seen'), cell: ({ managed }) => (managed ? seen(managed) : '–') },
+  ]);
+  for (const { name, isOwn, problems } of sites.filter((one) => one.problems.length > 0)) {
+    session.line(`\n${style.paint(harmless(name), 'strong')}`);
+    const there = isOwn ? session : session.at({ site: name });
+    for (const problem of problems) printCondition(there, problem, session.nowMs());
   }
-  return [...byName.values()];
 }
 
 /** Each replica with its mark. */
-function replicas({ replicas: list }: TopologyCluster): string {
+function replicas({ replicas: list }: Pick<TopologyCluster, 'replicas'>): string {
   return list
     .map(
       ({ node, status, leader }) => `${markOf(status).mark}${leader === true ? '*' : ''} ${node}`,

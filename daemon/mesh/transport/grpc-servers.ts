@@ -28,6 +28,8 @@ export interface Services {
   members(server: Server): void;
   /** For callers at the port of a closed pool that have not proven to be members. */
   outsiders?(server: Server): void;
+  /** Connections stay open until it resolves. */
+  drain?(): Promise<void>;
 }
 
 export interface ServerTuning {
@@ -62,6 +64,10 @@ export class GrpcServers {
   serve(socket: Socket, caller: Caller, tuning: ServerTuning): void {
     if (this.#isShutDown) socket.destroy();
     else this.#injectorFor(chooseAudience(caller, tuning), tuning).injectConnection(socket);
+  }
+
+  async drain(): Promise<void> {
+    for (const services of this.#services) await services.drain?.();
   }
 
   async shutDown(): Promise<void> {

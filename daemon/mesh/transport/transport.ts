@@ -200,6 +200,7 @@ export class Transport {
   /** Frees the port at once, and gives open calls a moment to end. */
   async close(): Promise<void> {
     this.#listener.close();
+    await this.#servers.drain();
     this.#certificates.close();
     this.#gate?.close();
     await Promise.all([this.#servers.shutDown(), this.#accepted.shutDown()]);

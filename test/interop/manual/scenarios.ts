@@ -117,6 +117,20 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await hub.until('syncer instances orders', edge.address);
   },
 
+  async 'guides/several-machines.md'(page, add) {
+    const [hub, lab] = await twoSites(add, 'hub', 'lab-3');
+    const ops = add('10.0.0.20');
+    await ops.start(page.take('daemon'));
+    await ops.run(page.take('join', { '44DG8-ZR000-…': await invite(hub) }));
+    await lab.until(page.take('managers allow'), 'ops now manages');
+    await ops.until(page.take('sites'), 'lab-3 is in sync');
+    expect(await ops.run(page.take('logs'))).toContain('ready');
+    await ops.run(page.take('config set'));
+    await ops.run(page.take('restart'));
+    expect(await lab.run('syncer config show')).toContain('log.level debug');
+    expect(await ops.run(page.take('held approve'))).toContain('Nothing to do');
+  },
+
   async 'guides/held-removals.md'(page, add) {
     const [beijing, guangzhou] = await twoSites(add, 'beijing', 'guangzhou');
     await register(guangzhou, 'stock');

@@ -37,6 +37,8 @@ export class Console {
   readonly name: string;
   readonly dataDir: string;
   readonly #recorder: Recorder;
+  /** The requests of a manager whose answer has not arrived. */
+  readonly lostAnswers: string[] = [];
   #route: { readonly manager: Console; readonly target: Target } | undefined;
 
   constructor(name: string, dataDir: string, recorder: Recorder) {
@@ -126,6 +128,7 @@ export class Console {
   }
 
   #check(command: string, exitCode: number, error: string): void {
+    if (error.includes('broke during the request')) this.lostAnswers.push(command);
     if (exitCode !== exitCodes.internal) return;
     const detail = `${command} at ${this.name}: ${error}`;
     this.#recorder.fail({ kind: `bug:${command.split(' ')[0]}`, sites: [], detail });

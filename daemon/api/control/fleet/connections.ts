@@ -1,4 +1,4 @@
-// One connection to each syncer that is being managed. It outlasts its requests, because a page asks every second.
+// The connections to the syncers that are being managed. They outlast their requests, because a page asks every second.
 
 import { credentials } from '@grpc/grpc-js';
 import { grpcTransport } from '../../../../proto/control/socket-transport.ts';
@@ -8,6 +8,8 @@ import type { Endpoint } from '../../../mesh/transport/types.ts';
 import type { Clock, Timer } from '../../../support/clock.ts';
 
 const idleMs = 30_000;
+/** The RPC port runs 16 streams on a connection. Further requests would wait for those of open pages, which never end. */
+const maxUsers = 16;
 
 interface Shared {
   readonly opened: Promise<MemberChannel>;
@@ -28,7 +30,9 @@ export class Connections {
   /** Rejects if there is no connection. Close the result after use. */
   async acquire(to: Endpoint): Promise<Transport> {
     const key = `${to.site} ${to.address}`;
-    const shared = this.#current.get(key) ?? this.#open(key, to);
+    const current = this.#current.get(key);
+    const shared =
+      current !== undefined && current.users < maxUsers ? current : this.#open(key, to);
     shared.users++;
     shared.idle?.cancel();
     const options = { channelOverride: (await shared.opened).channel };

@@ -55,7 +55,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const syncers = managed.every(({ connected }) => connected) ? [] : channels.syncers();
     const running = new Set(syncers.flatMap(({ site, isAlive }) => (isAlive ? site : [])));
     for (const { name, connected } of managed) {
-      if (!channels.roster.has(name)) sites.forget(name);
+      const isReplaced = !connected && channels.presentName(name) !== name;
+      if (isReplaced || !channels.roster.has(name)) sites.forget(name);
       else if (connected || !running.has(name)) asked.delete(name);
       else if (!asked.has(name)) askForGrant(name);
     }

@@ -28,6 +28,7 @@ async function sendTo(version: string, failure: object): Promise<unknown> {
     sites: { reporters: () => [], forget: () => undefined },
     channels: {
       roster: { has: () => true } as never,
+      presentName: (site) => site,
       syncers: () => [{ site: 'lab', node: 'one', address, isAlive: true, version }],
       connect: async () => ({ channel, outdated: signal, close: () => channel.close() }),
     },

@@ -22,7 +22,7 @@ export interface ForwarderOptions {
   /** Of the manager. */
   readonly site: string;
   readonly version: string;
-  readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'connect'>;
+  readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'presentName' | 'connect'>;
   readonly sites: Pick<ManagedSites, 'reporters' | 'forget'>;
   readonly clock: Clock;
 }
@@ -44,7 +44,7 @@ export class Forwarder {
     signal: AbortSignal,
   ): AsyncIterable<Buffer> {
     const rpc = ControlServiceService[method] as MethodDefinition<unknown, unknown>;
-    const { to, connection } = await this.#connect(site, node);
+    const { to, connection } = await this.#connect(this.#options.channels.presentName(site), node);
     const waitMs = timeoutMs > 0 ? Math.min(timeoutMs, longestTimeoutMs) : defaultTimeoutMs;
     const late = new AbortController();
     const timer = rpc.responseStream

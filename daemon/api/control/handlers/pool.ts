@@ -1,6 +1,10 @@
 // Requests about the members of the pool, and the replicas of this site.
 
-import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type {
+  ControlServiceServer,
+  LeaveResponse,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type { KeyOperation } from '../../../mesh/member-calls.ts';
 import { because } from '../../../model/reason.ts';
@@ -28,13 +32,20 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       poolOf(backend);
       const absence = absenceOf(forMs);
       audit(backend, by, 'left-pool', because('left-pool'));
-      const shortLeases = await new Promise<number>((resolve, reject) => {
-        // The goodbye closes the port on which a manager waits for its answer.
-        backend.leave(absence, by.via === 'manager' ? resolve : undefined).then(resolve, reject);
-      });
-      const reason = await storage.flush();
-      if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
-      return { shortLeases };
+      const confirm = async (shortLeases: number): Promise<LeaveResponse> => {
+        const reason = await storage.flush();
+        if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
+        return { shortLeases };
+      };
+      if (by.via !== 'manager') return confirm(await backend.leave(absence));
+      // The goodbye closes the port on which a manager waits for its answer.
+      const { promise, resolve, reject } = Promise.withResolvers<LeaveResponse>();
+      const answerFirst = async (shortLeases: number): Promise<void> => {
+        await confirm(shortLeases).then(resolve, reject);
+        await nextTurn();
+      };
+      backend.leave(absence, answerFirst).catch(reject);
+      return promise;
     }),
     forceLeave: serve.unary(async ({ node, prune }, _signal, by) => {
       const pool = poolOf(backend);
