@@ -69,7 +69,8 @@ export function memberChannels(
       // Until a move is finished, the successor runs under a node name of its own.
       const heir = running.find(
         ({ name, info }) =>
-          successions.some(([next]) => next === info.cluster) && roster.hasNode(site, name),
+          successions.some(([next]) => next === info.cluster) &&
+          (roster.isFormerName(site) || roster.hasNode(site, name)),
       );
       return heir?.info.cluster ?? site;
     },
