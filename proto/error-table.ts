@@ -57,6 +57,8 @@ export const errorTable = {
   'config.registry-address': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.missing-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.member-name': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'config.local-only': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'config.secret-again': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'config.incomplete': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.other-program': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.old-key': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

@@ -14,7 +14,7 @@ import { RotatingFile } from '../../proto/log/rotating-file.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import type { SyncerDependencies } from './start-context.ts';
 import { createSyncer, type Syncer, type SyncerAddresses } from './syncer.ts';
-import type { Clock } from '../support/clock.ts';
+import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { createConfigAccess } from '../config/live/access.ts';
 import { dataDirGone } from './data-dir-watch.ts';
@@ -24,6 +24,12 @@ import { switchSiteIfDue } from './move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
 import { countOf } from '../api/control/rules-change.ts';
 import { openRules, type ActiveRules } from '../config/live/active-rules.ts';
+import { renderText } from '../../proto/status/health.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
+import { changedKeys } from '../config/live/diff.ts';
+import type { Trial } from '../config/live/trial.ts';
+import { because } from '../model/reason.ts';
+import { openTrial, watchTrial } from './watch-trial.ts';
 
 export interface DaemonRun {
   readonly config: Config;
@@ -39,39 +45,71 @@ export interface DaemonRun {
   readonly demo?: SyncerDependencies['demo'];
 }
 
+interface OneRun extends DaemonRun {
+  readonly trial: Trial;
+  /** Why the previous start failed. */
+  readonly failure?: SyncerError;
+}
+
+const retryMs = 10_000;
+
 /**
- * Runs a daemon until it ends, and returns the exit code. Rejects with a `SyncerError` if it cannot start. If a
- * person restarts it with a changed configuration that does not start, it continues with the previous one.
+ * Runs a daemon until it ends, and returns the exit code. Rejects with a `SyncerError` if its first start fails. A restart
+ * never ends it, because nobody may be there to start it again: it continues with the previous configuration, or keeps trying.
  */
 export async function runDaemon(run: DaemonRun): Promise<number> {
-  let present: OneRun = run;
-  let before: DaemonRun | undefined;
-  while (!run.interrupt.aborted) {
-    if (await switchSiteIfDue(run.input, present.config.dataDir)) {
-      const loaded = loadChecked(run.input);
-      present = { ...run, loaded, config: configOf(loaded) };
-      // The previous configuration is that of the old site.
-      before = undefined;
-    }
+  const { input, clock, interrupt } = run;
+  let { loaded, config } = run;
+  let trial = openTrial(input, loaded, clock);
+  let isRestart = false;
+  /** The last configuration that has run. */
+  let working: LoadedConfig | undefined;
+  let failure: SyncerError | undefined;
+  while (!interrupt.aborted) {
     try {
-      const ended = await runOnce(present);
+      if (await switchSiteIfDue(input, config.dataDir)) {
+        loaded = loadChecked(input);
+        // The previous configuration is that of the old site.
+        working = failure = undefined;
+      }
+      if (failure === undefined) loaded = trial.start(loaded);
+      if (failure !== undefined || loaded.config === undefined) loaded = working ?? loaded;
+      if (configOf(loaded).dataDir !== config.dataDir) trial = openTrial(input, loaded, clock);
+      config = configOf(loaded);
+      const ended = await runOnce({ ...run, loaded, config, trial, ...(failure && { failure }) });
       if (ended !== 'restart') return ended;
-      before = present;
-      const loaded = loadChecked(run.input);
-      present = loaded.config === undefined ? before : { ...run, loaded, config: loaded.config };
-    } catch (error) {
-      if (before === undefined) throw error;
-      present = { ...before, failure: asSyncerError(error) };
-      // oxlint-disable-next-line no-useless-assignment -- the next round reads it
-      before = undefined;
+      [isRestart, working, failure] = [true, loaded, undefined];
+    } catch (thrown) {
+      const error = asSyncerError(thrown);
+      const isChanged = working !== undefined && changedKeys(working, loaded).length > 0;
+      const isReplaced =
+        error.code === 'data-dir.held' && error.parameters.pid !== String(process.pid);
+      if (isReplaced && !isChanged) throw thrown;
+      const isUndone = trial.failStart(error);
+      if (!isUndone && !isRestart) throw thrown;
+      failure = !isUndone && isChanged ? error : undefined;
+      if (!isUndone && !isChanged) await waitToRetry({ ...run, config }, error);
     }
+    loaded = loadChecked(input);
   }
   return exitCodes.ok;
 }
 
-interface OneRun extends DaemonRun {
-  /** Why the previous start failed. */
-  readonly failure?: SyncerError;
+async function waitToRetry(run: DaemonRun, { message }: SyncerError): Promise<void> {
+  const text = `the daemon cannot start again, and keeps trying: ${message}`;
+  loggerOf(run, new LogRing()).error({ failure: message }, text);
+  await sleep(run.clock, retryMs, run.interrupt).catch(() => undefined);
+}
+
+function loggerOf({ config, logOutput }: DaemonRun, ring: LogRing) {
+  return createLogger({
+    level: config.log.level,
+    format: config.log.format,
+    output: logOutput,
+    ring,
+    ...(config.log.file ? { file: logFile(config) } : {}),
+    secrets: secretsOf(config),
+  });
 }
 
 /** Returns the exit code, or `restart`. */
@@ -80,28 +118,24 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
   const run = atLevel(given, inForce.config.compatibility);
-  const { clock, interrupt, failure } = run;
+  const { clock, interrupt, failure, trial } = run;
   const config = withRules(run.config, inForce.config);
   const ring = new LogRing();
-  const logger = createLogger({
-    level: config.log.level,
-    format: config.log.format,
-    output: run.logOutput,
-    ring,
-    ...(config.log.file ? { file: logFile(config) } : {}),
-    secrets: secretsOf(config),
-  });
+  const logger = loggerOf(run, ring);
   if (failure !== undefined) {
     logger.error(
       { failure: failure.message },
       `the daemon cannot start with the changed configuration, and uses the previous one: ${failure.message}`,
     );
   }
+  if (trial.report)
+    logger.warn({}, renderText(trial.report, createTranslator('en'), clock.nowMs()));
   const configAccess = createConfigAccess({
     load: loadChecked,
     input: run.input,
     loaded: run.loaded,
     rules: inForce,
+    trial,
     ...(failure === undefined ? {} : { failure }),
     onApplied(applied) {
       logger.setLevel(applied.log.level);
@@ -131,12 +165,15 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     rules: inForce,
     demo: run.demo,
   });
+  const watch = watchTrial(trial, config, (witness) => syncer.reaches(witness), clock);
   const starting = syncer.start();
-  const addresses = await Promise.race([starting, aborted(interrupt)]);
+  starting.catch(() => watch.stop());
+  const addresses = await Promise.race([starting, aborted(interrupt), watch.failed]);
   if (typeof addresses === 'string') {
     starting.catch((error: unknown) => logger.debug({ error: String(error) }, 'start interrupted'));
+    watch.stop();
     await stop(syncer, logger);
-    return exitCodes.ok;
+    return addresses === 'restart' ? addresses : exitCodes.ok;
   }
   keepNodeName(config.dataDir, run.loaded, logger);
   logger.info(
@@ -159,21 +196,29 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   const unfollow = followConfig(configAccess, { clock, logger });
   const directory = dataDirGone(config.dataDir, clock);
   restartAtOtherLevel(syncer, inForce, config, logger);
-  const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
+  const reason = await Promise.race([
+    syncer.exitRequested,
+    aborted(interrupt),
+    directory.gone,
+    watch.failed,
+  ]);
+  const isRefused = reason === 'evicted' || reason === 'refused';
+  const isUndone = isRefused && trial.keys.length > 0 && trial.fail(because('trial-refused'));
+  watch.stop();
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
   }
   logger.info({ reason }, `stopping: ${reason}`);
   unfollow();
   directory.stop();
-  if (reason === 'restart') {
+  if (reason === 'restart' || isUndone) {
     await syncer.stop();
     logger.info({}, 'stopped, and restarting');
     return 'restart';
   }
   await stop(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
-  return reason === 'evicted' || reason === 'refused' ? exitCodes.config : exitCodes.ok;
+  return isRefused ? exitCodes.config : exitCodes.ok;
 }
 
 /** Returns the run with the defaults of the level in force, which need not be that of the settings. */

@@ -53,7 +53,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     logger: loggerOf('notify'),
   });
   onStop('notifications', () => started.notifier?.stop());
-  return { control, web: started.web, metrics };
+  return { control, web: started.web, metrics, fleet: backend.fleet };
 }
 
 async function fleetOf(

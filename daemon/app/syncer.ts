@@ -1,6 +1,7 @@
 // One syncer: starts its parts in order, and stops them in reverse.
 
 import { asSyncerError } from '../../proto/errors.ts';
+import type { Fleet } from '../api/control/fleet/fleet.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
@@ -24,6 +25,7 @@ import {
   startReplication,
 } from './start-mesh.ts';
 import { createSync, openSite, openStores } from './start-site.ts';
+import { reachesWitness, type Witness } from './watch-trial.ts';
 
 export interface Syncer {
   /**
@@ -42,6 +44,8 @@ export interface Syncer {
   knowsLosses(): boolean;
   /** Whether these are too many to go without approval. */
   isMassLoss(losses: readonly RuleLoss[], limits: GuardLimits): boolean;
+  /** Whether it can connect to such a member now. False before the start. */
+  reaches(witness: Witness): Promise<boolean>;
   /** Resolves `exitRequested`, as the request `restart` does. */
   requestRestart(): void;
   /** Resolves when the syncer is to end by itself. */
@@ -78,6 +82,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     },
   };
   let engine: ReplicaEngine | undefined;
+  let fleet: Fleet | undefined;
 
   const start = async (signal: AbortSignal): Promise<SyncerAddresses> => {
     const startedMs = context.clock.nowMs();
@@ -109,7 +114,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       const isServed = config.calls.advertise !== undefined && !mesh.isLast();
       if (exitReason !== 'restart' && !isServed) await sync.engine.stopCalls(drainMs);
     };
-    const { control, metrics, web } = await startApi(context, {
+    const api = await startApi(context, {
       ...stores,
       ...mesh,
       ...admin,
@@ -122,6 +127,8 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
           .then(() => mesh.leave(forMs, reason, beforeGoodbye)),
     });
     signal.throwIfAborted();
+    const { control, metrics, web } = api;
+    fleet = api.fleet;
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
     sync.dialScope.started(runningSyncer(context, mesh, ports));
     context.onStop('calls', stopCalls);
@@ -145,6 +152,8 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       }
     },
     stop: () => shutdown.stop(),
+    reaches: async (witness) =>
+      fleet !== undefined && reachesWitness(fleet, config.clusterName, witness),
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),

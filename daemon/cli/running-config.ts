@@ -10,6 +10,8 @@ import type {
   ConfigEntry,
   ConfigProblem as RenderedProblem,
   ConfigState,
+  ValidateConfigRequest,
+  ValidateConfigResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { parametersOf } from '../../proto/status/health.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
@@ -88,10 +90,10 @@ export async function fetchChangeVerdict(
   session: Session,
   client: ControlClient,
   edits: readonly ConfigEdit[],
-  withValues = false,
-): Promise<ConfigValidation> {
+  extras: Omit<ValidateConfigRequest, 'changes'> = {},
+): Promise<ConfigValidation & Pick<ValidateConfigResponse, 'trial'>> {
   const changes = changesOf(edits);
-  const { problems, ...rest } = await client.call('validateConfig', { changes, withValues });
+  const { problems, ...rest } = await client.call('validateConfig', { changes, ...extras });
   return { ...rest, problems: errorsFrom(session, problems) };
 }
 

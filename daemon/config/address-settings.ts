@@ -111,6 +111,7 @@ function entryOf(
   return [optionsKey, { value, source: options.source, sourceOf }];
 }
 
-function optionOf(key: string): string | undefined {
+/** Returns `group` for `registry.options.group`. */
+export function optionOf(key: string): string | undefined {
   return key.startsWith(`${optionsKey}.`) ? key.slice(optionsKey.length + 1) : undefined;
 }

@@ -16,7 +16,7 @@ import { checkValue } from './check.ts';
 import { checkForKind, checkLogin } from './kind-rules.ts';
 import type { RawValue } from './layers.ts';
 import { type ConfigProblem, type ValueSource } from './problems.ts';
-import { redacted } from '../../proto/text/redact.ts';
+import { isSecretName, redacted } from '../../proto/text/redact.ts';
 import { noRegistry } from '../../proto/status/workstation.ts';
 
 /** The key of all options. */
@@ -59,7 +59,8 @@ export function readDriverOptions(
   if (kind?.value === noRegistry)
     return { problems: [], entries: undefined, isSecret: values.has(optionsKey) };
   const chosen = tryChoose(typeof kind?.value === 'string' ? kind.value : 'servicecenter', choose);
-  if (!chosen.ok) return { problems: [chosen.problem], entries: undefined };
+  // Only the driver could tell which of its options are secret.
+  if (!chosen.ok) return { problems: [chosen.problem], entries: undefined, isSecret: true };
   const given = values.get(optionsKey);
   if (chosen.driver.kind === 'built-in') {
     const about = kinds[chosen.driver.name];
@@ -69,7 +70,7 @@ export function readDriverOptions(
     const credentials = shapeOfCredentials(about.login).exactOptional();
     const { value, problems } = check(about.options, given, { credentials });
     const isSecret = Object.keys(value).some(
-      (name) => name === 'credentials' || about.options[name]?.secret === true,
+      (name) => isSecretName(name) || about.options[name]?.secret === true,
     );
     return { problems: [...problems, ...forKind], entries: undefined, value, isSecret };
   }

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { flagsByKey } from '../../proto/flags.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
-import { configSchema, keyFacts } from './schema.ts';
+import { configSchema, keyFacts, type RemoteAccess } from './schema.ts';
 
 /** How a value is written in a flag or a variable. */
 export type KeyKind =
@@ -26,6 +26,7 @@ export interface ConfigKey {
   /** `undefined` for a structure, which needs YAML. */
   readonly variable: string | undefined;
   readonly secret: boolean;
+  readonly remote: RemoteAccess;
   /** As people would write it; `undefined` if there is none, or if it depends on the machine. */
   readonly defaultValue: unknown;
   /** The allowed words, if there are only a few. */
@@ -78,6 +79,7 @@ function* walkKeys(group: z.ZodObject, names: readonly string[]): Generator<Conf
       argument: facts.argument ?? kind,
       variable: kind === 'structure' ? undefined : `SYNCER_${upper(written)}`,
       secret: facts.secret ?? false,
+      remote: facts.remote,
       defaultValue,
       words: inner instanceof z.ZodEnum ? inner.options.map(String) : [],
     };

@@ -35,8 +35,17 @@ import {
 } from './values.ts';
 import { noRegistry } from '../../proto/status/workstation.ts';
 
+/**
+ * Why only somebody at the machine may change a key: it names a `program` to run, or a `file` to read or write; it
+ * decides who has `access`; or the `driver` may do any of that with it.
+ */
+export type LocalReason = 'program' | 'file' | 'access' | 'driver';
+export type RemoteAccess = 'allowed' | LocalReason;
+
 /** What a key has in addition to its schema. */
 export interface KeyFacts {
+  /** Whether a manager may change it. If it decides where a secret is sent, also list it in live/remote-change.ts. */
+  readonly remote: RemoteAccess;
   /** The argument of its flag (proto/flags.ts) in `--help`. */
   readonly argument?: string;
   /** A secret: `config show`, errors and logs only say `<redacted>`. */
@@ -58,12 +67,12 @@ export const maxRules = 10_000;
 
 /** The `rules` part, which `syncer plan --rules FILE` also reads separately. */
 export const rulesSchema = z.strictObject({
-  export: z.array(exportRule).max(maxRules).prefault([]).register(keyFacts, {}),
-  import: z.array(importRule).max(maxRules).prefault([]).register(keyFacts, {}),
+  export: z.array(exportRule).max(maxRules).prefault([]).register(keyFacts, { remote: 'allowed' }),
+  import: z.array(importRule).max(maxRules).prefault([]).register(keyFacts, { remote: 'allowed' }),
   absence: absencePolicy
     .prefault('keep')
-    .register(keyFacts, { input: 'absence', choices: absenceKinds }),
-  unreachable: unreachablePolicy.prefault('show').register(keyFacts, {}),
+    .register(keyFacts, { remote: 'allowed', input: 'absence', choices: absenceKinds }),
+  unreachable: unreachablePolicy.prefault('show').register(keyFacts, { remote: 'allowed' }),
 });
 
 const sitePeers = z
@@ -79,182 +88,253 @@ const receiver = z.strictObject({
 });
 
 export const configSchema = z.strictObject({
-  compatibility: z.enum(levels).prefault(defaultLevel).register(keyFacts, { argument: 'version' }),
-  initialCompatibility: z.enum(levels).exactOptional().register(keyFacts, {}),
+  compatibility: z
+    .enum(levels)
+    .prefault(defaultLevel)
+    .register(keyFacts, { remote: 'allowed', argument: 'version' }),
+  initialCompatibility: z.enum(levels).exactOptional().register(keyFacts, { remote: 'allowed' }),
   mode: z
     .enum(['single', 'cluster'])
     .prefault('single')
-    .register(keyFacts, { argument: 'single|cluster' }),
-  node: poolName.clone().register(keyFacts, { argument: 'name' }),
-  clusterName: poolName.clone().register(keyFacts, { argument: 'name' }),
-  dataDir: filePath.clone().register(keyFacts, { argument: 'directory', input: 'directory' }),
+    .register(keyFacts, { remote: 'allowed', argument: 'single|cluster' }),
+  node: poolName.clone().register(keyFacts, { remote: 'allowed', argument: 'name' }),
+  clusterName: poolName.clone().register(keyFacts, { remote: 'allowed', argument: 'name' }),
+  dataDir: filePath
+    .clone()
+    .register(keyFacts, { remote: 'file', argument: 'directory', input: 'directory' }),
   registry: z.strictObject({
-    kind: text
-      .prefault('servicecenter')
-      .register(keyFacts, { argument: 'name|path|package', choices: [...driverNames, noRegistry] }),
+    kind: text.prefault('servicecenter').register(keyFacts, {
+      remote: 'allowed',
+      argument: 'name|path|package',
+      choices: [...driverNames, noRegistry],
+    }),
     addresses: z
       .array(baseUrl)
       .min(1)
       .max(64)
       .prefault(['http://127.0.0.1:30100'])
-      .register(keyFacts, { argument: 'url,url' }),
-    options: z.record(z.string(), z.unknown()).prefault({}).register(keyFacts, {}),
-    tenants: z.array(tenant).min(1).max(1000).prefault(['default/default']).register(keyFacts, {}),
-    pollMinMs: z.int().min(20).max(600_000).prefault(40).register(keyFacts, {}),
-    maxReadShare: readShare.exactOptional().register(keyFacts, { input: 'share' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'url,url' }),
+    options: z
+      .record(z.string(), z.unknown())
+      .prefault({})
+      .register(keyFacts, { remote: 'allowed' }),
+    tenants: z
+      .array(tenant)
+      .min(1)
+      .max(1000)
+      .prefault(['default/default'])
+      .register(keyFacts, { remote: 'allowed' }),
+    pollMinMs: z.int().min(20).max(600_000).prefault(40).register(keyFacts, { remote: 'allowed' }),
+    maxReadShare: readShare
+      .exactOptional()
+      .register(keyFacts, { remote: 'allowed', input: 'share' }),
     tls: z.strictObject({
-      ca: filePath.exactOptional().register(keyFacts, {}),
-      cert: filePath.exactOptional().register(keyFacts, {}),
-      key: filePath.exactOptional().register(keyFacts, {}),
-      serverName: hostName.exactOptional().register(keyFacts, {}),
-      verify: z.boolean().prefault(true).register(keyFacts, {}),
+      ca: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      key: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      serverName: hostName.exactOptional().register(keyFacts, { remote: 'allowed' }),
+      verify: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
     }),
     credentials: z.strictObject({
-      account: text.exactOptional().register(keyFacts, {}),
-      password: text.exactOptional().register(keyFacts, { secret: true }),
-      token: text.exactOptional().register(keyFacts, { secret: true }),
+      account: text.exactOptional().register(keyFacts, { remote: 'allowed' }),
+      password: text.exactOptional().register(keyFacts, { remote: 'allowed', secret: true }),
+      token: text.exactOptional().register(keyFacts, { remote: 'allowed', secret: true }),
     }),
   }),
   gossip: z.strictObject({
     bind: listenAddress(30_190)
       .prefault('0.0.0.0:30190')
-      .register(keyFacts, { argument: 'host:port' }),
-    advertise: peerAddress(30_190).exactOptional().register(keyFacts, { argument: 'host:port' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
+    advertise: peerAddress(30_190)
+      .exactOptional()
+      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
     join: z
       .array(joinAddress)
       .max(1000)
       .prefault([])
-      .register(keyFacts, { argument: 'host:port,host:port' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'host:port,host:port' }),
     profile: z
       .enum(['lan', 'wan', 'local'])
       .prefault('lan')
-      .register(keyFacts, { argument: 'lan|wan|local' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'lan|wan|local' }),
     keys: z
       .array(gossipKey)
       .max(16)
       .prefault([])
-      .register(keyFacts, { argument: 'key,key', secret: true }),
-    rejoinAfterLeave: z.boolean().prefault(false).register(keyFacts, {}),
+      .register(keyFacts, { remote: 'access', argument: 'key,key', secret: true }),
+    rejoinAfterLeave: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
   }),
   rpc: z.strictObject({
     bind: listenAddress(30_191)
       .prefault('0.0.0.0:30191')
-      .register(keyFacts, { argument: 'host:port' }),
-    advertise: peerAddress(30_191).exactOptional().register(keyFacts, { argument: 'host:port' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
+    advertise: peerAddress(30_191)
+      .exactOptional()
+      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
   }),
   pool: z.strictObject({
-    closed: z.boolean().prefault(false).register(keyFacts, {}),
+    closed: z.boolean().prefault(false).register(keyFacts, { remote: 'access' }),
   }),
   tls: z.strictObject({
-    ca: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
-    cert: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
-    key: filePath.exactOptional().register(keyFacts, { argument: 'file' }),
-    verify: z.enum(['both', 'server', 'none']).prefault('both').register(keyFacts, {}),
+    ca: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
+    cert: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
+    key: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
+    verify: z
+      .enum(['both', 'server', 'none'])
+      .prefault('both')
+      .register(keyFacts, { remote: 'access' }),
   }),
   cluster: z.strictObject({
-    port: port.prefault(30_192).register(keyFacts, { argument: 'port' }),
-    etcd: z.array(baseUrl).max(64).prefault([]).register(keyFacts, { argument: 'url,url' }),
-    etcdBinary: filePath.prefault('etcd').register(keyFacts, { argument: 'file' }),
+    port: port.prefault(30_192).register(keyFacts, { remote: 'allowed', argument: 'port' }),
+    etcd: z
+      .array(baseUrl)
+      .max(64)
+      .prefault([])
+      .register(keyFacts, { remote: 'allowed', argument: 'url,url' }),
+    etcdBinary: filePath
+      .prefault('etcd')
+      .register(keyFacts, { remote: 'program', argument: 'file' }),
     etcdTls: z.strictObject({
-      ca: filePath.exactOptional().register(keyFacts, {}),
-      cert: filePath.exactOptional().register(keyFacts, {}),
-      key: filePath.exactOptional().register(keyFacts, {}),
+      ca: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      key: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
     }),
     etcdCredentials: z.strictObject({
-      user: text.exactOptional().register(keyFacts, {}),
-      password: text.exactOptional().register(keyFacts, { secret: true }),
+      user: text.exactOptional().register(keyFacts, { remote: 'allowed' }),
+      password: text.exactOptional().register(keyFacts, { remote: 'allowed', secret: true }),
     }),
   }),
   goSyncer: z.strictObject({
     dataDir: filePath
       .exactOptional()
-      .register(keyFacts, { argument: 'directory|none', input: 'directory' }),
-    version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, {}),
+      .register(keyFacts, { remote: 'file', argument: 'directory|none', input: 'directory' }),
+    version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, { remote: 'file' }),
   }),
   rules: rulesSchema,
   reach: z.strictObject({
-    try: z.array(triedNetwork).min(1).max(1000).prefault(['near']).register(keyFacts, {}),
+    try: z
+      .array(triedNetwork)
+      .min(1)
+      .max(1000)
+      .prefault(['near'])
+      .register(keyFacts, { remote: 'allowed' }),
   }),
   guard: z.strictObject({
-    share: z.number().min(0).max(1).prefault(0.2).register(keyFacts, { input: 'share' }),
-    count: z.int().min(0).max(10_000_000).prefault(50).register(keyFacts, {}),
-    windowSeconds: z.int().min(1).max(86_400).prefault(60).register(keyFacts, {}),
+    share: z
+      .number()
+      .min(0)
+      .max(1)
+      .prefault(0.2)
+      .register(keyFacts, { remote: 'allowed', input: 'share' }),
+    count: z.int().min(0).max(10_000_000).prefault(50).register(keyFacts, { remote: 'allowed' }),
+    windowSeconds: z
+      .int()
+      .min(1)
+      .max(86_400)
+      .prefault(60)
+      .register(keyFacts, { remote: 'allowed' }),
   }),
   peers: z.strictObject({
-    static: sitePeers.prefault([]).register(keyFacts, {}),
-    through: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
-    relay: z.boolean().prefault(true).register(keyFacts, {}),
-    relayThrough: z.array(poolName).max(16).prefault([]).register(keyFacts, {}),
-    relayCalls: z.boolean().prefault(false).register(keyFacts, {}),
+    static: sitePeers.prefault([]).register(keyFacts, { remote: 'allowed' }),
+    through: z.array(poolName).max(16).prefault([]).register(keyFacts, { remote: 'allowed' }),
+    relay: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
+    relayThrough: z.array(poolName).max(16).prefault([]).register(keyFacts, { remote: 'allowed' }),
+    relayCalls: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
   }),
   calls: z.strictObject({
-    serve: z.array(serveEntry).max(1000).exactOptional().register(keyFacts, {}),
-    advertise: advertisedHost.exactOptional().register(keyFacts, {}),
-    ports: portRange.prefault('21000-21999').register(keyFacts, {}),
-    from: z.array(network).max(1000).prefault([]).register(keyFacts, {}),
-    maxConnections: z.int().min(1).max(1_000_000).prefault(10_000).register(keyFacts, {}),
+    serve: z.array(serveEntry).max(1000).exactOptional().register(keyFacts, { remote: 'allowed' }),
+    advertise: advertisedHost.exactOptional().register(keyFacts, { remote: 'allowed' }),
+    ports: portRange.prefault('21000-21999').register(keyFacts, { remote: 'allowed' }),
+    from: z.array(network).max(1000).prefault([]).register(keyFacts, { remote: 'allowed' }),
+    maxConnections: z
+      .int()
+      .min(1)
+      .max(1_000_000)
+      .prefault(10_000)
+      .register(keyFacts, { remote: 'allowed' }),
   }),
   move: z.strictObject({
-    from: poolName.exactOptional().register(keyFacts, {}),
-    to: poolName.exactOptional().register(keyFacts, {}),
-    since: instant.exactOptional().register(keyFacts, {}),
-    retired: poolName.exactOptional().register(keyFacts, {}),
-    succeeds: z.array(poolName).max(maxPredecessors).exactOptional().register(keyFacts, {}),
+    from: poolName.exactOptional().register(keyFacts, { remote: 'allowed' }),
+    to: poolName.exactOptional().register(keyFacts, { remote: 'allowed' }),
+    since: instant.exactOptional().register(keyFacts, { remote: 'allowed' }),
+    retired: poolName.exactOptional().register(keyFacts, { remote: 'allowed' }),
+    succeeds: z
+      .array(poolName)
+      .max(maxPredecessors)
+      .exactOptional()
+      .register(keyFacts, { remote: 'allowed' }),
   }),
-  objectives: z.record(z.string(), objective).prefault({}).register(keyFacts, {}),
+  objectives: z
+    .record(z.string(), objective)
+    .prefault({})
+    .register(keyFacts, { remote: 'allowed' }),
   canary: z.strictObject({
-    everySeconds: z.int().min(0).max(86_400).prefault(600).register(keyFacts, {}),
+    everySeconds: z
+      .int()
+      .min(0)
+      .max(86_400)
+      .prefault(600)
+      .register(keyFacts, { remote: 'allowed' }),
   }),
   metrics: z.strictObject({
-    bind: listenAddress().exactOptional().register(keyFacts, { argument: 'host:port' }),
+    bind: listenAddress()
+      .exactOptional()
+      .register(keyFacts, { remote: 'access', argument: 'host:port' }),
   }),
   notify: z.strictObject({
     urls: z.array(webhookUrl).max(16).prefault([]).register(keyFacts, {
+      remote: 'allowed',
       argument: 'url,url',
       // The address of a chat tool's webhook is enough to write there, so it is a secret.
       secret: true,
     }),
-    receivers: z.array(receiver).max(16).prefault([]).register(keyFacts, { secret: true }),
-    form: form.prefault('auto').register(keyFacts, {}),
-    secret: text.exactOptional().register(keyFacts, { secret: true }),
-    language: z.enum(['en', 'zh-CN']).prefault('en').register(keyFacts, {}),
-    afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, {}),
-    strict: z.boolean().prefault(true).register(keyFacts, {}),
+    receivers: z
+      .array(receiver)
+      .max(16)
+      .prefault([])
+      .register(keyFacts, { remote: 'allowed', secret: true }),
+    form: form.prefault('auto').register(keyFacts, { remote: 'allowed' }),
+    secret: text.exactOptional().register(keyFacts, { remote: 'allowed', secret: true }),
+    language: z.enum(['en', 'zh-CN']).prefault('en').register(keyFacts, { remote: 'allowed' }),
+    afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, { remote: 'allowed' }),
+    strict: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
   }),
   ui: z.strictObject({
-    bind: listenAddress(30_180).exactOptional().register(keyFacts, { argument: 'host:port' }),
-    url: pageUrl.exactOptional().register(keyFacts, {}),
+    bind: listenAddress(30_180)
+      .exactOptional()
+      .register(keyFacts, { remote: 'access', argument: 'host:port' }),
+    url: pageUrl.exactOptional().register(keyFacts, { remote: 'access' }),
     tls: z.strictObject({
-      cert: filePath.exactOptional().register(keyFacts, {}),
-      key: filePath.exactOptional().register(keyFacts, {}),
+      cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      key: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
     }),
     signIn: z.strictObject({
-      issuer: issuerUrl.exactOptional().register(keyFacts, {}),
-      clientId: text.exactOptional().register(keyFacts, {}),
-      secret: text.exactOptional().register(keyFacts, { secret: true }),
-      secretFile: filePath.exactOptional().register(keyFacts, {}),
-      ca: filePath.exactOptional().register(keyFacts, {}),
-      claim: text.prefault('groups').register(keyFacts, {}),
-      scopes: signInValues.prefault([]).register(keyFacts, {}),
-      domains: z.array(domainName).max(1000).prefault([]).register(keyFacts, {}),
-      trustEmail: z.boolean().prefault(false).register(keyFacts, {}),
-      administrators: signInValues.prefault([]).register(keyFacts, {}),
-      operators: signInValues.prefault([]).register(keyFacts, {}),
-      viewers: signInValues.prefault([]).register(keyFacts, {}),
+      issuer: issuerUrl.exactOptional().register(keyFacts, { remote: 'access' }),
+      clientId: text.exactOptional().register(keyFacts, { remote: 'access' }),
+      secret: text.exactOptional().register(keyFacts, { remote: 'access', secret: true }),
+      secretFile: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      ca: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+      claim: text.prefault('groups').register(keyFacts, { remote: 'access' }),
+      scopes: signInValues.prefault([]).register(keyFacts, { remote: 'access' }),
+      domains: z.array(domainName).max(1000).prefault([]).register(keyFacts, { remote: 'access' }),
+      trustEmail: z.boolean().prefault(false).register(keyFacts, { remote: 'access' }),
+      administrators: signInValues.prefault([]).register(keyFacts, { remote: 'access' }),
+      operators: signInValues.prefault([]).register(keyFacts, { remote: 'access' }),
+      viewers: signInValues.prefault([]).register(keyFacts, { remote: 'access' }),
     }),
   }),
   log: z.strictObject({
     level: z
       .enum(['debug', 'info', 'warn', 'error'])
       .prefault('info')
-      .register(keyFacts, { argument: 'debug|info|warn|error' }),
+      .register(keyFacts, { remote: 'allowed', argument: 'debug|info|warn|error' }),
     format: z
       .enum(['auto', 'pretty', 'json'])
       .prefault('auto')
-      .register(keyFacts, { argument: 'auto|pretty|json' }),
-    file: z.boolean().prefault(false).register(keyFacts, {}),
-    fileMaxMb: z.int().min(1).max(1024).prefault(16).register(keyFacts, {}),
-    filesKept: z.int().min(1).max(100).prefault(4).register(keyFacts, {}),
+      .register(keyFacts, { remote: 'allowed', argument: 'auto|pretty|json' }),
+    file: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
+    fileMaxMb: z.int().min(1).max(1024).prefault(16).register(keyFacts, { remote: 'allowed' }),
+    filesKept: z.int().min(1).max(100).prefault(4).register(keyFacts, { remote: 'allowed' }),
   }),
 });
 

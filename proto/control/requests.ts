@@ -372,7 +372,7 @@ export const requests = {
   getConfig: { ...managed('viewer'), routes: { config: empty } },
   validateConfig: {
     ...managed('administrator'),
-    routes: { validateConfig: body({ changes }) },
+    routes: { validateConfig: body({ changes, withChecks: z.boolean().optional() }) },
   },
   testWebhooks: { ...managed('administrator'), routes: { testWebhooks: body({ changes }) } },
   applyConfig: {

@@ -219,6 +219,7 @@ export const conditionTable = {
     //                 severity   view   effect siteState incident clause actions
     'config-mistake': ['warning', 'all', _,     _,        _,       _,     ['settings']],
     'config-waits':   ['warning', 'all', _,     _,        _,       _,     ['settings']],
+    'config-undone':  ['warning', 'all', _,     _,        _,       _,     ['settings']],
     'config-restart': ['info',    'all', _,     _,        _,       _,     []],
   }),
 

@@ -7,6 +7,8 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { Resource } from '../lib/resource.svelte.ts';
+  import AddressChecks from './AddressChecks.svelte';
   import { draftsOf } from './drafts.svelte.ts';
   import { labelOf, placeOf } from './layout.ts';
   import { lossRows } from './losses.ts';
@@ -20,7 +22,21 @@
   }
   const { entries, busy, onconfirm, oncancel }: Props = $props();
   const { t } = language;
-  const drafts = draftsOf(getHost().daemon);
+  const { daemon } = getHost();
+  const drafts = draftsOf(daemon);
+  const { trialSeconds: seconds } = drafts;
+  // Only now, because an address that is half typed may be that of another server.
+  const plan = new Resource(() =>
+    daemon.validateConfig({ changes: [...drafts.changes], withChecks: true }),
+  );
+  if (seconds !== undefined) void plan.refresh();
+  const checks = $derived(plan.value && (plan.value.trial?.checks ?? []));
+  const isChecking = $derived(
+    seconds !== undefined && checks === undefined && plan.error === undefined,
+  );
+  const isRisky = $derived(
+    plan.error !== undefined || checks?.some(({ result }) => result === 'failed') === true,
+  );
 
   const word = $derived(daemonState.state?.identity?.cluster ?? '');
   const going = $derived(drafts.losses.reduce((sum, { count }) => sum + count, 0));
@@ -39,10 +55,11 @@
 
 <Dialog
   title={t('ui.settings.apply-title', { count: rows.length })}
-  verb={t('ui.settings.apply')}
-  danger={going > 0}
+  verb={t(isRisky ? 'ui.settings.apply-anyway' : 'ui.settings.apply')}
+  danger={going > 0 || isRisky}
   typed={going > 0 ? word : ''}
   typedLabel={t('ui.rules.plan.confirm', { count: going, word })}
+  blocked={isChecking}
   {busy}
   {onconfirm}
   {oncancel}
@@ -65,6 +82,9 @@
       </div>
     {/each}
   </dl>
+  {#if seconds !== undefined}
+    <AddressChecks {checks} error={plan.error} />
+  {/if}
   {#if going > 0}
     <h3>{t('ui.settings.loses-title')}</h3>
     <Counts rows={lossRows(drafts.losses, t)} />
@@ -73,7 +93,7 @@
   {/if}
   <p class="second">
     {t(drafts.restartKeys.length === 0 ? 'ui.settings.all-live' : 'ui.settings.restart-after')}
-    {t('ui.settings.apply-about')}
+    {seconds === undefined ? t('ui.settings.apply-about') : t('remote.trial', { seconds })}
   </p>
 </Dialog>
 

@@ -121,7 +121,11 @@
     {:else if entry.effective !== undefined}
       <p class="quiet">{t('ui.settings.loopback-only', { address: entry.effective })}</p>
     {/if}
-    {#if entry.source === 'site'}
+    {#if entry.localOnly !== undefined}
+      <p class="row tight quiet">
+        <Lock size={12} />{t('ui.settings.local-only', { why: entry.localOnly })}
+      </p>
+    {:else if entry.source === 'site'}
       <p class="quiet">{t('ui.settings.of-site')}</p>
     {:else if entry.locked && !isPreset(entry)}
       <!-- Without a file, defaults are locked too. The page says so once. -->

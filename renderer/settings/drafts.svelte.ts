@@ -40,6 +40,8 @@ class Drafts {
   restartKeys = $state.raw<readonly string[]>([]);
   /** Copies that the changes would remove at once. */
   losses = $state.raw<readonly RuleLoss[]>([]);
+  /** Set if a managed site would put the changes on trial. */
+  trialSeconds = $state<number | undefined>();
   /** The daemon has not answered about the last change yet, so nobody knows which copies it would remove. */
   checking = $state(false);
   error = $state.raw<unknown>();
@@ -116,6 +118,7 @@ class Drafts {
       this.problems = verdict.problems;
       this.restartKeys = verdict.restartKeys;
       this.losses = verdict.losses;
+      this.trialSeconds = verdict.trial?.seconds;
       this.error = undefined;
       this.checking = false;
     } catch (error) {

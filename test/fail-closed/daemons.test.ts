@@ -129,6 +129,7 @@ it(
       const { code, out, error } = await askSyncer(a, [...words, '--json']);
       return `${code} ${/"code": ?"([\w.-]+)"/.exec(out + error)?.[1] ?? ''}`;
     };
+    expect(await ending('restart')).toBe('74 store.restart-unsaved');
     expect(await ending('invite')).toBe('74 store.unwritable');
     expect(await ending('token', 'create', '--name', 'new', '--role', 'viewer')).toBe(
       '74 store.unwritable',

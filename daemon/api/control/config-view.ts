@@ -10,7 +10,7 @@ import type {
   ConfigState,
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
+import type { AddressCheck, ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
 import { textArguments } from '../../../proto/status/health.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import { locales, type MessageParameters } from '../../../proto/text/translate.ts';
@@ -28,6 +28,8 @@ import type {
   ConfigView,
 } from '../../config/live/types.ts';
 import { inLanguage } from '../../registry/plugin/definition.ts';
+import { kindKey } from '../../config/address-settings.ts';
+import { localReasonOf } from '../../config/live/remote-keys.ts';
 
 export function viewConfig(view: ConfigView): ConfigState {
   return {
@@ -38,6 +40,22 @@ export function viewConfig(view: ConfigView): ConfigState {
     sharesRules: view.sharesRules,
     entries: view.values.map((value) => viewEntry(value, fieldOfKey(value.key))),
     driverOptions: driverOptionsOf(view.values),
+  };
+}
+
+/** Locks the keys that a manager cannot change. */
+export function forManager(state: ConfigState): ConfigState {
+  const kind: unknown = JSON.parse(
+    state.entries.find(({ key }) => key === kindKey)?.valueJson ?? 'null',
+  );
+  const lock = (entry: ConfigEntry): ConfigEntry => {
+    const localOnly = localReasonOf(entry.key, kind);
+    return localOnly === undefined ? entry : { ...entry, locked: true, localOnly };
+  };
+  return {
+    ...state,
+    entries: state.entries.map(lock),
+    driverOptions: state.driverOptions.map(lock),
   };
 }
 
@@ -77,12 +95,17 @@ export function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
   });
 }
 
-export function viewValidation(verdict: ConfigValidation): ValidateConfigResponse {
+export function viewValidation(
+  verdict: ConfigValidation,
+  checks: AddressCheck[] = [],
+): ValidateConfigResponse {
+  const { trialSeconds: seconds } = verdict;
   return {
     problems: verdict.problems.map(viewProblem),
     restartKeys: [...verdict.restartKeys],
     losses: (verdict.losses ?? []).map((loss) => ({ ...loss })),
     values: [...(verdict.values ?? [])],
+    ...(seconds !== undefined && { trial: { seconds, checks } }),
   };
 }
 

@@ -1,8 +1,9 @@
 // Tells the control API whether decisions are on the disk, so that a command reports success only for those that are.
 
+import { statfs } from 'node:fs/promises';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { Storage } from './ports.ts';
+import type { ControlBackend, Storage } from './ports.ts';
 import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import { because } from '../../model/reason.ts';
 import type { Store } from '../../store/ports.ts';
@@ -28,6 +29,7 @@ export interface StorageOptions {
 
 /** How soon a refused write is tried again, and an expiry is stored. */
 const retryIntervalMs = 3_000;
+const restartBytes = 512 * 1024;
 
 /** Call it before sync starts, which makes an incident of a loss that is recorded here. */
 export function watchStorage(parts: StorageOptions): Storage & { stop(): void } {
@@ -65,6 +67,18 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
       retryWrites();
     },
   };
+}
+
+/** Stores what waits. Rejects if the disk refuses that, or has no room for what a stop and a start write. */
+export async function prepareRestart({ storage, identity }: ControlBackend): Promise<void> {
+  const reason = await storage.flush();
+  if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+  const disk = await statfs(identity.dataDirectory).catch(() => undefined);
+  // Some file systems report no size.
+  if (disk === undefined || disk.blocks === 0) return;
+  const free = process.getuid?.() === 0 ? disk.bfree : disk.bavail;
+  if (free * disk.bsize < restartBytes)
+    throw new SyncerError('store.restart-unsaved', { reason: 'ENOSPC' });
 }
 
 function recordLoss(

@@ -10,13 +10,16 @@ import type {
 import { renderText } from '../../../proto/status/health.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
-import { editsOf } from '../../api/control/config-view.ts';
+import { editsOf, refuse } from '../../api/control/config-view.ts';
 import { holdDataDir } from '../../config/data-dir.ts';
 import { configErrorOf, errorOf, noFile } from '../../config/live/errors.ts';
+import { editedText } from '../../config/live/edit.ts';
+import { ConfigFile } from '../../config/live/file.ts';
+import { remoteProblems, reservedProblem } from '../../config/live/remote-change.ts';
 import type { Config } from '../../config/schema.ts';
 import { withRulesInForce } from '../../ha/guide/site-settings.ts';
 import { joinPool } from '../../mesh/trust/join.ts';
-import type { Person } from '../../model/person.ts';
+import { isManager, type Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import { registryIdentity } from '../../model/registry-identity.ts';
 import { compareSamples } from '../../model/registry-sample.ts';
@@ -33,7 +36,7 @@ import {
   type RunningMove,
 } from './record.ts';
 import type { MoveRun } from './run.ts';
-import { secondEdits, secondSettings } from './second-settings.ts';
+import { secondEdits, secondInput, secondSettings } from './second-settings.ts';
 import { removeSecondDirectory } from './switch-site.ts';
 
 type Started = Omit<StartMoveResponse, 'secondDaemon'>;
@@ -100,7 +103,7 @@ async function setUp(
   if (standing === 'waiting' || expelledBy !== '') throw new SyncerError('move.no-pool');
   const to = chooseName(run, request.to, sites);
   const sharedRules = run.context.rules?.values;
-  const { text, config: second } = await settingsFor(run, request, to);
+  const { text, config: second } = await settingsFor(run, request, to, by);
   await requireOtherRegistry(run, second);
 
   const { kind, addresses } = second.registry;
@@ -162,7 +165,12 @@ function chooseName({ parts }: MoveRun, wanted: string, sites: readonly string[]
   }
 }
 
-async function settingsFor({ context, parts }: MoveRun, request: StartMoveRequest, name: string) {
+async function settingsFor(
+  { context, parts }: MoveRun,
+  request: StartMoveRequest,
+  name: string,
+  by: Person,
+) {
   const { config, configAccess, input, rules } = context;
   if (input === undefined) throw errorOf(configErrorOf(noFile));
   const given = editsOf(request.settings);
@@ -170,6 +178,7 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
   if (refused !== undefined) {
     throw wrongArgument('settings', refused.key, 'registry.…, rules.…, gossip.…, rpc.…');
   }
+  if (isManager(by)) refuse(reservedProblem('registry', request.registry));
   const { edits } = await identifyRegistry({
     ...request,
     addresses: request.registry,
@@ -184,11 +193,16 @@ async function settingsFor({ context, parts }: MoveRun, request: StartMoveReques
     gossip: listen(config.gossip.bind),
     rpc: listen(config.rpc.bind),
   };
-  return secondSettings(input, config.dataDir, [
+  const inherited = [
     ...(await secondEdits(first, name)),
     { key: 'move.since', value: new Date(context.clock.nowMs()).toISOString() },
-    ...edits,
-  ]);
+  ];
+  if (isManager(by)) {
+    const file = new ConfigFile(secondInput(input, config.dataDir));
+    const [text, candidate] = [editedText('', inherited), editedText('', [...inherited, ...edits])];
+    refuse(remoteProblems({ file, text, candidate, edits, running: config })[0]);
+  }
+  return secondSettings(input, config.dataDir, [...inherited, ...edits]);
 }
 
 async function requireOtherRegistry(run: MoveRun, second: Config): Promise<void> {

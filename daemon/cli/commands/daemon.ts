@@ -23,7 +23,13 @@ export const daemonCommand: CommandSpec = {
   ownDataDir: true,
   exits: ['config', 'system', 'io', 'temporary', 'internal'],
   async run(session, _args, options) {
-    const loaded = loadFrom(options, session.io);
+    const input = configInput(options, session.io);
+    let loaded = loadFrom(options, session.io);
+    if (loaded.config === undefined) {
+      // The errors may come from a manager's change, which is then undone.
+      const { openTrial } = await import('../../app/watch-trial.ts');
+      loaded = openTrial(input, loaded, session.io.clock).start(loaded);
+    }
     const { config, problems, notices } = loaded;
     if (config === undefined) {
       if (session.json) session.printJson({ problems: problemsJson(session, problems) });
@@ -38,7 +44,6 @@ export const daemonCommand: CommandSpec = {
     const { clock, interrupt, outliveOutput } = session.io;
     // The log must not end what it reports on.
     outliveOutput?.();
-    const input = configInput(options, session.io);
     const { version } = session;
     const ended = await runDaemon({
       config,

@@ -8,6 +8,7 @@ import type {
   ApplyConfigRequest,
   ApplyConfigResponse,
   ConfigEntry,
+  ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { editsOf, refuse } from '../../api/control/config-view.ts';
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
@@ -31,6 +32,7 @@ import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
 import { planUndo } from './plan-undo.ts';
+import { hasFailedCheck, printTrial } from './trial-plan.ts';
 import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
 import { printValues } from '../recorded-change.ts';
 import { readGiven } from '../read-file.ts';
@@ -89,17 +91,33 @@ export const setCommand: CommandSpec = {
     const { version, file } = state;
     const locked = edits.flatMap(({ key }) => {
       const entry = entries.get(key);
-      return entry?.locked === true ? [lockedKeyError(key, entry.source)] : [];
+      return entry?.locked === true && entry.localOnly === undefined
+        ? [lockedKeyError(key, entry.source)]
+        : [];
     });
-    const verdict = await fetchChangeVerdict(session, client, edits, isDryRun);
-    const { losses = [] } = verdict;
+    const verdict = await fetchChangeVerdict(session, client, edits, {
+      withValues: isDryRun,
+      withChecks: true,
+    });
+    const { losses = [], trial } = verdict;
     // Changing the flag would not rename a member either.
     const isRename = verdict.problems.some(({ code }) => code === 'config.member-name');
     const problems = locked.length > 0 && !isRename ? locked : verdict.problems;
+    if (problems.length === 0) printTrial(session, trial);
     if (problems.length > 0 || isDryRun) {
       return reportDryRun(session, file, { ...verdict, problems, version });
     }
     const isAgreed = given.yes === true;
+    if (
+      !isAgreed &&
+      hasFailedCheck(trial) &&
+      !(await isConfirmed(session, session.t('remote.ask')))
+    ) {
+      if (session.json)
+        session.printJson({ ok: false, version, restartKeys: [], problems: [], trial });
+      else session.io.error(`${session.t('cli.say.move-needs-yes')}\n`);
+      return exitCodes.failure;
+    }
     const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
     if (!session.isElsewhere && !isAgreed && (losses.length === 0 || !canAsk(session))) {
       // The daemon holds back rules that remove too much.
@@ -128,7 +146,7 @@ export const setCommand: CommandSpec = {
       }
     }
     const outcome = await client.call('applyConfig', request);
-    return report(session, file, outcomeOf(session, outcome));
+    return report(session, file, { ...outcomeOf(session, outcome), trial });
   },
 };
 
@@ -285,6 +303,7 @@ export const applyCommand: CommandSpec = {
 };
 
 type Edits = readonly ConfigEdit[];
+type PlannedResult = ConfigResult & Pick<ValidateConfigResponse, 'trial'>;
 
 /** Reads and writes the file. Without a judge, it is checked with the settings of this shell. */
 export function accessTo(
@@ -344,7 +363,7 @@ function editsIn(options: OptionValues): readonly ConfigEdit[] {
   }));
 }
 
-function reportDryRun(session: Session, file: string, result: ConfigResult): number {
+function reportDryRun(session: Session, file: string, result: PlannedResult): number {
   const { problems, restartKeys, values = [], losses = [] } = result;
   if (session.json || problems.length > 0) return report(session, file, result);
   printValues(session, values);
@@ -357,12 +376,14 @@ function reportDryRun(session: Session, file: string, result: ConfigResult): num
 function report(
   session: Session,
   file: string,
-  { problems, restartKeys, version }: ConfigResult,
+  { problems, restartKeys, version, trial }: PlannedResult,
 ): number {
-  const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
+  const isRefused = problems.some((problem) => problem.code === 'config.local-only');
+  const failure = isRefused ? exitCodes.permission : exitCodes.config;
+  const code = problems.length === 0 ? exitCodes.ok : failure;
   if (session.json) {
     const errors = errorsJson(session, problems);
-    session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: errors });
+    session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: errors, trial });
     return code;
   }
   printErrors(session, problems);

@@ -33,7 +33,7 @@ import type {
   RuleStep,
 } from './types.ts';
 import type { LocalText } from '../../registry/plugin/definition.ts';
-import type { Person } from '../../model/person.ts';
+import { isManager, type Person } from '../../model/person.ts';
 import { readAuthors, writeAuthors } from './authors.ts';
 import { changedKeys, isLive, isLocked } from './diff.ts';
 import { ConfigFile } from './file.ts';
@@ -43,6 +43,8 @@ import { versionOf } from './edit.ts';
 import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 import { ruleChanges, settingChanges, snapshotOf } from './value-changes.ts';
+import { remoteProblems } from './remote-change.ts';
+import { needsTrial, trialSeconds, type Trial } from './trial.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -66,6 +68,8 @@ export interface ConfigAccessOptions {
   readonly failure?: ConfigProblem;
   /** Who writes the file, if this process is not its daemon. */
   readonly author?: Person;
+  /** Only a daemon has it. */
+  readonly trial?: Trial;
 }
 
 /** The configuration of a daemon. Others may change its file, too. */
@@ -75,13 +79,14 @@ export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 interface ChangeRequest extends ApplyOptions {
   readonly expectedVersion: string;
   readonly edits: readonly ConfigEdit[];
+  readonly isRollback?: true;
   readonly candidateOf: (text: string) => string;
   readonly remoteValidation: ConfigValidation | undefined;
 }
 
 /** Returns access to the configuration of a daemon, whether it is running or not. */
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
-  const { input, loaded: atStart } = options;
+  const { input, loaded: atStart, trial } = options;
   const file = new ConfigFile(input, options.load);
   const stampAtStart = stampOf(file.path);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
@@ -114,6 +119,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       problems: fileProblems,
       restartKeys,
       waiting,
+      undone: trial?.report,
       rules: { ...rest, ...(isUnshared && { unshared }) },
     };
   };
@@ -121,8 +127,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   /** It also changes with the rules of the site, so that a page with outdated ones cannot overwrite them. */
   const versionWith = (text = ''): string => {
     const overridden = pickValues(rules.values, rules.overridden);
-    if (rules.overridden.length === 0) return versionOf(text);
-    return `${versionOf(text)}-${versionOf(JSON.stringify(overridden))}`;
+    if (rules.overridden.length === 0) return file.versionOf(text);
+    return `${file.versionOf(text)}-${versionOf(JSON.stringify(overridden))}`;
   };
 
   /** Returns the keys that a person wants exactly as they are in `after`. Without edits, that confirms what waits. */
@@ -131,13 +137,35 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     return ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   };
 
+  /** Returns the verdict on a change that its requester must not make. */
+  const refusalOf = (
+    { requester }: ApplyOptions,
+    candidate: string | undefined,
+    edits?: readonly ConfigEdit[],
+  ): ConfigValidation | undefined => {
+    if (!isManager(requester?.by) || candidate === undefined) return undefined;
+    const running = atStart.config;
+    const problems = running
+      ? remoteProblems({ file, text: file.read() ?? '', candidate, edits, running })
+      : atStart.problems;
+    return problems.length === 0
+      ? undefined
+      : { problems: problems.map(configErrorOf), restartKeys: [] };
+  };
+
+  const triedKeys = (
+    { requester }: ApplyOptions,
+    former: string | undefined,
+    after: LoadedConfig,
+  ) => (isManager(requester?.by) ? changedKeys(file.load(former), after).filter(needsTrial) : []);
+
   const verdictOf = (
     after: LoadedConfig,
     text: string | undefined,
     edits: readonly ConfigEdit[],
-    { changesMembership = false }: ApplyOptions = {},
+    how: ApplyOptions,
   ): ConfigValidation => {
-    const renames = changesMembership ? [] : memberNameErrors(after, edits);
+    const renames = how.changesMembership === true ? [] : memberNameErrors(after, edits);
     if (renames.length > 0) return { problems: renames, restartKeys: [], losses: [] };
     const locked = after.entries.filter(
       ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
@@ -153,6 +181,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         ...problems,
       ],
       restartKeys: restartKeysOf(after),
+      ...(triedKeys(how, file.read(), after).length > 0 && { trialSeconds }),
       losses: areOthers === true ? (options.losses?.(rules.configAfter(change)) ?? []) : [],
     };
   };
@@ -225,7 +254,10 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const parameters = { expected: expectedVersion, found: version };
       throw new SyncerError('config.changed-meanwhile', parameters);
     }
-    const candidate = text === undefined ? undefined : file.sealed(requested.candidateOf(text));
+    const plain = text === undefined ? undefined : requested.candidateOf(text);
+    const refusal = refusalOf(requested, plain, requested.isRollback ? undefined : edits);
+    if (refusal !== undefined) return { ...refusal, version };
+    const candidate = plain === undefined ? undefined : file.sealed(plain);
     const after = file.load(candidate);
     const verdict = remoteValidation ?? verdictOf(after, candidate, edits, requested);
     if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
@@ -242,8 +274,12 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         key,
         value: rules.values[key] ?? defaultRuleValues[key],
       }));
-      write(candidate, file.edited(text, inForce), after);
+      const former = file.edited(text, inForce);
+      const keys = triedKeys(requested, former, after);
+      if (keys.length > 0) trial?.begin({ by: requester?.by.name ?? '', keys, former, candidate });
+      write(candidate, former, after);
     }
+    if (requester !== undefined) trial?.dismiss();
     accept(after);
     const settings = settingsOf(after, candidate);
     const isRelease = edits.length === 0 && rules.status().withheld !== undefined;
@@ -291,7 +327,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     return {
       version: versionWith(text),
       file: file.path,
-      previousVersion: previous === undefined ? undefined : versionOf(previous),
+      previousVersion: previous === undefined ? undefined : file.versionOf(previous),
       secretsSealed: viewed.isSealed,
       sharesRules: rules.isShared || rules.overridden.length > 0,
       values: entries.map(({ key, value, effective, source, about }) => ({
@@ -318,7 +354,10 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       observer = given;
       const event = { source: 'start', file: file.path } as const;
       // After a failed start, the file still has the change that was recorded last.
-      if (options.failure === undefined) given.changed({ ...event, loaded: atStart });
+      if (options.failure === undefined) {
+        const reason = trial?.takeReport();
+        given.changed({ ...event, loaded: atStart, ...(reason && { source: 'syncer', reason }) });
+      }
       rules.onExportTaken((step) => given.changed({ ...event, rules: step }));
     },
     rulesText() {
@@ -356,11 +395,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       return status();
     },
     withEdits: (edits) => file.load(textAfter(edits)).config,
-    validate(edits, how) {
+    validate(edits, how = {}) {
       const candidate = textAfter(edits);
+      const refusal = refusalOf(how, candidate, edits);
+      if (refusal !== undefined) return refusal;
       const after = file.load(candidate);
       const verdict = verdictOf(after, candidate, edits, how);
-      if (how?.withValues !== true || verdict.problems.length > 0) return verdict;
+      if (how.withValues !== true || verdict.problems.length > 0) return verdict;
       const { values } = rules.changeOf(settingsOf(after, candidate), orderedKeys(after, edits));
       const ofSite = ruleChanges({ before: rules.values, after: { ...rules.values, ...values } });
       const before = snapshotOf(file.load(file.read()));
@@ -378,11 +419,14 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
         const parameters = { expected: expectedVersion, found: 'none' };
         throw new SyncerError('config.changed-meanwhile', parameters);
       }
+      const refusal = refusalOf({ requester }, previous);
+      if (refusal !== undefined) return { ...refusal, version: versionWith(file.read()) };
       const edits = editsTo(file.load(previous));
       const remoteValidation = await options.validateRemotely?.(edits);
       return carryOut({
         expectedVersion,
         edits,
+        isRollback: true,
         candidateOf: () => previous,
         remoteValidation,
         requester,

@@ -97,8 +97,8 @@ export class ChangeRecorder implements ConfigObserver {
     const { loaded, rules, requester } = event;
     const ofSite = rules === undefined ? [] : ruleChanges(rules);
     const values = [...ofSite, ...(loaded === undefined ? [] : this.#settingChanges(loaded))];
-    if (requester !== undefined) {
-      this.#append(event, requester.by, values, outcome);
+    if (requester !== undefined || event.reason !== undefined) {
+      this.#append(event, requester?.by, values, outcome);
       return;
     }
     // Several people may have used `syncer config` since the file was last read. The rules have one plan, and one entry.
@@ -119,7 +119,7 @@ export class ChangeRecorder implements ConfigObserver {
   }
 
   #append(
-    { source, requester, version = '' }: ConfigEvent,
+    { source, requester, reason, version = '' }: ConfigEvent,
     by: Person | undefined,
     values: readonly ValueChange[],
     outcome: RuleOutcome | undefined,
@@ -146,7 +146,7 @@ export class ChangeRecorder implements ConfigObserver {
       cluster: '',
       service: '',
       instance: '',
-      reason: requester?.reason ?? because('configured', { keys }),
+      reason: requester?.reason ?? reason ?? because('configured', { keys }),
       by,
       ...(values.length > 0 && { change, services }),
     });

@@ -1,5 +1,7 @@
 // Which keys differ between two configurations, and which of them take effect without a restart.
 
+import { isDeepStrictEqual } from 'node:util';
+import type { Layer } from '../layers.ts';
 import type { ConfigEntry, LoadedConfig } from '../load.ts';
 import { redacted } from '../../../proto/text/redact.ts';
 import { isOfRules } from '../rule-values.ts';
@@ -26,10 +28,24 @@ export function comparable(
   { config }: LoadedConfig,
   { key, value }: ConfigEntry,
 ): string | undefined {
-  if (value !== redacted) return JSON.stringify(value);
-  let found: unknown = config;
+  return JSON.stringify(value === redacted ? valueAt(config, key) : value);
+}
+
+/** Returns the value of a key such as `registry.tls.ca`, secret or not. */
+export function valueAt(config: unknown, key: string): unknown {
+  let found = config;
   for (const name of key.split('.')) {
     found = typeof found === 'object' && found !== null ? Reflect.get(found, name) : undefined;
   }
-  return JSON.stringify(found);
+  return found;
+}
+
+/** Returns the keys that two files set differently. Unlike loading them, this reads and runs nothing that they name. */
+export function writtenChanges(
+  { values: one }: Layer,
+  { values: other }: Layer,
+): readonly string[] {
+  return [...new Set([...one.keys(), ...other.keys()])].filter(
+    (key) => !isDeepStrictEqual(one.get(key)?.value, other.get(key)?.value),
+  );
 }

@@ -13,7 +13,7 @@ import type { ConfigEdit } from './types.ts';
 import { driverNames } from '../../registry/driver-names.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import { editsOfWrittenAddress, withPlainAddress } from './address-edits.ts';
-import { editedText, sealedText } from './edit.ts';
+import { editedText, sealedText, versionOf } from './edit.ts';
 import { replaceConfig } from './replace.ts';
 
 export class ConfigFile {
@@ -44,6 +44,11 @@ export class ConfigFile {
     const text = existsSync(path) ? this.read(path) : undefined;
     // Going back to no settings is deliberate, and must not look like a file that lost its content.
     return text !== undefined && isBlank(text) ? `${text}{}\n` : text;
+  }
+
+  /** Salted, because a viewer knows most of the text, and could try passwords against its hash. */
+  versionOf(text: string): string {
+    return versionOf((this.#input.machine.id ?? '') + text);
   }
 
   /** Loads the configuration as if the file had this text. */

@@ -75,6 +75,8 @@ export interface ConfigValidation {
   readonly losses?: readonly RuleLoss[];
   /** What would change, if that was asked for. */
   readonly values?: readonly ValueChange[];
+  /** Set if the change is on trial: how long the site has to come back. */
+  readonly trialSeconds?: number | undefined;
 }
 
 export interface ConfigResult extends ConfigValidation {
@@ -94,6 +96,8 @@ export interface ConfigStatus {
    */
   readonly waiting: number;
   readonly rules?: RulesStatus;
+  /** Which change of a manager has failed its trial, and why. */
+  readonly undone?: Reason | undefined;
 }
 
 /** How the rules in force relate to the settings of this syncer and of the other replicas. */
@@ -135,6 +139,8 @@ export interface ConfigEvent {
   /** Missing if only rules have changed. */
   readonly loaded?: LoadedConfig;
   readonly requester?: Requester | undefined;
+  /** Why the syncer has made the change by itself. */
+  readonly reason?: Reason | undefined;
   /** Set if a request has written the file. */
   readonly version?: string | undefined;
   /** Rules that have come into force. */
@@ -166,7 +172,7 @@ export interface ConfigAccess {
   rulesText(): string;
   /** The configuration as it would be after a change to this level; `undefined` if the file has problems. */
   atLevel(level: Level): Config | undefined;
-  /** What a start would load after these edits, secrets included; `undefined` if it has problems. */
+  /** What a start would load after these edits, secrets included; `undefined` if it has problems. `validate` those of a manager first. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
   validate(
     edits: readonly ConfigEdit[],

@@ -191,7 +191,12 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   return found;
 }
 
-function configConditions({ problems, restartKeys, waiting }: ConfigStatus): readonly Condition[] {
+function configConditions({
+  problems,
+  restartKeys,
+  waiting,
+  undone,
+}: ConfigStatus): readonly Condition[] {
   const subject = '';
   // The others are often a consequence of the first.
   const [configError] = problems;
@@ -200,6 +205,7 @@ function configConditions({ problems, restartKeys, waiting }: ConfigStatus): rea
       ? []
       : [condition('config-mistake', { subject, values: { detail: textOfProblem(configError) } })]),
     ...(waiting === 0 ? [] : [condition('config-waits', { subject, values: { count: waiting } })]),
+    ...(undone ? [condition('config-undone', { subject, values: { detail: undone } })] : []),
     ...(restartKeys.length === 0
       ? []
       : [condition('config-restart', { subject, values: { keys: restartKeys.join(', ') } })]),

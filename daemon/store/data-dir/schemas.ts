@@ -248,4 +248,17 @@ export const schemas = {
       failure: z.object({ atMs: z.number(), reason: z.string(), detail: z.string() }).optional(),
     }),
   ),
+
+  /** A manager's change of the settings that is on trial, or was undone. */
+  'trial.json': z.lazy(() =>
+    z.object({
+      by: z.string(),
+      keys: strings(),
+      /** How often the syncer has started with it. */
+      starts: z.number(),
+      /** The configuration file before and after it. Missing once the former is restored. */
+      texts: z.object({ former: z.string(), tried: strings() }).optional(),
+      undone: z.object({ atMs: z.number(), cause: z.string(), isRecorded: z.boolean() }).optional(),
+    }),
+  ),
 } satisfies Partial<Record<DataFileName, z.ZodType>>;

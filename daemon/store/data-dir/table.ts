@@ -60,6 +60,7 @@ const table = {
   'new-site': { owner: 'machine' },
   retired: { owner: 'machine' },
   'switch.json': { owner: 'machine', ifDamaged: 'ignore' },
+  'trial.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'site-files': { owner: 'machine' },
   // A member cannot continue from an old copy.
   etcd: { owner: 'machine', backup: 'never' },

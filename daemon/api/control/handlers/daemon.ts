@@ -14,13 +14,25 @@ import { findRegistry } from '../../../../proto/probes/find-registry.ts';
 import { controlApi, rangesOverlap } from '../../../../proto/control/api-version.ts';
 import { accountName } from '../../../../proto/control/caller.ts';
 import { demoActions } from '../../../../proto/control/demo.ts';
-import { editsOf, viewConfig, viewApplyResult, viewValidation } from '../config-view.ts';
+import {
+  editsOf,
+  forManager,
+  refuse,
+  viewConfig,
+  viewApplyResult,
+  viewValidation,
+} from '../config-view.ts';
 import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
 import { audit } from './audit.ts';
+import { reservedProblem } from '../../../config/live/remote-change.ts';
+import type { Requester } from '../../../config/live/types.ts';
+import { isManager, type Person } from '../../../model/person.ts';
+import { prepareRestart } from '../durability-check.ts';
+import { checkAddresses } from '../fleet/address-checks.ts';
 
 export function daemonHandlers(backend: ControlBackend, serve: Serve) {
-  const { storage } = backend;
+  const { config } = backend;
   return {
     getVersion: serve.unary((request) => ({
       version: backend.identity.version,
@@ -33,32 +45,41 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       dataDirectory: backend.identity.dataDirectory,
       user: accountName(),
     })),
-    getConfig: serve.unary(() => viewConfig(backend.config.view())),
-    validateConfig: serve.unary(({ changes, withValues }) =>
-      viewValidation(backend.config.validate(editsOf(changes), { withValues })),
-    ),
+    getConfig: serve.unary((_request, _signal, by) => {
+      const state = viewConfig(config.view());
+      return isManager(by) ? forManager(state) : state;
+    }),
+    validateConfig: serve.unary(async ({ changes, withValues, withChecks }, _signal, by) => {
+      const edits = editsOf(changes);
+      const verdict = config.validate(edits, { withValues, requester: requesterOf(by, edits) });
+      const isTried = withChecks === true && isManager(by) && verdict.problems.length === 0;
+      const after = isTried ? config.withEdits(edits) : undefined;
+      const checks = after && (await checkAddresses(config.withEdits([]), after, backend.clock));
+      return viewValidation(verdict, checks);
+    }),
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
-      const keys = changes.map(({ key }) => key).join(', ');
-      const requester = { by, reason: because('configured', { keys: keys || 'none' }) };
+      const requester = requesterOf(by, changes);
       const how = { isUnconfirmed: unconfirmed, overwrites: overwrite, requester };
-      return viewApplyResult(await backend.config.apply(expectedVersion, editsOf(changes), how));
+      return viewApplyResult(await config.apply(expectedVersion, editsOf(changes), how));
     }),
     rollBackConfig: serve.unary(async ({ expectedVersion }, _signal, by) => {
       const requester = { by, reason: because('configured-back') };
-      return viewApplyResult(await backend.config.rollBack(expectedVersion, requester));
+      return viewApplyResult(await config.rollBack(expectedVersion, requester));
     }),
-    probeAddress: serve.unary(async ({ kind, address }) => {
+    probeAddress: serve.unary(async ({ kind, address }, _signal, by) => {
+      if (isManager(by)) refuse(reservedProblem('address', address));
       const { detail, ...found } = await probeOf(kind)(address);
       return { ...found, detail: textArguments(detail) };
     }),
-    testWebhooks: serve.unary(async ({ changes }) => {
+    testWebhooks: serve.unary(async ({ changes }, _signal, by) => {
       const edits = editsOf(changes);
-      const notify = backend.config.withEdits(edits)?.notify;
       // A daemon without a file refuses every change, but can test what its flags name.
-      const isChecked = edits.length > 0 || notify === undefined;
-      const [problem] = isChecked ? backend.config.validate(edits).problems : [];
+      const isChecked = edits.length > 0 || config.withEdits([]) === undefined;
+      const requester = requesterOf(by, edits);
+      const [problem] = isChecked ? config.validate(edits, { requester }).problems : [];
       if (problem !== undefined) throw errorOf(problem);
+      const notify = config.withEdits(edits)?.notify;
       const results = notify
         ? await sendTest(notify, { ...backend.identity, clock: backend.clock })
         : [];
@@ -76,10 +97,9 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     }),
     restart: serve.unary(async (_request, _signal, by) => {
       // Refuse a configuration that cannot start now, while the person can still read the reason.
-      const [configError] = backend.config.validate([]).problems;
+      const [configError] = config.validate([]).problems;
       if (configError !== undefined) throw errorOf(configError);
-      const reason = await storage.flush();
-      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      await prepareRestart(backend);
       audit(backend, by, 'restart', because('restart-ordered'));
       setImmediate(() => backend.restart());
       return {};
@@ -116,6 +136,11 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       return {};
     }),
   } satisfies Partial<ControlServiceServer>;
+}
+
+function requesterOf(by: Person, changes: readonly { readonly key: string }[]): Requester {
+  const keys = changes.map(({ key }) => key).join(', ');
+  return { by, reason: because('configured', { keys: keys || 'none' }) };
 }
 
 function probeOf(kind: string): (address: string) => Promise<ProbeResult> {

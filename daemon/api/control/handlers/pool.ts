@@ -10,6 +10,7 @@ import type { KeyOperation } from '../../../mesh/member-calls.ts';
 import { because } from '../../../model/reason.ts';
 import { longestAbsenceMs } from '../../../model/records.ts';
 import { replicasOf, viewCluster } from '../cluster-view.ts';
+import { prepareRestart } from '../durability-check.ts';
 import type { ControlBackend, PoolAccess } from '../ports.ts';
 import { runQuery } from '../query.ts';
 import { type Serve } from '../serve.ts';
@@ -98,8 +99,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     renameSite: serve.unary(async ({ name: to, dryRun }, _signal, by) => {
       requireText('name', to);
       const from = backend.identity.cluster;
-      const reason = await storage.flush();
-      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      await prepareRestart(backend);
       await backend.rename(to, dryRun);
       if (!dryRun) audit(backend, by, 'configured', because('renamed', { from, to }));
       return { from, to };
@@ -133,8 +133,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     switchToCluster: serve.unary(async (_request, _signal, by) => {
       requireRegistry(backend);
       requireNoSecondDaemon(backend);
-      const reason = await storage.flush();
-      if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
+      await prepareRestart(backend);
       await backend.guide.switchMode();
       audit(backend, by, 'configured', because('switched-to-cluster'));
       return {};

@@ -70,7 +70,7 @@ import {
   ServiceMatrix,
   ServiceMatrixRequest,
 } from "./service_matrix.ts";
-import { ConfigField, WebhookTest } from "./settings.ts";
+import { ConfigField, TrialPlan, WebhookTest } from "./settings.ts";
 import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
 
 export const protobufPackage = "syncer.control.v1";
@@ -1494,7 +1494,11 @@ export interface ConfigEntry {
     | string
     | undefined;
   /** Absent: an earlier version, or an option of an external driver. */
-  field: ConfigField | undefined;
+  field:
+    | ConfigField
+    | undefined;
+  /** For a manager, with `locked`: why it can only be changed at the machine (`program`, `file`, `access`, `driver`). */
+  localOnly?: string | undefined;
 }
 
 export interface ConfigEntry_AboutEntry {
@@ -1528,7 +1532,11 @@ export interface TestWebhooksResponse {
 
 export interface ValidateConfigRequest {
   changes: ConfigChange[];
-  withValues?: boolean | undefined;
+  withValues?:
+    | boolean
+    | undefined;
+  /** For a manager: tries a changed registry and new addresses to join, which takes up to 15 s. */
+  withChecks?: boolean | undefined;
 }
 
 export interface ValidateConfigResponse {
@@ -1539,6 +1547,8 @@ export interface ValidateConfigResponse {
   losses: RuleLoss[];
   /** Only with `with_values`: what would change. */
   values: ValueChange[];
+  /** Only for a manager's change that takes a restart. */
+  trial?: TrialPlan | undefined;
 }
 
 export interface RuleLoss {
@@ -14882,6 +14892,7 @@ function createBaseConfigEntry(): ConfigEntry {
     about: {},
     effective: undefined,
     field: undefined,
+    localOnly: undefined,
   };
 }
 
@@ -14910,6 +14921,9 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     }
     if (message.field !== undefined) {
       ConfigField.encode(message.field, writer.uint32(642).fork()).join();
+    }
+    if (message.localOnly !== undefined) {
+      writer.uint32(650).string(message.localOnly);
     }
     return writer;
   },
@@ -14994,6 +15008,14 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
             message.field = ConfigField.decode(reader, reader.uint32());
             continue;
           }
+          case 81: {
+            if (tag !== 650) {
+              break;
+            }
+
+            message.localOnly = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15029,6 +15051,7 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     message.field = (object.field !== undefined && object.field !== null)
       ? ConfigField.fromPartial(object.field)
       : undefined;
+    message.localOnly = object.localOnly ?? undefined;
     return message;
   },
 };
@@ -15371,7 +15394,7 @@ export const TestWebhooksResponse: MessageFns<TestWebhooksResponse> = {
 };
 
 function createBaseValidateConfigRequest(): ValidateConfigRequest {
-  return { changes: [], withValues: undefined };
+  return { changes: [], withValues: undefined, withChecks: undefined };
 }
 
 export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
@@ -15381,6 +15404,9 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
     }
     if (message.withValues !== undefined) {
       writer.uint32(16).bool(message.withValues);
+    }
+    if (message.withChecks !== undefined) {
+      writer.uint32(24).bool(message.withChecks);
     }
     return writer;
   },
@@ -15414,6 +15440,14 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
             message.withValues = reader.bool();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.withChecks = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15433,12 +15467,13 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
     const message = createBaseValidateConfigRequest();
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
     message.withValues = object.withValues ?? undefined;
+    message.withChecks = object.withChecks ?? undefined;
     return message;
   },
 };
 
 function createBaseValidateConfigResponse(): ValidateConfigResponse {
-  return { problems: [], restartKeys: [], losses: [], values: [] };
+  return { problems: [], restartKeys: [], losses: [], values: [], trial: undefined };
 }
 
 export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
@@ -15454,6 +15489,9 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     }
     for (const v of message.values) {
       ValueChange.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.trial !== undefined) {
+      TrialPlan.encode(message.trial, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -15503,6 +15541,14 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
             message.values.push(ValueChange.decode(reader, reader.uint32()));
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.trial = TrialPlan.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15524,6 +15570,9 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     message.restartKeys = object.restartKeys?.map((e) => e) || [];
     message.losses = object.losses?.map((e) => RuleLoss.fromPartial(e)) || [];
     message.values = object.values?.map((e) => ValueChange.fromPartial(e)) || [];
+    message.trial = (object.trial !== undefined && object.trial !== null)
+      ? TrialPlan.fromPartial(object.trial)
+      : undefined;
     return message;
   },
 };

@@ -40,6 +40,25 @@ export interface WebhookTest {
   retry: boolean;
 }
 
+/** A change that is undone by itself if the site does not come back after its restart. */
+export interface TrialPlan {
+  /** How long the site has for that. */
+  seconds: number;
+  /** Only with `with_checks`. */
+  checks: AddressCheck[];
+}
+
+/** What the machine has found at a new address. */
+export interface AddressCheck {
+  /** `registry.addresses` or `gossip.join`. */
+  key: string;
+  address: string;
+  /** `ok`, `failed`, or `open`: it accepts connections, and does not say what it is. */
+  result: string;
+  /** Why it has failed. */
+  detail: string;
+}
+
 function createBaseConfigField(): ConfigField {
   return { type: "", secret: false, choices: [], open: false, unit: "", defaultJson: undefined };
 }
@@ -266,6 +285,164 @@ export const WebhookTest: MessageFns<WebhookTest> = {
     message.ok = object.ok ?? false;
     message.why = object.why ?? "";
     message.retry = object.retry ?? false;
+    return message;
+  },
+};
+
+function createBaseTrialPlan(): TrialPlan {
+  return { seconds: 0, checks: [] };
+}
+
+export const TrialPlan: MessageFns<TrialPlan> = {
+  encode(message: TrialPlan, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.seconds !== 0) {
+      writer.uint32(8).uint32(message.seconds);
+    }
+    for (const v of message.checks) {
+      AddressCheck.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TrialPlan {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTrialPlan();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.seconds = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.checks.push(AddressCheck.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<TrialPlan>): TrialPlan {
+    return TrialPlan.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TrialPlan>): TrialPlan {
+    const message = createBaseTrialPlan();
+    message.seconds = object.seconds ?? 0;
+    message.checks = object.checks?.map((e) => AddressCheck.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseAddressCheck(): AddressCheck {
+  return { key: "", address: "", result: "", detail: "" };
+}
+
+export const AddressCheck: MessageFns<AddressCheck> = {
+  encode(message: AddressCheck, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.result !== "") {
+      writer.uint32(26).string(message.result);
+    }
+    if (message.detail !== "") {
+      writer.uint32(34).string(message.detail);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AddressCheck {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddressCheck();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.result = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.detail = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AddressCheck>): AddressCheck {
+    return AddressCheck.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AddressCheck>): AddressCheck {
+    const message = createBaseAddressCheck();
+    message.key = object.key ?? "";
+    message.address = object.address ?? "";
+    message.result = object.result ?? "";
+    message.detail = object.detail ?? "";
     return message;
   },
 };

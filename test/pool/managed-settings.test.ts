@@ -1,0 +1,184 @@
+// A manager changes the settings of a real daemon that was started with flags only.
+
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { controlAddress } from '../../proto/control/address.ts';
+import { connectControl, type ControlClient } from '../../proto/control/client.ts';
+import { startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
+import { startDaemon, type TestDaemon } from '../support/daemon.ts';
+import { freePort } from '../support/free-port.ts';
+import { poll } from '../support/poll.ts';
+import { startRegistry, type TestRegistry } from '../support/registry.ts';
+import { askSyncer } from '../support/run-syncer.ts';
+
+const limitMs = 90_000;
+const folder = mkdtempSync(join(tmpdir(), 'syncer-'));
+let clock: TestClock;
+let registry: TestRegistry;
+let ops: TestDaemon;
+let lab: TestDaemon;
+let own: ControlClient;
+let remote: ControlClient;
+let nowhere: string;
+
+async function start(cluster: string): Promise<TestDaemon> {
+  const dataDir = join(folder, cluster);
+  const settings = {
+    'registry.addresses': `http://127.0.0.1:${await freePort()}`,
+    'rpc.bind': `127.0.0.1:${await freePort()}`,
+  };
+  mkdirSync(dataDir);
+  writeFileSync(join(dataDir, 'settings.yaml'), JSON.stringify(settings));
+  const isLeftOut = (word = ''): boolean => word === '--rpc-addr' || word === '--sc-addr';
+  return startDaemon({
+    cluster,
+    dataDir,
+    clock,
+    registries: [],
+    gossipPort: await freePort(),
+    wrap: (words) => words.filter((word, at) => !isLeftOut(word) && !isLeftOut(words[at - 1])),
+  });
+}
+
+const changesOf = (values: object) =>
+  Object.entries(values).map(([key, value]) => ({ key, valueJson: JSON.stringify(value) }));
+const settings = () => poll(() => remote.call('getConfig', {}), limitMs, 250);
+const entry = async (key: string) => (await settings()).entries.find((one) => one.key === key);
+const conditions = async () =>
+  (await remote.call('getState', {})).summary?.conditions.map(({ code }) => code);
+
+async function set(values: object): Promise<void> {
+  const request = { expectedVersion: (await settings()).version, changes: changesOf(values) };
+  expect((await remote.call('applyConfig', request)).problems).toEqual([]);
+}
+
+function logged(text: RegExp) {
+  const from = lab.log.length;
+  return poll(() => lab.log.slice(from).find(({ msg }) => text.test(msg)), 2 * limitMs);
+}
+
+async function restart(): Promise<void> {
+  await Promise.all([logged(/^ready$/), remote.call('restart', {})]);
+}
+
+async function lastUndo(): Promise<string> {
+  await settings();
+  expect(await conditions()).toContain('config-undone');
+  const { out } = await askSyncer(lab.dataDir, ['activity', '--json']);
+  return out;
+}
+
+beforeAll(async () => {
+  clock = await startSharedClock();
+  nowhere = `127.0.0.1:${await freePort()}`;
+  [registry, ops, lab] = await Promise.all([startRegistry('lab'), start('ops'), start('lab')]);
+  const invited = await askSyncer(ops.dataDir, ['invite', '--json']);
+  const { code } = JSON.parse(invited.out) as { code: string };
+  await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['join', code])]);
+  const local = await connectControl(controlAddress(lab.dataDir), { version: 'test' });
+  await local.call('allowManager', { site: 'ops', role: 'administrator', dryRun: false, key: '' });
+  local.close();
+  own = await connectControl(controlAddress(ops.dataDir), { version: 'test' });
+  remote = own.at({ site: 'lab' });
+  await settings();
+}, 3 * limitMs);
+
+afterAll(async () => {
+  await Promise.all([ops.stop(), lab.stop(), registry.close()]);
+  own.close();
+  clock.close();
+  rmSync(folder, { recursive: true });
+});
+
+it('locks what only the machine may change, in every request', async () => {
+  expect(await entry('cluster.etcdBinary')).toMatchObject({ locked: true, localOnly: 'program' });
+  expect(await entry('gossip.bind')).toMatchObject({ locked: true, source: '--bind-addr' });
+  const changes = changesOf({ 'registry.tls.ca': join(folder, 'ca.pem') });
+  const move = { from: '', to: '', registry: registry.url, kind: '', settings: [], dryRun: true };
+  const refused = { code: 'config.local-only' };
+  expect((await remote.call('validateConfig', { changes })).problems).toMatchObject([refused]);
+  await expect(remote.call('testWebhooks', { changes })).rejects.toMatchObject(refused);
+  for (const more of [{ settings: changes }, { kind: join(folder, 'driver.mjs') }]) {
+    await expect(remote.call('startMove', { ...move, ...more })).rejects.toMatchObject(refused);
+  }
+  expect((await remote.call('startMove', move)).move?.to).toBe('lab-2');
+});
+
+it(
+  'tries new addresses first, and corrects that of the registry while the site is paused',
+  async () => {
+    const check = async (address: string, member: string) => {
+      const changes = changesOf({ 'registry.addresses': address, 'gossip.join': member });
+      const { trial } = await remote.call('validateConfig', { changes, withChecks: true });
+      return trial?.checks.map(({ result }) => result);
+    };
+    expect(await check(nowhere, nowhere)).toEqual(['failed', 'failed']);
+    expect(await check(registry.url, ops.gossip)).toEqual(['ok', 'open']);
+    expect(await conditions()).toContain('registry-unreachable');
+    await remote.call('pause', { cluster: '' });
+    await set({ 'registry.addresses': registry.url });
+    await restart();
+    await expect
+      .poll(
+        async () =>
+          (await conditions())?.filter((code) => /^(registry|config)-|duplicate/.test(code)),
+        { timeout: limitMs },
+      )
+      .toEqual([]);
+    expect(await remote.call('accept', { dryRun: false })).toMatchObject({
+      site: '',
+      registry: '',
+    });
+  },
+  3 * limitMs,
+);
+
+it(
+  'undoes a change with which the daemon cannot start',
+  async () => {
+    const port = await freePort();
+    const other = createServer().listen(port, '127.0.0.1');
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+    await set({ 'rpc.bind': `127.0.0.1:${port}` });
+    await restart();
+    expect(await lastUndo()).toMatch(/trial-no-start|could not start with it/);
+    expect((await entry('rpc.bind'))?.valueJson).toBe(JSON.stringify(lab.rpc));
+    expect((await entry('registry.addresses'))?.valueJson).toContain(registry.url);
+  },
+  3 * limitMs,
+);
+
+it(
+  'undoes a change after which the site does not reach its pool',
+  async () => {
+    await set({ 'canary.everySeconds': 77 });
+    expect(await conditions()).not.toContain('config-undone');
+    ops.signal('SIGSTOP');
+    await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['restart'])]);
+    await clock.fastForward(logged(/^stopping: restart/), 120_000);
+    ops.signal('SIGCONT');
+    expect(await lastUndo()).toMatch(/trial-cut-off|did not reach its pool/);
+    expect((await entry('canary.everySeconds'))?.source).toBe('default');
+  },
+  4 * limitMs,
+);
+
+it(
+  'keeps trying if a restart fails for another reason',
+  async () => {
+    const key = join(lab.dataDir, 'pool.key');
+    await settings();
+    renameSync(key, `${key}.aside`);
+    await Promise.all([logged(/keeps trying/), remote.call('restart', {})]);
+    renameSync(`${key}.aside`, key);
+    await clock.fastForward(logged(/^ready$/), 9_000);
+    await settings();
+    expect(await conditions()).not.toContain('config-mistake');
+  },
+  3 * limitMs,
+);
