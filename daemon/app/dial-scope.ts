@@ -14,6 +14,8 @@ const resolveEveryMs = 30_000;
 export interface RunningSyncer {
   reserved(): readonly ReservedPorts[];
   isStopped(): boolean;
+  /** As in `DialPolicy`. */
+  confirmed?(): readonly string[] | undefined;
 }
 
 interface Lookup {
@@ -57,7 +59,7 @@ export class MachineScope implements DialScope {
       list.map(({ address }) => address),
     );
     return {
-      policy: { ownHosts, ownPorts, denied },
+      policy: { ownHosts, ownPorts, denied, confirmed: this.#syncer.confirmed?.() },
       resolved,
       isStopped: this.#syncer.isStopped(),
     };

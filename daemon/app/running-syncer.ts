@@ -38,6 +38,11 @@ export function runningSyncer(
   };
   return {
     isStopped: () => !claim.mayExport() || rules?.status().isUnreadable === true,
+    confirmed() {
+      // Every replica can write the rules of the site, and one may be a manager's own machine.
+      const { pool } = site.security;
+      return pool && pool.roster.untrustedBy(pool.root).length > 0 ? rules?.ownServe : undefined;
+    },
     reserved: () => [
       ...reservedPorts(config),
       ...portsAt(thisMachine, [...ports, etcdClientPort(config.dataDir)]),

@@ -186,11 +186,12 @@ export const configSchema = z.strictObject({
   }),
   cluster: z.strictObject({
     port: port.prefault(30_192).register(keyFacts, { remote: 'allowed', argument: 'port' }),
+    // Whoever runs that etcd decides the rules of the site, including calls to loopback.
     etcd: z
       .array(baseUrl)
       .max(64)
       .prefault([])
-      .register(keyFacts, { remote: 'allowed', argument: 'url,url' }),
+      .register(keyFacts, { remote: 'access', argument: 'url,url' }),
     etcdBinary: filePath
       .prefault('etcd')
       .register(keyFacts, { remote: 'program', argument: 'file' }),

@@ -26,6 +26,7 @@ import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
+import type { InvitationKind } from './trust/invitations.ts';
 import { joinPool, locateInviter, type AdoptSettings } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
@@ -43,7 +44,7 @@ export interface PoolAdmin {
   /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
   invite(
     request: Pick<InviteRequest, 'forMs' | 'addresses'>,
-    kind?: 'replica',
+    kind?: InvitationKind,
   ): Promise<InviteResponse>;
   /** Joins a pool and restarts the daemon, or learns a new address of its own pool. Rejects with `invite.…` or `pool.in-another`. */
   join(
@@ -266,7 +267,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const invited = (known ?? found(true)).inviter.invite(reachable, forMs, kind === 'replica');
+      const invited = (known ?? found(true)).inviter.invite(reachable, forMs, kind);
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code, leavePool = false }, asReplica) {

@@ -71,3 +71,10 @@ it('lists exactly the given addresses', () => {
     '[fd01::1]:80',
   ]);
 });
+
+it('lists loopback only by the entries that this machine has confirmed', () => {
+  const serve = ['127.0.0.1:22', '127.0.0.1:8080', '10.0.0.1:22'];
+  const check = compileDialPolicy({ serve, confirmed: ['127.0.0.1:8080'] });
+  const refusals = [check('127.0.0.1', 22), check('127.0.0.1', 8080), check('10.0.0.1', 22)];
+  expect(refusals).toEqual(['not-listed', undefined, undefined]);
+});

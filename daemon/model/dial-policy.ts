@@ -15,6 +15,8 @@ export interface PortRange {
 export interface DialPolicy {
   /** `calls.serve`. */
   readonly serve: readonly string[];
+  /** If set, only these entries of `serve` may list loopback. */
+  readonly confirmed?: readonly string[] | undefined;
   /** The addresses of this machine, apart from loopback. */
   readonly ownHosts?: readonly string[];
   /** Never dialled on any address of this machine. */
@@ -74,11 +76,15 @@ export function serveEntriesFor(
 /** Returns the test for a resolved address. Anything else, such as a name or `0x7f.1`, is forbidden. */
 export function compileDialPolicy({
   serve,
+  confirmed = serve,
   ownHosts = [],
   ownPorts = [],
   denied = [],
 }: DialPolicy): (ip: string, port: number) => DialRefusal | undefined {
-  const entries = serve.flatMap((text) => readServeEntry(text) ?? []);
+  const entries = serve.flatMap((text) => {
+    const entry = readServeEntry(text);
+    return entry === undefined || (entry.listsLoopback && !confirmed.includes(text)) ? [] : entry;
+  });
   const own = new Set(['0.0.0.0', '::', ...ownHosts].map(canonicalAddress));
   // A server on this machine may listen on all its addresses, whichever one we know it by.
   const machineOf = (ip: string): string => (own.has(ip) || isLoopback(ip) ? 'own' : ip);

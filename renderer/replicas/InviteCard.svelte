@@ -56,6 +56,9 @@
 
 <Card {title} padded>
   <div class="section">
+    {#if made?.withheld !== undefined}
+      <p class="note" data-tone="warn">{t('remote.withheld', { keys: made.withheld })}</p>
+    {/if}
     {#if missing <= 0}
       <StateBadge tone="good" calm word={t('ui.replicas.both-in')} />
     {:else if setup.obstacle !== ''}

@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { compareTokens } from '../../daemon/mesh/trust/shared-tokens.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
@@ -109,4 +109,26 @@ row('tokens', {
       expect(accepts(a, long)).toBe(true);
     },
   ],
+});
+
+it('takes no token from a replica that a manager has invited, or from whom that admits', async () => {
+  const [first, second, secret] = await replicas();
+  const { code } = first.pool.inviter.invite([first.address.rpc], hourMs, { isByManager: true });
+  const invited = await new Machine('a').join(code, true);
+  const next = await new Machine('a').join(invited.invite(), true);
+  for (const one of [first, second]) one.pool.learn(next.pool.sharedState);
+  for (const one of [invited, next]) {
+    const own = create(one, 'own');
+    for (const other of [first, second]) {
+      await share(one, other);
+      await share(other, one);
+      expect(accepts(other, own)).toBe(false);
+    }
+    expect(accepts(one, secret)).toBe(true);
+    expect(first.pool.roster.lineageOf(one.pool.root)).not.toContain(first.pool.root);
+  }
+  const later = create(second, 'later');
+  invited.tokens.withdraw('script');
+  for (const one of [second, invited]) await share(one, first);
+  expect([accepts(first, later), accepts(first, secret)]).toEqual([true, false]);
 });

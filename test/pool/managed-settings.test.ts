@@ -68,8 +68,8 @@ async function restart(): Promise<void> {
 async function lastUndo(): Promise<string> {
   await settings();
   expect(await conditions()).toContain('config-undone');
-  const { out } = await askSyncer(lab.dataDir, ['activity', '--json']);
-  return out;
+  const { out } = await askSyncer(lab.dataDir, ['activity']);
+  return out.replaceAll(/\s+/g, ' ');
 }
 
 beforeAll(async () => {
@@ -79,9 +79,7 @@ beforeAll(async () => {
   const invited = await askSyncer(ops.dataDir, ['invite', '--json']);
   const { code } = JSON.parse(invited.out) as { code: string };
   await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['join', code])]);
-  const local = await connectControl(controlAddress(lab.dataDir), { version: 'test' });
-  await local.call('allowManager', { site: 'ops', role: 'administrator', dryRun: false, key: '' });
-  local.close();
+  await askSyncer(lab.dataDir, ['managers', 'allow', 'ops', '--role', 'admin', '--yes']);
   own = await connectControl(controlAddress(ops.dataDir), { version: 'test' });
   remote = own.at({ site: 'lab' });
   await settings();
@@ -120,7 +118,16 @@ it(
     expect(await check(registry.url, ops.gossip)).toEqual(['ok', 'open']);
     expect(await conditions()).toContain('registry-unreachable');
     await remote.call('pause', { cluster: '' });
-    await set({ 'registry.addresses': registry.url });
+    const setAt = (assignment: string) =>
+      askSyncer(ops.dataDir, ['config', 'set', '--at', 'lab', assignment]);
+    expect((await setAt('cluster.etcdBinary=other')).code).toBe(77);
+    const wrong = await setAt(`registry.addresses=${nowhere}`);
+    expect([wrong.code, wrong.out]).toEqual([
+      1,
+      expect.stringContaining('That machine cannot use'),
+    ]);
+    const right = await setAt(`registry.addresses=${registry.url}`);
+    expect([right.code, right.out]).toEqual([0, expect.stringContaining('is on trial')]);
     await restart();
     await expect
       .poll(
@@ -146,7 +153,7 @@ it(
     await once(other, 'listening');
     await set({ 'rpc.bind': `127.0.0.1:${port}` });
     await restart();
-    expect(await lastUndo()).toMatch(/trial-no-start|could not start with it/);
+    expect(await lastUndo()).toContain('could not start with it');
     expect((await entry('rpc.bind'))?.valueJson).toBe(JSON.stringify(lab.rpc));
     expect((await entry('registry.addresses'))?.valueJson).toContain(registry.url);
   },
@@ -162,7 +169,7 @@ it(
     await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['restart'])]);
     await clock.fastForward(logged(/^stopping: restart/), 120_000);
     ops.signal('SIGCONT');
-    expect(await lastUndo()).toMatch(/trial-cut-off|did not reach its pool/);
+    expect(await lastUndo()).toContain('did not reach its pool');
     expect((await entry('canary.everySeconds'))?.source).toBe('default');
   },
   4 * limitMs,

@@ -18,6 +18,29 @@ async function exportedJson(page: Page): Promise<readonly Record<string, string>
   return JSON.parse(await readFile(await download.path(), 'utf8')) as Record<string, string>[];
 }
 
+it('shows a manager what is locked, and what the machine finds at a new address', async ({
+  open,
+}) => {
+  const { page, visit } = await open('calm');
+  const address = 'http://other.test:30100';
+  const checks = [{ key: 'registry.addresses', address, result: 'failed', detail: 'ENOTFOUND' }];
+  await page.route('**/api/{config,validateConfig}', async (route) => {
+    const response = await route.fetch();
+    const body = (await response.text())
+      .replace('"key":"registry.tls.ca"', '"localOnly":"file",$&')
+      .replace('"restartKeys"', `"trial":${JSON.stringify({ seconds: 120, checks })},$&`);
+    await route.fulfill({ response, body });
+  });
+  await visit('settings?key=registry.tls.ca');
+  await page.getByText('Change this on that machine: it names a file').waitFor();
+  await page.locator('[data-key="registry.pollMinMs"] input').fill('77');
+  await page.getByRole('button', { name: 'Review and apply' }).click();
+  await page.getByRole('button', { name: 'Apply anyway' }).waitFor();
+  const review = await page.getByRole('dialog').textContent();
+  expect(review).toContain(`That machine cannot use ${address}: ENOTFOUND`);
+  expect(review).toContain('120 s after the restart');
+});
+
 it('checks a setting while it is typed, applies it, and undoes it', async ({ open }) => {
   const { page } = await open('calm', 'settings?key=guard.count');
   const field = page.getByLabel('Number of copies');

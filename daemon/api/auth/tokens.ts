@@ -198,13 +198,14 @@ export class Tokens {
     return JSON.stringify(keptTokens.parse({ format: formatVersion, ...split(tokens), withdrawn }));
   }
 
-  /** Takes in the list of another syncer of this site. */
-  learn(list: string): void {
+  /** Takes in the list of another syncer of this site. One that is not trusted can add only grants, as a manager can. */
+  learn(list: string, isTrusted = true): void {
     const received = keptTokens.safeParse(parsed(list));
     if (!received.success || received.data.format > formatVersion) return;
     const withdrawn = new Map([...this.#withdrawn, ...byHash(received.data.withdrawn)]);
     const tokens = new Map(this.#tokens);
     for (const [hash, token] of joined(received.data)) {
+      if (!isTrusted && !isGrant(token)) continue;
       const own = tokens.get(hash);
       const { usedMs = 0 } = token;
       if (own === undefined && this.counts(token)) tokens.set(hash, token);

@@ -51,6 +51,8 @@ export const inviteReplicasCommand: CommandSpec = {
     for (const code of invitations.codes) session.line(`  syncer join ${code}`);
     session.line();
     session.paragraph(t('cli.say.cluster-invited-next'));
+    const { withheld: keys } = invitations;
+    if (keys !== undefined) session.paragraph(t('remote.withheld', { keys }));
   },
 };
 

@@ -115,6 +115,10 @@ export class ActiveRules {
   get site(): SiteRules | undefined {
     return this.#record.site;
   }
+  /** `calls.serve` as the settings of this syncer have it. */
+  get ownServe(): readonly string[] {
+    return (this.#latest.values[serveKey] ?? []) as readonly string[];
+  }
   get isShared(): boolean {
     return this.#sharing !== undefined;
   }

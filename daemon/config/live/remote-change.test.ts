@@ -32,6 +32,7 @@ it.each<[string, object, string]>([
   ['registry.tls.ca', { registry: { 'tls.ca': '$PRIVATE/ca.pem' } }, ''],
   ['ui.signIn.administrators', { 'ui.signIn.administrators': ['me'] }, ''],
   ['pool.closed', { pool: undefined }, 'pool: {closed: true}'],
+  ['cluster.etcd', { 'cluster.etcd': other }, ''],
   ['dataDir', { node: 'other' }, ''],
   ['registry.kind', { 'registry.kind': 'K8s' }, ''],
   ['registry.options.credentials', { 'registry.options.credentials.tokenFile': 'a' }, ''],
@@ -91,11 +92,6 @@ it.each<[string, object, string]>([
     'registry.options.etcdPassword',
     { 'registry.options.etcd': [other] },
     `registry: {options: {etcd: [${old}], etcdUser: a, etcdPassword: b}}`,
-  ],
-  [
-    'cluster.etcdCredentials.password',
-    { 'cluster.etcd': other },
-    `cluster: {etcd: ${old}, etcdCredentials: {user: a, password: b}}`,
   ],
   ['notify.secret', { 'notify.urls': other }, 'notify: {secret: abcd}'],
   [

@@ -44,7 +44,6 @@ const recipients = [
     secrets: ['registry.options.etcdPassword'],
     keys: ['registry.options.etcd', 'registry.tls.verify'],
   },
-  { secrets: ['cluster.etcdCredentials.password'], keys: ['cluster.etcd'] },
   { secrets: ['notify.secret'], keys: ['notify.urls', 'notify.receivers'] },
   // An edit of a receiver's `url` alone would keep its headers.
   { secrets: ['notify.receivers'], keys: ['notify.receivers'] },
@@ -54,7 +53,6 @@ const recipients = [
 const serverKeys = [
   'registry.addresses',
   'registry.options.etcd',
-  'cluster.etcd',
   'notify.urls',
   'notify.receivers',
 ];

@@ -22,12 +22,17 @@ import { newMachines, switchChecks } from './checks.ts';
 import { joinSite, standbyService } from './new-machine.ts';
 import { restartSoon, type GuideParts } from './parts.ts';
 import { callMachine, createProbe, findMachines } from './probe.ts';
-import { ruleSettingsOf, siteSettingsOf, withRulesInForce } from './site-settings.ts';
+import {
+  ruleSettingsOf,
+  siteSettingsOf,
+  withoutSecrets,
+  withRulesInForce,
+} from './site-settings.ts';
 
 export interface ReplicaGuide {
   setup(): Promise<ReplicaSetup>;
   /** Rejects with `replicas.complete`, or like `PoolAdmin.invite`. */
-  invite(request: InviteReplicasRequest): Promise<InviteReplicasResponse>;
+  invite(request: InviteReplicasRequest, isByManager: boolean): Promise<InviteReplicasResponse>;
   /** Joins with any invitation: as a site, or as a replica of the inviting site. */
   join(request: JoinPoolRequest): Promise<JoinPoolResponse>;
   /** Restarts as a replica. Rejects with `replicas.not-ready`, `replicas.hand-over-failed` or `replicas.switched`. */
@@ -48,13 +53,17 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   const isSingle = config.mode === 'single';
   const probe = createProbe(parts);
   const settings = () => withRulesInForce(configAccess.view().values, parts.rules?.values);
+  const handedOut = (isByManager: boolean) => {
+    const all = siteSettingsOf(settings(), config);
+    return isByManager ? withoutSecrets(all, settings()) : { settings: all, withheld: [] };
+  };
   let isSwitching = false;
   let stopped: Promise<void> | undefined;
 
   if (closedPool !== undefined)
     closedPool.siteService = {
-      settings: () => ({
-        settings: siteSettingsOf(settings(), config),
+      settings: (isByManager) => ({
+        ...handedOut(isByManager),
         registryIdentity: parts.registry,
       }),
       needsEtcd: config.cluster.etcd.length === 0,
@@ -156,21 +165,29 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
   return {
     setup,
 
-    async invite(request) {
+    async invite(request, isByManager) {
       const missing = newMachines - findMachines(parts).length;
       if (missing <= 0) throw new SyncerError('replicas.complete', { site: config.clusterName });
       if (obstacle() === 'open' && closedPool !== undefined) {
         throw new SyncerError('pool.others-are-open', { sites: poolAdmin.view().waiting.join() });
       }
       // Files that cannot be read are reported here, and not at the new machine.
-      siteSettingsOf(settings(), config);
+      const { withheld } = handedOut(isByManager);
+      const kind = { isForReplica: true, isByManager };
       withdraw('open');
-      const first = await poolAdmin.invite(request, 'replica');
+      const first = await poolAdmin.invite(request, kind);
       const { expiresMs, addresses, restarts } = first;
       const made = [first];
-      if (missing > 1) made.push(await poolAdmin.invite({ ...request, addresses }, 'replica'));
+      if (missing > 1) made.push(await poolAdmin.invite({ ...request, addresses }, kind));
       const [codes, ids] = [made.map(({ code }) => code), made.map(({ id }) => id ?? '')];
-      return { codes, ids, expiresMs, addresses, restarts };
+      return {
+        codes,
+        ids,
+        expiresMs,
+        addresses,
+        restarts,
+        ...(withheld.length > 0 && { withheld: withheld.join(', ') }),
+      };
     },
 
     async join(request) {

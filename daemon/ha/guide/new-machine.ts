@@ -5,7 +5,7 @@ import { rmSync } from 'node:fs';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { JoinPoolResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { applyEdits } from '../../config/live/edit.ts';
-import { isOfRules } from '../../config/rule-values.ts';
+import { isOfRules, serveKey } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
 import { findMarkers, markerLocations } from '../../mesh/trust/closed-marker.ts';
@@ -60,10 +60,10 @@ export async function joinSite(
     { code },
     {
       site,
-      async adopt({ settings, registryIdentity }, inviterHost) {
+      async adopt({ settings, withheld, registryIdentity }, inviterHost) {
         const { values } = configAccess.view();
         // A replica can change rules only through etcd. It gets them there, or before the switch.
-        const edits = adoptSettings({ settings, inviterHost, dataDir }, values).filter(
+        const edits = adoptSettings({ settings, withheld, inviterHost, dataDir }, values).filter(
           ({ key }) => config.mode === 'single' || !isOfRules(key),
         );
         await applyEdits(configAccess, [...identity, ...edits], how);
@@ -111,9 +111,11 @@ export function standbyService(parts: GuideParts): StandbyService {
       };
     },
 
-    async handOver({ rules, heldJson }) {
+    async handOver({ rules, heldJson }, isTrusted) {
       waitingFor();
-      await applyEdits(configAccess, ruleEdits(rules, configAccess.view().values));
+      // This machine's file decides which of its loopback ports are served.
+      const taken = rules.filter(({ key }) => isTrusted || key !== serveKey);
+      await applyEdits(configAccess, ruleEdits(taken, configAccess.view().values));
       await parts.coordinator.inherit?.(JSON.parse(heldJson) as HeldRemoval[]);
       return {};
     },

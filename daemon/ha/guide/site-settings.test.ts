@@ -12,6 +12,7 @@ import {
   ruleEdits,
   ruleSettingsOf,
   siteSettingsOf,
+  withoutSecrets,
   withRulesInForce,
 } from './site-settings.ts';
 
@@ -118,4 +119,27 @@ it('sends the rules in force, not those in the file that wait for a person', () 
   for (const sent of [ruleSettingsOf(values), siteSettingsOf(values, first.config())]) {
     expect(sent).toContainEqual({ key: 'rules.import', valueJson: '[]' });
   }
+});
+
+it('gives a machine that a manager has invited valid settings without any secret', async () => {
+  const pem = path.join(folder(), 'all.pem');
+  const block = (name: string, body: string) =>
+    `-----BEGIN ${name}-----\n${body}\n-----END ${name}-----\n`;
+  writeFileSync(pem, block('CERTIFICATE', 'public') + block('PRIVATE KEY', 'hunter22'));
+  const first = machine({
+    registry: {
+      tls: { ca: pem, cert: pem, key: pem },
+      credentials: { account: 'root', password: 'hunter22' },
+      options: { auditMs: 70_000, etcdUser: 'root', etcdPassword: 'hunter22' },
+    },
+    notify: { urls: ['https://hooks.test/hunter22'], secret: 'hunter22' },
+  });
+  const sent = withoutSecrets(siteSettingsOf(first.values(), first.config()), first.values());
+  expect(JSON.stringify(sent)).not.toContain('hunter22');
+  const second = machine({ notify: { secret: 'its own' } });
+  const adoption = { ...sent, inviterHost: '10.0.0.11', dataDir: second.dataDir };
+  await applyEdits(second.access, adoptSettings(adoption, second.values()));
+  const { registry, notify } = second.config();
+  expect([registry.options.auditMs, notify.secret]).toEqual([70_000, 'its own']);
+  expect(readFileSync(registry.tls.ca!, 'utf8')).toBe(block('CERTIFICATE', 'public'));
 });

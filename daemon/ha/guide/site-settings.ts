@@ -4,6 +4,9 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Setting } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
+import { optionsKey } from '../../config/driver-options.ts';
+import { builtInOptions } from '../../config/fields.ts';
+import { valueAt } from '../../config/live/diff.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
 import {
   differingKeys,
@@ -55,6 +58,35 @@ export function siteSettingsOf(values: Values, config: Config): Setting[] {
   });
 }
 
+/** An account without its password, or a certificate without its key, would be an error. */
+const loginKey = /[cC]redentials(?:\.|$)|[tT]ls\.(?:cert|key)$|\.etcdUser$/;
+const certificates = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\s*/g;
+
+/** Returns the settings for a machine that may be a manager's, and the keys that are left out. */
+export function withoutSecrets(all: readonly Setting[], values: Values) {
+  const valueOf = (key: string): unknown => values.find((one) => one.key === key)?.value;
+  const options = builtInOptions(valueOf('registry.kind'));
+  const withheld: string[] = [];
+  const isSent = (key: string, isSecret = false): boolean => {
+    if (isSecret || loginKey.test(key)) withheld.push(key);
+    return !withheld.includes(key);
+  };
+  const settings = all.flatMap(({ key, valueJson }): readonly Setting[] => {
+    let value: unknown = JSON.parse(valueJson);
+    if (key === optionsKey) {
+      // Without a description, as for a driver that cannot be loaded, each may be a secret.
+      const sent = Object.entries(value as object).filter(([name]) =>
+        isSent(`${key}.${name}`, !(name in options) || options[name]?.secret),
+      );
+      value = Object.fromEntries(sent);
+    } else if (!isSent(key, valueOf(key) === '(hidden)')) return [];
+    // The file of a CA may also hold a private key.
+    if (fileKey.test(key)) value = String(value).match(certificates)?.join('') ?? '';
+    return [{ key, valueJson: JSON.stringify(value) }];
+  });
+  return { settings, withheld };
+}
+
 /** Returns all rules, including those at their defaults. One without a value is `null`. */
 export function ruleSettingsOf(values: Values): Setting[] {
   return values
@@ -84,6 +116,8 @@ export function identityEdits(site: string, values: Values): readonly ConfigEdit
 
 export interface Adoption {
   readonly settings: readonly Setting[];
+  /** Secrets that were not sent. The machine keeps its own values for them. */
+  readonly withheld?: readonly string[];
   /** The host at which the inviter answered. */
   readonly inviterHost: string;
   readonly dataDir: string;
@@ -91,7 +125,7 @@ export interface Adoption {
 
 /** Stores the files among the settings, and returns the edits that replace this machine's settings of the site. */
 export function adoptSettings(adoption: Adoption, values: Values): readonly ConfigEdit[] {
-  const { inviterHost, dataDir } = adoption;
+  const { inviterHost, dataDir, withheld = [] } = adoption;
   const edits = adoption.settings
     .filter(({ key }) => isSiteKey(key))
     .map(({ key, valueJson }): ConfigEdit => {
@@ -100,7 +134,9 @@ export function adoptSettings(adoption: Adoption, values: Values): readonly Conf
       if (!addressKeys.includes(key)) return { key, value };
       return { key, value: (value as string[]).map((url) => seenFrom(url, inviterHost)) };
     });
-  const removals = siteKeyRemovals(values).filter(({ key }) => !edits.some((e) => e.key === key));
+  const removals = siteKeyRemovals(values).filter(
+    ({ key }) => !withheld.includes(key) && !edits.some((e) => e.key === key),
+  );
   return withoutLocked([...removals, ...edits], values);
 }
 
@@ -132,10 +168,4 @@ function storeFile(dataDir: string, key: string, content: string): string {
   makeDirectory(path.dirname(file));
   replaceFile(file, content);
   return file;
-}
-
-function valueAt(config: Config, key: string): unknown {
-  return key
-    .split('.')
-    .reduce<unknown>((found, name) => (found as Record<string, unknown>)[name], config);
 }

@@ -63,7 +63,9 @@ export function lineageOf(counted: readonly Statement[], root: RootId): Readonly
   const siteOf = (id: RootId) => admissions.find(({ admits }) => admits?.id === id)?.site;
   const lineage = new Set([root]);
   for (const id of lineage) {
-    for (const { admits, site, succession, by } of admissions) {
+    for (const { admits, site, succession, by, isByManager } of admissions) {
+      // Otherwise a manager of this site could manage the sites that this one manages.
+      if (isByManager === true) continue;
       if (admits?.id === id && (succession !== undefined || siteOf(by) === site)) lineage.add(by);
     }
   }

@@ -22,6 +22,8 @@ const maxAddresses = 1_000;
 /** A clock may be corrected by this much without suspending the invitations. */
 const clockToleranceMs = 600_000;
 
+export type InvitationKind = Pick<StoredInvitation, 'isForReplica' | 'isByManager'>;
+
 export class Invitations {
   /** As they are stored. */
   kept: readonly StoredInvitation[];
@@ -40,7 +42,7 @@ export class Invitations {
   /** Returns a secret, which is not stored, and the list with its invitation. It works once that list is `kept`. */
   make(
     endsMs: number,
-    isForReplica: boolean,
+    kind: InvitationKind,
   ): {
     readonly secret: Uint8Array;
     readonly kept: readonly StoredInvitation[];
@@ -48,7 +50,7 @@ export class Invitations {
     const madeMs = this.#clock.nowMs();
     const secret = randomBytes(secretBytes);
     const known = this.kept.filter((one) => one.endsMs + rememberedMs > madeMs);
-    const made = { hash: hashOf(secret), madeMs, endsMs, ...(isForReplica && { isForReplica }) };
+    const made = { hash: hashOf(secret), madeMs, endsMs, ...kind };
     return { secret, kept: [...known.slice(1 - maxInvitations), made] };
   }
 

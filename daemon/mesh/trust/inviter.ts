@@ -10,7 +10,7 @@ import type {
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import { writeCode } from './code.ts';
-import { hashOf, shortId, type Invitations } from './invitations.ts';
+import { hashOf, shortId, type InvitationKind, type Invitations } from './invitations.ts';
 import type { PoolContent } from './pool-file.ts';
 import type { Roster } from './roster.ts';
 import { clockToleranceMs, hasSigned, readRoot, type SiteKey } from './site-key.ts';
@@ -71,10 +71,10 @@ export class Inviter {
   }
 
   /** Throws `invite.no-address` or `store.unwritable`. */
-  invite(addresses: readonly string[], forMs: number, isForReplica = false): Invited {
+  invite(addresses: readonly string[], forMs: number, kind: InvitationKind = {}): Invited {
     if (addresses.length === 0) throw new SyncerError('invite.no-address');
     const expiresMs = this.#clock.nowMs() + forMs;
-    const { secret, kept } = this.#invitations.make(expiresMs, isForReplica);
+    const { secret, kept } = this.#invitations.make(expiresMs, kind);
     this.#pool.write({ invitations: [...kept] });
     this.#invitations.kept = kept;
     this.#pool.retryWrites();
@@ -116,7 +116,7 @@ export class Inviter {
     const invitation = this.#invitations.find(request.secret, root.id, address);
     if (this.#roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     requireSimilarClock(request.nowMs ?? nowMs, nowMs);
-    const isForReplica = invitation.isForReplica === true;
+    const { isForReplica = false, isByManager = false } = invitation;
     // A member would get the settings without using up the invitation.
     if (
       isForReplica &&
@@ -125,7 +125,7 @@ export class Inviter {
     ) {
       throw new SyncerError('invite.name-taken', { site });
     }
-    const siteSettings = isForReplica ? this.#settingsFor(request) : undefined;
+    const siteSettings = isForReplica ? this.#settingsFor(request, isByManager) : undefined;
     // Cloned machines have the same name.
     const names = this.#roster.sites.flatMap(({ members }) => members.map((one) => one.node));
     const free = names.includes(node) ? freeName(`${node}-${site}`, names) : node;
@@ -136,6 +136,8 @@ export class Inviter {
       atMs: nowMs,
       consent: request.consent,
       invitation: invitation.hash,
+      // An ordinary invitation admits a replica, too.
+      ...(isByManager && site === this.#site && { isByManager }),
       ...(request.workstation === true && !replica && { isWorkstation: true }),
     });
     if (this.#roster.siteOf(root.id) === undefined) {
@@ -158,10 +160,10 @@ export class Inviter {
   }
 
   /** The joiner signs the name of its site, so it first has to learn that name from this error. */
-  #settingsFor({ site, takesSettings }: JoinRequest): SiteSettings {
+  #settingsFor({ site, takesSettings }: JoinRequest, isByManager: boolean): SiteSettings {
     const service = this.#pool.siteService();
     if (service === undefined) throw new SyncerError('invite.unconfirmed');
-    if (takesSettings === true && site === this.#site) return service.settings();
+    if (takesSettings === true && site === this.#site) return service.settings(isByManager);
     const etcd = service.needsEtcd ? 'own' : 'existing';
     throw new SyncerError('invite.for-replica', { site: this.#site, etcd });
   }

@@ -176,10 +176,14 @@ it('shares its tokens with the syncers of its own site, and with nobody else', a
 });
 
 it('gives the settings of the site only to a machine that uses up an invitation for a replica', async () => {
-  const settings = { settings: [{ key: 'guard.count', valueJson: '7' }], registryIdentity: 'id' };
+  const settings = {
+    settings: [{ key: 'guard.count', valueJson: '7' }],
+    registryIdentity: 'id',
+    withheld: [],
+  };
   const dismiss = vi.fn(() => Promise.resolve({}));
   pool.siteService = { settings: () => settings, needsEtcd: true, standby: { dismiss } as never };
-  const forReplica = (): string => pool.inviter.invite([address], day, true).code;
+  const forReplica = (): string => pool.inviter.invite([address], day, { isForReplica: true }).code;
   const [code, unused] = [forReplica(), forReplica()];
   await expect(enter(code, 'xian')).rejects.toMatchObject({
     code: 'invite.for-replica',

@@ -102,20 +102,22 @@ function serveMembers(server: Server, { pool, transport, tokens }: PoolServiceOp
   /** Answers only the syncers of this site. */
   const withinSite =
     <Request, Response>(
-      answer: (request: Request) => Response | Promise<Response>,
+      answer: (request: Request, root: string) => Response | Promise<Response>,
     ): handleUnaryCall<Request, Response> =>
     (call, callback) => {
-      if (transport.callerAt(call.getPeer()).identity?.site !== pool.site) {
+      const { identity } = transport.callerAt(call.getPeer());
+      if (identity?.site !== pool.site) {
         callback(refusal(pool, { root: '', site: undefined, refused: 'not of this site' }));
         return;
       }
       Promise.resolve(call.request)
-        .then(answer)
+        .then((request) => answer(request, identity.root))
         .then(
           (response) => callback(null, response),
           (error: unknown) => callback(toServiceError(error)),
         );
     };
+  const isTrusted = (root: string): boolean => !pool.roster.untrustedBy(pool.root).includes(root);
   const standby = (): StandbyService => {
     if (pool.siteService === undefined) throw new Error('this syncer is still starting');
     return pool.siteService.standby;
@@ -139,9 +141,13 @@ function serveMembers(server: Server, { pool, transport, tokens }: PoolServiceOp
       if (isSame) pool.inviter.caughtUp();
       callback(null, isSame ? { statements: [], keys: [], digest } : pool.sharedState);
     }) satisfies handleUnaryCall<PoolState, PoolState>,
-    shareTokens: withinSite((asked: SiteTokens) => answerTokens(tokens, asked)),
+    shareTokens: withinSite((asked: SiteTokens, root) =>
+      answerTokens(tokens, asked, isTrusted(root)),
+    ),
     reportReadiness: withinSite((asked: ReadinessRequest) => standby().reportReadiness(asked)),
-    handOver: withinSite((asked: HandOverRequest) => standby().handOver(asked)),
+    handOver: withinSite((asked: HandOverRequest, root) =>
+      standby().handOver(asked, isTrusted(root)),
+    ),
     dismiss: withinSite(() => standby().dismiss()),
   });
 }

@@ -69,6 +69,27 @@ export class Roster {
     return this.#sites.has(root) ? lineageOf(this.#list.counted, root) : new Set();
   }
 
+  /**
+   * Returns the roots of a syncer's own site that must not give it local rights, because a manager may hold them. It trusts
+   * those that it has joined through, and whom a trusted one has admitted without a manager.
+   */
+  untrustedBy(own: RootId): readonly RootId[] {
+    const site = this.siteOf(own);
+    const ofSite = this.rootIds.filter((root) => this.siteOf(root) === site);
+    const trusted = new Set([own]);
+    for (const root of trusted) {
+      const by = this.admissionOf(root)?.by ?? '';
+      if (ofSite.includes(by)) trusted.add(by);
+    }
+    for (const root of trusted) {
+      for (const { by, admits, isByManager } of this.#list.admissions) {
+        const id = admits?.id ?? '';
+        if (by === root && isByManager !== true && ofSite.includes(id)) trusted.add(id);
+      }
+    }
+    return ofSite.filter((root) => !trusted.has(root));
+  }
+
   /** Whether a site had this name before `syncer rename`. Its root counts as expelled. */
   isFormerName(name: string): boolean {
     return [...this.#identities.values()].some(({ renamedFrom }) => renamedFrom.includes(name));

@@ -11,7 +11,7 @@ import type { ClosedPool } from './closed-pool.ts';
 /** The tokens of this syncer. */
 export interface TokenList {
   readonly list: string;
-  learn(list: string): void;
+  learn(list: string, isTrusted: boolean): void;
   onChange(listener: () => void): () => void;
 }
 
@@ -23,8 +23,8 @@ const initialDelayMs = 2_000;
 const timeoutMs = 5_000;
 
 /** Answers another syncer of this site. */
-export function answerTokens(tokens: TokenList, asked: SiteTokens): SiteTokens {
-  if (asked.list !== '') tokens.learn(asked.list);
+export function answerTokens(tokens: TokenList, asked: SiteTokens, isTrusted: boolean): SiteTokens {
+  if (asked.list !== '') tokens.learn(asked.list, isTrusted);
   const { list } = tokens;
   const digest = digestOf(list);
   return { list: digest === asked.digest ? '' : list, digest };
@@ -42,7 +42,8 @@ export async function compareTokens(
     const digest = digestOf(tokens.list);
     const answer = await callPool('shareTokens', { list: '', digest }, to);
     if (answer.digest === digest) return;
-    tokens.learn(answer.list);
+    // Any syncer of the site may have answered. A trusted one also sends its tokens by itself.
+    tokens.learn(answer.list, pool.roster.untrustedBy(pool.root).length === 0);
     const { list } = tokens;
     if (digestOf(list) === answer.digest) return;
     await callPool('shareTokens', { list, digest: digestOf(list) }, to);

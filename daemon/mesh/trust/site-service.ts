@@ -12,13 +12,13 @@ import type {
 /** The answers of a replica to the single syncer that it waits for. */
 export interface StandbyService {
   reportReadiness(request: ReadinessRequest): Promise<Readiness>;
-  handOver(request: HandOverRequest): Promise<HandOverResponse>;
+  handOver(request: HandOverRequest, isTrusted: boolean): Promise<HandOverResponse>;
   dismiss(): Promise<DismissResponse>;
 }
 
 export interface SiteService {
-  /** For a machine that has presented an invitation for a replica. */
-  settings(): SiteSettings;
+  /** For a machine that has presented an invitation for a replica. That of a manager yields no secrets. */
+  settings(isByManager: boolean): SiteSettings;
   /** Whether each replica runs an etcd member of its own. */
   readonly needsEtcd: boolean;
   readonly standby: StandbyService;

@@ -27,6 +27,8 @@ const payloadSchema = z.discriminatedUnion('kind', [
      * because earlier versions pass on no other kinds of statements.
      */
     succession: z.string().max(200).optional(),
+    /** It is a replica that a manager has invited, and so may be that manager's own machine. */
+    isByManager: z.literal(true).optional(),
     /** With `succession`: it is the signer's own site, under a new name. */
     isRename: z.literal(true).optional(),
     /** It has no registry. A member changes that by admitting itself again, with a later date. */

@@ -84,6 +84,8 @@ export const schemas = {
           isOver: z.boolean().optional(),
           /** It is for another syncer of this site, which gets the site's settings. */
           isForReplica: z.boolean().optional(),
+          /** A manager has made it, and may use it itself. */
+          isByManager: z.boolean().optional(),
           usedBy: z.object({ site: z.string(), root: z.string() }).optional(),
         }),
       ),

@@ -7,6 +7,7 @@ import type {
 } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type { KeyOperation } from '../../../mesh/member-calls.ts';
+import { isManager } from '../../../model/person.ts';
 import { because } from '../../../model/reason.ts';
 import { longestAbsenceMs } from '../../../model/records.ts';
 import { replicasOf, viewCluster } from '../cluster-view.ts';
@@ -72,7 +73,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       };
     }),
     invite: serve.unary(async (request, _signal, by) => {
-      const invitation = await backend.poolAdmin.invite(request);
+      const invitation = await backend.poolAdmin.invite(request, { isByManager: isManager(by) });
       audit(backend, by, 'invited', because('invited'));
       return invitation;
     }),
@@ -126,7 +127,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     inviteReplicas: serve.unary(async (request, _signal, by) => {
       requireRegistry(backend);
       requireNoSecondDaemon(backend);
-      const invitations = await backend.guide.invite(request);
+      const invitations = await backend.guide.invite(request, isManager(by));
       audit(backend, by, 'invited', because('invited-replicas'));
       return invitations;
     }),

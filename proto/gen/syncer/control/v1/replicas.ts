@@ -81,6 +81,8 @@ export interface InviteReplicasResponse {
   restarts: boolean;
   /** One for each code, as in `ReplicaSetup.open_invitations`. */
   ids: string[];
+  /** A manager's codes carry no secrets: the keys to set at each new machine, separated by commas. */
+  withheld?: string | undefined;
 }
 
 export interface SwitchToClusterRequest {
@@ -622,7 +624,7 @@ export const InviteReplicasRequest: MessageFns<InviteReplicasRequest> = {
 };
 
 function createBaseInviteReplicasResponse(): InviteReplicasResponse {
-  return { codes: [], expiresMs: 0, addresses: [], restarts: false, ids: [] };
+  return { codes: [], expiresMs: 0, addresses: [], restarts: false, ids: [], withheld: undefined };
 }
 
 export const InviteReplicasResponse: MessageFns<InviteReplicasResponse> = {
@@ -641,6 +643,9 @@ export const InviteReplicasResponse: MessageFns<InviteReplicasResponse> = {
     }
     for (const v of message.ids) {
       writer.uint32(42).string(v!);
+    }
+    if (message.withheld !== undefined) {
+      writer.uint32(50).string(message.withheld);
     }
     return writer;
   },
@@ -698,6 +703,14 @@ export const InviteReplicasResponse: MessageFns<InviteReplicasResponse> = {
             message.ids.push(reader.string());
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.withheld = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -720,6 +733,7 @@ export const InviteReplicasResponse: MessageFns<InviteReplicasResponse> = {
     message.addresses = object.addresses?.map((e) => e) || [];
     message.restarts = object.restarts ?? false;
     message.ids = object.ids?.map((e) => e) || [];
+    message.withheld = object.withheld ?? undefined;
     return message;
   },
 };

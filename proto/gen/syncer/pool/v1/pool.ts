@@ -64,6 +64,8 @@ export interface SiteSettings {
   settings: Setting[];
   /** By which the pool knows the registry of the site. */
   registryIdentity: string;
+  /** The keys of secrets that are left out, because a manager has made the invitation. */
+  withheld: string[];
 }
 
 export interface Setting {
@@ -444,7 +446,7 @@ export const JoinResponse: MessageFns<JoinResponse> = {
 };
 
 function createBaseSiteSettings(): SiteSettings {
-  return { settings: [], registryIdentity: "" };
+  return { settings: [], registryIdentity: "", withheld: [] };
 }
 
 export const SiteSettings: MessageFns<SiteSettings> = {
@@ -454,6 +456,9 @@ export const SiteSettings: MessageFns<SiteSettings> = {
     }
     if (message.registryIdentity !== "") {
       writer.uint32(18).string(message.registryIdentity);
+    }
+    for (const v of message.withheld) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -487,6 +492,14 @@ export const SiteSettings: MessageFns<SiteSettings> = {
             message.registryIdentity = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.withheld.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -506,6 +519,7 @@ export const SiteSettings: MessageFns<SiteSettings> = {
     const message = createBaseSiteSettings();
     message.settings = object.settings?.map((e) => Setting.fromPartial(e)) || [];
     message.registryIdentity = object.registryIdentity ?? "";
+    message.withheld = object.withheld?.map((e) => e) || [];
     return message;
   },
 };
