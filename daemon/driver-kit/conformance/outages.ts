@@ -76,8 +76,9 @@ export function outageContract(makeFixture: () => Promise<RegistryFixture>, lack
       const before = observed.instance(back!)!;
       await fixture.restart('lose');
       await observed.untilCondition('suspicious-loss', 60_000);
-      await fixture.native.registerService(shape);
+      // Where a service needs an instance, its registration already starts the wait.
       const startedMs = performance.now();
+      await fixture.native.registerService(shape);
       // The next renewal follows anyway.
       const renewOnce = (): Promise<void> => fixture.native.renew(back!).catch(() => undefined);
       await fixture.native.registerInstance(service, before);
