@@ -3,27 +3,15 @@
 import type { Consumer } from '../../driver.ts';
 import { decoded } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
-import {
-  readsV2,
-  readsV3,
-  type ReadDialect,
-  type PageQuery,
-  type ApiRequest,
-  type ServerState,
-} from './read-dialects.ts';
+import type { ReadDialect, PageQuery, ApiRequest, ServerState } from './read-dialects.ts';
 import type { Call, NacosClient } from './client.ts';
+import { Dialects, type Generation } from './negotiation.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { readServices } from './service-filter.ts';
 import { withOwnGroup } from './service-id.ts';
 import { ServiceTypes } from './service-types.ts';
-import {
-  type Address,
-  type NacosInstance,
-  type Page,
-  type ServiceCount,
-  type ServiceLocation,
-} from './wire.ts';
-import { writesV1, writesV3, type Occupant, type WriteDialect } from './write-dialects.ts';
+import type { NacosInstance, Page, ServiceCount, ServiceLocation } from './wire.ts';
+import type { Occupant, Target, WriteDialect } from './write-dialects.ts';
 
 /** Options of a read. */
 interface ReadOptions extends Pick<Call, 'signal' | 'address'> {
@@ -32,6 +20,7 @@ interface ReadOptions extends Pick<Call, 'signal' | 'address'> {
 }
 
 export interface NacosApi {
+  generation(): Generation;
   /** Returns all instances in the namespace of a project. */
   all(project: string, options?: ReadOptions): Promise<Result<readonly NacosInstance[]>>;
   /**
@@ -58,13 +47,12 @@ export interface NacosApi {
   subscribers(location: ServiceLocation, signal: AbortSignal): Promise<Result<readonly Consumer[]>>;
   /** Registers an instance, and replaces any other at its address. */
   register(instance: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
+  /** Registers an instance in place of our copy at its address. Returns false if somebody else has its cluster there. */
+  replace(copy: NacosInstance, next: NacosInstance, signal: AbortSignal): Promise<Result<boolean>>;
   /** Registers an instance if its address is free. Returns what is registered there afterwards. */
   claim(instance: NacosInstance, signal: AbortSignal): Promise<Result<Occupant>>;
   /** Renews the registration at this address. Returns `undefined` if there is none. */
-  renew(
-    target: ServiceLocation & Address,
-    signal: AbortSignal,
-  ): Promise<Result<Occupant | undefined>>;
+  renew(target: Target, signal: AbortSignal): Promise<Result<Occupant | undefined>>;
   /** Removes the registration at this address, whoever wrote it over HTTP. */
   deregister(target: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /**
@@ -76,7 +64,7 @@ export interface NacosApi {
   clearOverlay(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
   /** Returns whether somebody has given the service or its clusters settings, which its deletion would lose. */
   isConfigured(location: ServiceLocation, signal: AbortSignal): Promise<Result<boolean>>;
-  /** Deletes an empty service, and with it its type. */
+  /** Deletes an empty service, and with it its type. 1.x also deletes one that has instances. */
   deleteService(location: ServiceLocation, signal: AbortSignal): Promise<Result<void>>;
   /** Returns the interfaces that Dubbo has mapped to an application. This needs access to configurations. */
   interfacesOf(project: string, application: string): Promise<Result<readonly string[]>>;
@@ -113,12 +101,11 @@ export function createApi(
     return decoded(() => request.decode(answer.body), `${call.method} ${call.path}`);
   };
 
-  const reads = createNegotiator<ReadDialect>([readsV3, readsV2]);
-  const writes = createNegotiator<WriteDialect>([writesV1, writesV3]);
+  const dialects = new Dialects(send);
   const ask = <T>(
     request: (dialect: ReadDialect) => ApiRequest<T>,
     options?: ReadOptions,
-  ): Promise<Result<T>> => reads.run((dialect) => send(request(dialect), options));
+  ): Promise<Result<T>> => dialects.read((dialect) => send(request(dialect), options));
 
   const write = async <T>(
     { forwarded }: WriteDialect,
@@ -134,6 +121,55 @@ export function createApi(
     const others = settings.addresses.filter((address) => address !== http.address);
     const [here] = await Promise.all([send(request, { signal }), ...others.map(elsewhere)]);
     return here;
+  };
+
+  const register: NacosApi['register'] = (instance, signal) =>
+    dialects.write((dialect) =>
+      write(dialect, dialect.register(instance, namespaceOf(instance.project)), signal),
+    );
+  const deregister: NacosApi['deregister'] = (target, signal) =>
+    dialects.write((dialect) =>
+      write(dialect, dialect.deregister(target, namespaceOf(target.project)), signal),
+    );
+  const renew: NacosApi['renew'] = (target, signal) =>
+    dialects.write(async (dialect): Promise<Result<Occupant | undefined>> => {
+      const namespace = namespaceOf(target.project);
+      const atAddress = await write(dialect, dialect.renew(target, namespace), signal);
+      if (!atAddress.ok || atAddress.value !== undefined || dialect.renewInCluster === undefined)
+        return atAddress;
+      const found = await write(dialect, dialect.renewInCluster(target, namespace), signal);
+      return found.ok
+        ? { ok: true, value: found.value && { ...found.value, isPerCluster: true } }
+        : found;
+    });
+  /** Returns the mark of the registration in exactly this cluster, if the server keeps one for each cluster. */
+  const markInCluster = async (
+    target: Target,
+    signal: AbortSignal,
+  ): Promise<Result<number | undefined>> => {
+    if (!dialects.generation.isOld) return { ok: true, value: undefined };
+    const found = await renew(target, signal);
+    if (!found.ok) return found;
+    return {
+      ok: true,
+      value: found.value?.isPerCluster === true ? found.value.intervalMs : undefined,
+    };
+  };
+  const replace: NacosApi['replace'] = async (copy, next, signal) => {
+    const markAt = async (target: Target): ReturnType<typeof markInCluster> =>
+      copy.cluster === next.cluster
+        ? { ok: true, value: undefined }
+        : markInCluster(target, signal);
+    const ahead = await markAt(next);
+    if (!ahead.ok) return ahead;
+    if (![undefined, copy.intervalMs, next.intervalMs].includes(ahead.value))
+      return { ok: true, value: false };
+    const registered = await register(next, signal);
+    if (!registered.ok) return registered;
+    const behind = await markAt(copy);
+    const left =
+      behind.ok && behind.value === copy.intervalMs ? await deregister(copy, signal) : behind;
+    return left.ok ? { ok: true, value: true } : left;
   };
 
   /** Reads all pages. If services were added or removed meanwhile, it reads all of them again. */
@@ -174,7 +210,7 @@ export function createApi(
     remembered: ServiceTypes,
     options?: ReadOptions,
   ): Promise<Result<readonly NacosInstance[]>> => {
-    const { isEphemeral } = reads.current;
+    const { isEphemeral } = dialects.reads;
     if (isEphemeral === undefined) return { ok: true, value: listed };
     return remembered.addTo(listed, (at) =>
       send(isEphemeral(at, namespaceOf(at.project)), options),
@@ -223,6 +259,7 @@ export function createApi(
   };
 
   return {
+    generation: () => dialects.generation,
     async all(project, options) {
       const read = await instances({ project, ...allServices }, options);
       if (!read.ok) return read;
@@ -241,12 +278,12 @@ export function createApi(
     subscribers: (location, signal) =>
       ask((dialect) => dialect.subscribers(location, namespaceOf(location.project)), { signal }),
 
-    register: (instance, signal) =>
-      writes.run((dialect) =>
-        write(dialect, dialect.register(instance, namespaceOf(instance.project)), signal),
-      ),
+    register,
+    replace,
+    renew,
+    deregister,
     claim: (instance, signal) =>
-      writes.run(async (dialect): Promise<Result<Occupant>> => {
+      dialects.write(async (dialect): Promise<Result<Occupant>> => {
         const namespace = namespaceOf(instance.project);
         const claimed = dialect.claim(instance, namespace);
         const there = await write(dialect, claimed ?? dialect.renew(instance, namespace), signal);
@@ -255,45 +292,44 @@ export function createApi(
         const registered = await write(dialect, dialect.register(instance, namespace), signal);
         return registered.ok ? { ok: true, value: instance } : registered;
       }),
-    renew: (target, signal) =>
-      writes.run((dialect) =>
-        write(dialect, dialect.renew(target, namespaceOf(target.project)), signal),
-      ),
-    deregister: (target, signal) =>
-      writes.run((dialect) =>
-        write(dialect, dialect.deregister(target, namespaceOf(target.project)), signal),
-      ),
 
     async hasOverlay(copy, signal) {
-      const value = await writes.run(async (dialect): Promise<Result<boolean>> => {
+      const value = await dialects.write(async (dialect): Promise<Result<boolean>> => {
         const request = dialect.hasOverlay(copy, namespaceOf(copy.project));
         return request === undefined ? { ok: true, value: false } : send(request, { signal });
       });
       return value.ok && value.value;
     },
-    clearOverlay: (edited, signal) =>
-      ask((dialect) => dialect.clearOverlay(edited, namespaceOf(edited.project)), { signal }),
+    async clearOverlay(edited, signal) {
+      // 1.x has no overlays, and would take the metadata from the registration itself.
+      const mark = await markInCluster(edited, signal);
+      if (!mark.ok) return mark;
+      if (mark.value !== undefined) return { ok: true, value: undefined };
+      return ask((dialect) => dialect.clearOverlay(edited, namespaceOf(edited.project)), {
+        signal,
+      });
+    },
 
     // These use the dialect in use, because their 404 says nothing about the version of the server.
     isConfigured: (location, signal) =>
-      send(reads.current.isConfigured(location, namespaceOf(location.project)), { signal }),
+      send(dialects.reads.isConfigured(location, namespaceOf(location.project)), { signal }),
     async deleteService(location, signal) {
-      const request = reads.current.deleteService(location, namespaceOf(location.project));
+      const request = dialects.reads.deleteService(location, namespaceOf(location.project));
       const deleted = await send(request, { signal });
       types.forget(location);
       return deleted;
     },
-    members: () => send(reads.current.members()),
-    read: (request, signal) => send(request(reads.current), { signal }),
+    members: () => send(dialects.reads.members()),
+    read: (request, signal) => send(request(dialects.reads), { signal }),
     async interfacesOf(project, application) {
       const namespace = namespaceOf(project);
-      const listed = await send(reads.current.mappings(application, namespace));
+      const listed = await send(dialects.reads.mappings(application, namespace));
       if (!listed.ok) return listed;
       const names: string[] = [];
       for (const { name, content } of listed.value) {
         const read: Result<string> =
           content === ''
-            ? await send(reads.current.mapping(name, namespace))
+            ? await send(dialects.reads.mapping(name, namespace))
             : { ok: true, value: content };
         if (!read.ok) return read;
         if (read.value.split(',').some((each) => each.trim() === application)) names.push(name);
@@ -302,54 +338,10 @@ export function createApi(
     },
 
     async state() {
-      const value = await ask((dialect) => dialect.state());
-      if (value.ok) return value.value;
-      // A 2.x server without its console does not answer this call, and nor does a proxy that blocks
-      // the console. There may be other servers.
-      return reads.current === readsV2 ? { version: '2.x', isClustered: true } : undefined;
+      const state = await dialects.state();
+      return state.ok ? state.value : undefined;
     },
   };
 }
 
 const allServices = { name: '', group: '' } as const;
-
-interface Negotiator<W> {
-  readonly current: W;
-  run<T>(call: (dialect: W) => Promise<Result<T>>): Promise<Result<T>>;
-}
-
-/**
- * Uses the version of the API that the servers understand, even if it changes while the syncer
- * runs.
- */
-function createNegotiator<W>(versions: readonly [W, W]): Negotiator<W> {
-  let [current, other] = versions;
-  return {
-    get current() {
-      return current;
-    },
-    async run(call) {
-      const [first, second] = [current, other];
-      const answer = await call(first);
-      if (answer.ok || !isMissing(answer.error)) return answer;
-      const next = await call(second);
-      if (next.ok) [current, other] = [second, first];
-      return !next.ok && isMissing(next.error) ? notNacos(answer.error) : next;
-    },
-  };
-}
-
-function notNacos(error: RegistryError): { readonly ok: false; readonly error: RegistryError } {
-  const message =
-    'no Nacos answers here; give the address of the server, not of its console (8848 and 8080 as a rule), ' +
-    'with its context path';
-  return { ok: false, error: error.kind === 'refused' ? { ...error, message } : error };
-}
-
-/**
- * Returns whether the server lacks the call. 3.x answers 410 if it is disabled, and 501 if it is a
- * call of `/v1` that 3.x never had.
- */
-function isMissing(error: RegistryError): boolean {
-  return error.kind === 'refused' && [404, 410, 501].includes(error.status);
-}

@@ -13,6 +13,8 @@ export interface Call extends Pick<
 > {
   /** The body of a POST, otherwise the query. */
   readonly form: URLSearchParams;
+  /** For a server that does not read the body. */
+  readonly isFormInQuery?: boolean;
 }
 
 export interface NacosClient extends Pick<
@@ -28,7 +30,7 @@ type Send = (request: HttpRequest<NacosAddress>) => Promise<Answer>;
 /** The reason for a rejection may follow the name of the service, which can have 512 characters. */
 const maxMessageLength = 800;
 const defaultContextPath = '/nacos';
-/** A call that 2.x has, and that needs no permissions. */
+/** A call that 1.x and 2.x have, and that needs no permissions. */
 const probe: Call = { method: 'GET', path: '/v1/ns/operator/metrics', form: new URLSearchParams() };
 
 const format: AnswerFormat = {
@@ -113,13 +115,13 @@ export function createNacosClient(
 }
 
 function requestOf(
-  { method, path, form, use, signal }: Call,
+  { method, path, form, isFormInQuery = false, use, signal }: Call,
   contextPath: string,
   token: string | undefined,
 ): HttpRequest<NacosAddress> {
   const headers: Record<string, string> = token === undefined ? {} : { accessToken: token };
   const fields = form.toString();
-  if (method !== 'POST') {
+  if (method !== 'POST' || isFormInQuery) {
     return { method, path: `${contextPath}${path}?${fields}`, headers, use, signal };
   }
   headers['content-type'] = 'application/x-www-form-urlencoded';

@@ -3,11 +3,6 @@
 import type { NacosApi } from './api.ts';
 import type { NacosAddress } from './options.ts';
 
-/** Returns whether a server answers our reads, but is too old for our writes: before 2.2. */
-export function isTooOld(version: string): boolean {
-  return /^([01]\.|2\.[01]\b)/.test(version);
-}
-
 export class ClusterState {
   version: string | undefined;
   isClustered = false;

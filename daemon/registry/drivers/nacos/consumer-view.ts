@@ -29,7 +29,7 @@ export interface Observed {
   readonly settings: PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
   readonly levels: Pick<DubboLevels, 'bypassedBy'>;
-  readonly oldVersion?: string | undefined;
+  readonly mixesTypes?: boolean;
 }
 
 /** Without `observed`, the view is that at an empty Nacos. */
@@ -140,16 +140,15 @@ function otherPorts({ endpoints, properties }: Instance, { name }: Service): Def
 function observedDefects(
   copy: Instance,
   location: ServiceLocation,
-  { settings, states, levels, oldVersion: version }: Observed,
+  { settings, states, levels, mixesTypes = false }: Observed,
 ): readonly Defect[] {
   const state = states.get(locationKey(location));
   const name = groupedName(location);
-  if (state?.persistent === 'with-natives' && !mayPersist(settings, location)) {
+  if (!mixesTypes && state?.persistent === 'with-natives' && !mayPersist(settings, location)) {
     return [unusable(because('view-nacos-persistent', { name }))];
   }
-  const defects =
-    version === undefined ? [] : [changed(because('view-nacos-old-version', { version }))];
-  if (copy.status !== 'UP') return defects;
+  if (copy.status !== 'UP') return [];
+  const defects: Defect[] = [];
   const own = state?.copies.get(copy.instanceId);
   if (own !== undefined) {
     defects.push((own === 'shared' ? changed : unusable)(because(`view-nacos-${own}`, { name })));

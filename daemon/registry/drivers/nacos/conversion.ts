@@ -18,7 +18,7 @@ const retryMs = 3_600_000;
 const rememberMs = 600_000;
 
 export interface ConverterOptions {
-  readonly api: Pick<NacosApi, 'isConfigured' | 'deleteService'>;
+  readonly api: Pick<NacosApi, 'isConfigured' | 'deleteService' | 'generation'>;
   readonly registrar: Pick<Registrar, 'list' | 'reregister'>;
   readonly background: BuiltInEnvironment['background'];
   readonly clock: Clock;
@@ -40,13 +40,14 @@ export class Converter {
     return [...this.#unconverted.values()];
   }
 
-  /** Does nothing if the service has an application or an operator's settings, or if this process may not write. */
+  /** Never deletes a service with an application or an operator's settings. Does nothing if this process may not write. */
   async convert(
     location: ServiceLocation,
     ephemeral: boolean,
     renewal: AbortSignal,
   ): Promise<void> {
     const { api, registrar, background, clock } = this.#options;
+    if (api.generation().mixesTypes) return this.#convertCopies(location, ephemeral, renewal);
     const key = locationKey(location);
     const last = this.#unconverted.get(key);
     if (last?.cause === 'refused' && last.untilMs > clock.monotonicMs()) return;
@@ -72,6 +73,23 @@ export class Converter {
     await background.run(async ({ signal }) => {
       const deleteService = () => this.#delete(location, signal);
       if (!(await registrar.reregister(copies, deleteService, signal))) giveUp('refused');
+    }, renewal);
+  }
+
+  /** For a server whose services have no type. The service stays, because 1.x would delete its applications with it. */
+  async #convertCopies(
+    location: ServiceLocation,
+    ephemeral: boolean,
+    renewal: AbortSignal,
+  ): Promise<void> {
+    const { registrar, background } = this.#options;
+    const listed = await registrar.list(location, renewal);
+    if (!listed.ok) return;
+    const copies = listed.value.filter((each) => isCopy(each) && each.ephemeral !== ephemeral);
+    await background.run(async ({ signal }) => {
+      // One at a time, so that consumers keep the others.
+      for (const copy of copies)
+        await registrar.reregister([copy], () => Promise.resolve(true), signal);
     }, renewal);
   }
 

@@ -10,14 +10,14 @@ import { identityOf } from './service-id.ts';
 import type { Address, NacosInstance } from './wire.ts';
 
 /** What the cache keeps of an instance for this driver. */
-export interface Listing extends Address {
+export interface Listing extends Address, Pick<NacosInstance, 'cluster' | 'ephemeral'> {
   /** A copy that an operator has hidden from consumers. */
   readonly hidden: boolean;
 }
 
 export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry<Listing>> {
   for (const [key, from] of withoutDuplicates(withoutShadowed(instances))) {
-    const { ip, port, metadata } = from;
+    const { ip, port, cluster, ephemeral, metadata } = from;
     const instance = decodeInstance(from);
     const copied = isCopy(from);
     const serviceContent = carriedContent(from);
@@ -28,11 +28,17 @@ export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry
       leaseMs: Math.max(leaseSecondsOf(instance) * 1_000, from.leaseMs),
       // Nacos returns no times. But only we register copies, so any copy shows that the registry kept its data.
       // A persistent one also survives a restart, which the applications' registrations do not.
-      registration: copied && from.ephemeral ? 'copy' : undefined,
+      registration: copied && ephemeral ? 'copy' : undefined,
       serviceContent,
       // Copies with less room carry less of their service.
       version: serviceContent?.length ?? 0,
-      data: { ip, port, hidden: copied && !isServing(from) && !(contentKeys.status in metadata) },
+      data: {
+        ip,
+        port,
+        cluster,
+        ephemeral,
+        hidden: copied && !isServing(from) && !(contentKeys.status in metadata),
+      },
     };
   }
 }

@@ -149,9 +149,8 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       return data({ version: `${version}.0`, startup_mode: mode });
     }
     if (path === '/v1/console/server/state' && release !== undefined) return { version: release };
-    // A heartbeat at 1.x looks only in the cluster that it names.
-    if (release?.startsWith('1.') === true && text('clusterName') === 'syncer')
-      return { code: 20_404 };
+    const isFirst = release?.startsWith('1.') === true;
+    if (path === '/v1/ns/operator/metrics' && isFirst) return { raftNotifyTaskCount: 0 };
     if (path === '/v3/admin/core/namespace/list' || path === '/v1/console/namespaces') {
       const list = Object.entries({ public: 'public', ...namespaces }).map(([name, id]) => ({
         namespace: id,
@@ -186,7 +185,17 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     }
     const client = `${text('ip')}:${text('port')}`;
     const at = api === 'v1' ? responsible(client) : here;
-    const service = [namespace, text('groupName'), text('serviceName')].join('\n');
+    const beat = text('beat');
+    const { cluster: named = text('clusterName', 'DEFAULT') } = JSON.parse(beat || '{}') as {
+      readonly cluster?: string;
+    };
+    // 1.x keeps a registration for each cluster.
+    const service = [
+      namespace,
+      text('groupName'),
+      text('serviceName'),
+      ...(isFirst ? [named] : []),
+    ].join('\n');
     const there = stores[at]?.get(client)?.get(service);
     renewed.add(client);
     const ok = api === 'v1' ? 'ok' : data('ok');
@@ -212,14 +221,10 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       return ok;
     }
     if (api === 'v3') return there === undefined ? { code: 21_003, data: null } : ok;
-    const beat = text('beat');
     if (there === undefined && beat !== '') {
       write(at, client, service, result(JSON.parse(beat) as Record<string, unknown>));
     }
     const now = stores[at]?.get(client)?.get(service);
-    const { cluster: named = text('clusterName', 'DEFAULT') } = JSON.parse(beat || '{}') as {
-      readonly cluster?: string;
-    };
     const metadata = { ...now?.metadata, ...edited.get(`${client}:${named}`)?.metadata };
     const interval = metadata['preserved.heart.beat.interval'] ?? 5_000;
     return { code: now === undefined ? 20_404 : 10_200, clientBeatInterval: Number(interval) };

@@ -90,7 +90,13 @@ export function createDriver(
         history,
         lists,
         warnings: () =>
-          persistenceWarnings(settings, () => observations.nativeServices(), converter.unconverted),
+          observations.mixesTypes
+            ? []
+            : persistenceWarnings(
+                settings,
+                () => observations.nativeServices(),
+                converter.unconverted,
+              ),
         address,
         subscribe,
         withdrawInterruptions,
@@ -113,7 +119,7 @@ export function createDriver(
         onRemovalReplicated: (copy) => source.verifyRemoval(copy),
       });
       const converter: Converter = new Converter({ api, registrar, background, clock });
-      const observed = () => ({ settings, states, levels, oldVersion: observations.oldVersion });
+      const observed = () => ({ settings, states, levels, mixesTypes: observations.mixesTypes });
       return {
         source,
         sink: createSink({
@@ -124,7 +130,6 @@ export function createDriver(
           lists,
           settings,
           states,
-          observations,
           converter,
           context,
         }),

@@ -24,6 +24,8 @@ export const contentKeys = {
   health: 'sy-l',
   dataCenter: 'sy-dc',
   service: 'sy-svc',
+  /** `ephemeral` or `persistent`. Only written before 2.2, where metadata has no limit. */
+  type: 'sy-type',
 } as const;
 
 /** Spring Cloud Alibaba reads this key to know whether to use TLS. */

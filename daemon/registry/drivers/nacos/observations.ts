@@ -4,7 +4,6 @@ import type { ServiceKey } from '../../../model/service.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type { Group, InformerContext } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
-import { isTooOld } from './cluster-state.ts';
 import { DubboLevels } from './dubbo-levels.ts';
 import { DubboMappings } from './dubbo-mappings.ts';
 import type { Listing } from './entries.ts';
@@ -13,15 +12,15 @@ import { ServiceStates } from './service-states.ts';
 import { locationOf, type NacosInstance } from './wire.ts';
 
 export interface ObservationOptions {
-  readonly api: Pick<NacosApi, 'interfacesOf'>;
+  readonly api: Pick<NacosApi, 'interfacesOf' | 'generation'>;
   readonly clock: Clock;
   readonly informer: InformerContext<Listing>;
   readonly consumerViewChanged: (key: ServiceKey) => void;
 }
 
 export class Observations {
-  /** The server's version, if it is too old. */
-  oldVersion: string | undefined;
+  /** `Generation.mixesTypes` at the last read. */
+  mixesTypes = false;
   readonly states = new ServiceStates();
   readonly levels = new DubboLevels();
   readonly #options: ObservationOptions;
@@ -54,17 +53,17 @@ export class Observations {
     }));
   }
 
-  afterRead(version: string | undefined): void {
-    if (version !== undefined) this.#noteVersion(version);
+  afterRead(): void {
+    this.#noteGeneration();
     this.#announce();
     // The next read does not wait for the mappings. If reading them fails, it is repeated after that read.
     this.#readMappings().catch(() => undefined);
   }
 
-  #noteVersion(version: string): void {
-    const oldVersion = isTooOld(version) ? version : undefined;
-    if (oldVersion === this.oldVersion) return;
-    this.oldVersion = oldVersion;
+  #noteGeneration(): void {
+    const { mixesTypes } = this.#options.api.generation();
+    if (mixesTypes === this.mixesTypes) return;
+    this.mixesTypes = mixesTypes;
     for (const group of this.#options.informer.cache.groups()) this.#changed.add(group);
   }
 

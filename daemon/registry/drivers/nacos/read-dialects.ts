@@ -56,8 +56,8 @@ export interface ServerState {
 }
 
 export interface ReadDialect {
-  /** Asks for the type of a service. Only versions whose `instances` lack it have this. */
-  readonly isEphemeral?: (location: ServiceLocation, namespace: string) => ApiRequest<boolean>;
+  /** Asks for the type of an instance's service. Only versions whose `instances` lack it have this. */
+  readonly isEphemeral?: (instance: NacosInstance, namespace: string) => ApiRequest<boolean>;
   instances(query: PageQuery): ApiRequest<Page<NacosInstance>>;
   counts(query: PageQuery): ApiRequest<Page<ServiceCount>>;
   subscribers(location: ServiceLocation, namespace: string): ApiRequest<readonly Consumer[]>;
@@ -122,7 +122,7 @@ export const readsV3: ReadDialect = {
   clients: () => ({ call: read('/v3/admin/ns/client/list', {}), decode: clientsIn }),
   namespacesOf: (clientId) => ({
     call: read('/v3/admin/ns/client/publish/list', { clientId }),
-    decode: (body) => namespacesIn(body, 'namespaceId'),
+    decode: namespacesIn,
   }),
   configurations: ({ namespace: namespaceId, number }) => ({
     call: read('/v3/admin/cs/config/list', {
@@ -213,10 +213,11 @@ export const readsV2: ReadDialect = {
     call: read('/v1/console/namespaces', {}),
     decode: (body) => decodeNamespaces(objectOf(body, 'answer').data),
   }),
-  clients: () => ({ call: read('/v2/ns/client/list', {}), decode: clientsIn }),
-  namespacesOf: (clientId) => ({
-    call: read('/v2/ns/client/publish/list', { clientId }),
-    decode: (body) => namespacesIn(body, 'namespace'),
+  // These versions list the namespaces in use, so each of them stands for all its clients.
+  clients: () => ({ call: read('/v1/ns/service/names', {}), decode: usedNamespacesIn }),
+  namespacesOf: (namespaceId) => ({
+    call: read('/v1/ns/service/names', { namespaceId }),
+    decode: usedNamespacesIn,
   }),
   configurations: ({ namespace, number }) => ({
     call: read('/v1/cs/configs', {
@@ -283,9 +284,16 @@ function clientsIn(body: unknown): readonly string[] {
   return stringsIn(decodeData(body), 'clients');
 }
 
-function namespacesIn(body: unknown, key: string): readonly string[] {
+function namespacesIn(body: unknown): readonly string[] {
   const services = listIn(decodeData(body), 'services');
-  return services.map((each) => stringAt(objectOf(each, 'service'), key) || 'public');
+  return services.map((each) => stringAt(objectOf(each, 'service'), 'namespaceId') || 'public');
+}
+
+function usedNamespacesIn(body: unknown): readonly string[] {
+  const answer = objectOf(body, 'answer');
+  // 2.2.3 to 2.5 use the second name.
+  const services = objectOf(answer.services ?? answer['META-INF/services'], 'services');
+  return Object.keys(services).filter((id) => listIn(services[id], 'names').length > 0);
 }
 
 function editedForm(edited: NacosInstance, namespace: string): Record<string, string> {
@@ -299,7 +307,7 @@ function editedForm(edited: NacosInstance, namespace: string): Record<string, st
   };
 }
 
-function read(path: string, form: Readonly<Record<string, string>>): Call {
+export function read(path: string, form: Readonly<Record<string, string>>): Call {
   return { method: 'GET', path, form: new URLSearchParams(form), use: 'read' };
 }
 

@@ -119,6 +119,17 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     return done;
   };
 
+  const replace = async (
+    copy: NacosInstance,
+    next: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<boolean>> => {
+    const replaced = await api.replace(copy, next, signal);
+    if (!replaced.ok) return registrationFailed(replaced.error, `register ${idOf(next)}`);
+    if (replaced.value) history.recordRegistration(next);
+    return replaced;
+  };
+
   const deregister = async (
     instance: NacosInstance,
     signal: AbortSignal,
@@ -190,11 +201,27 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     }
     if (!occupant.ok) return failedBy(occupant.error, `look for ${idOf(copy)}`);
     unknownSince.delete(keyOf(copy));
-    // An application has the address now, so the copy no longer exists.
-    if (!isMarked(occupant.value, copy.intervalMs)) return done;
+    // An application has the address now, so as a rule the copy no longer exists.
+    if (!isMarked(occupant.value, copy.intervalMs)) {
+      return occupant.value?.isPerCluster === true ? withdrawBeside(copy, signal) : done;
+    }
     if (successor === undefined) return deregister(copy, signal);
-    const taken = await register(unpark(successor), signal);
-    return taken.ok ? deregister(successor, signal) : taken;
+    const taken = await replace(copy, { ...unpark(successor), ephemeral: copy.ephemeral }, signal);
+    return taken.ok ? deregister(taken.value ? successor : copy, signal) : taken;
+  };
+
+  /** At 1.x, a persistent application does not replace an ephemeral copy, but answers its heartbeats. */
+  const withdrawBeside = async (
+    copy: NacosInstance,
+    signal: AbortSignal,
+  ): Promise<WriteResult<void>> => {
+    const listed = await lists.read(copy, signal);
+    if (!listed.ok) return failedBy(listed.error, `read ${copy.name}`);
+    const there = listed.value.filter(
+      (each) => sameAddress(each, copy) && each.cluster === copy.cluster,
+    );
+    const isBeside = there.length > 1 && there.some((each) => idOf(each) === idOf(copy));
+    return isBeside ? deregister(copy, signal) : done;
   };
 
   /** Returns whether the copy's own server has not known it for some time. */
@@ -217,6 +244,20 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
     const isInPlace = existing !== undefined && sameAddress(existing, wanted);
     if (isParkingAddress(wanted) && !isInPlace) return { ok: true, value: false };
     if (options.hasNativeAt(wanted)) return yieldAddress(wanted, signal);
+    if (!isInPlace && api.generation().isOld) {
+      // A heartbeat may not see a copy of another cluster or type.
+      const recent = lists.recent(wanted);
+      const listed =
+        recent === undefined
+          ? await lists.read(wanted, signal)
+          : ({ ok: true, value: recent } as const);
+      if (!listed.ok) return failedBy(listed.error, `read ${wanted.name}`);
+      const there = history
+        .applyTo(wanted, listed.value)
+        .filter((each) => sameAddress(each, wanted));
+      if (there.some((each) => isCopy(each) && idOf(each) !== idOf(wanted)))
+        return { ok: true, value: false };
+    }
     if (isInPlace && history.isOverlaid(existing)) await api.clearOverlay(existing, signal);
     const claims = !isInPlace && wanted.enabled && wanted.ephemeral;
     const occupant = await (claims
@@ -237,6 +278,7 @@ export function createRegistrar(options: RegistrarOptions): Registrar {
         isInPlace && sameRegistration(existing, wanted) && !history.isRecent(existing);
       if (isNew || isEqual) return { ok: true, value: true };
     }
+    if (isInPlace) return replace(existing, wanted, signal);
     const registered = await register(wanted, signal);
     return registered.ok ? { ok: true, value: true } : registered;
   };

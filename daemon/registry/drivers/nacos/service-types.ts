@@ -1,5 +1,5 @@
-// Adds to the lists of a 2.x server what they do not say: whether an instance is ephemeral. All instances of a service
-// have its type, which changes only while it is empty. So each service costs one request.
+// Adds to the lists of 1.x and 2.x what they do not say: whether an instance is ephemeral. An instance that does not state
+// its own type has that of its service, which changes only while it is empty. So each service costs one request.
 
 import { untilError } from '../../each-limited.ts';
 import type { RegistryError, Result } from '../../result.ts';
@@ -16,13 +16,15 @@ export class ServiceTypes {
   /** Returns the instances with their types. A service whose type the server does not tell counts as ephemeral. */
   async addTo(
     listed: readonly NacosInstance[],
-    askIsEphemeral: (location: ServiceLocation) => Promise<Result<boolean>>,
+    askIsEphemeral: (instance: NacosInstance) => Promise<Result<boolean>>,
   ): Promise<Result<readonly NacosInstance[]>> {
+    const untyped = listed.filter(({ hasOwnType }) => hasOwnType !== true);
+    const samples = new Map(untyped.map((each) => [locationKey(each), each]));
     // Another read may forget a type meanwhile.
-    const types = new Map(listed.map(locationKey).map((key) => [key, this.#isEphemeral.get(key)]));
-    const unknown = [...types.keys()].filter((key) => types.get(key) === undefined);
-    const error = await untilError(unknown, concurrency, async (key) => {
-      const answer = await askIsEphemeral(locationOf(key));
+    const types = new Map(Array.from(samples.keys(), (key) => [key, this.#isEphemeral.get(key)]));
+    const unknown = [...samples].filter(([key]) => types.get(key) === undefined);
+    const error = await untilError(unknown, concurrency, async ([key, sample]) => {
+      const answer = await askIsEphemeral(sample);
       if (!answer.ok && !isLasting(answer.error)) {
         // A server also refuses if the service has just been deleted. The next read asks again.
         return answer.error.kind === 'failed' ? answer.error : undefined;
@@ -34,7 +36,9 @@ export class ServiceTypes {
     });
     if (error !== undefined) return { ok: false, error };
     const value = listed.map((each) =>
-      types.get(locationKey(each)) === false ? { ...each, ephemeral: false } : each,
+      each.hasOwnType !== true && types.get(locationKey(each)) === false
+        ? { ...each, ephemeral: false }
+        : each,
     );
     return { ok: true, value };
   }

@@ -6,7 +6,7 @@ import { dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { failedAs, tooLarge, type Failed } from '../../write-failure.ts';
-import { badAnswer, type RegistryError, type Result } from '../../result.ts';
+import type { RegistryError, Result } from '../../result.ts';
 import type { NacosApi } from './api.ts';
 import {
   decodeInstance,
@@ -23,7 +23,6 @@ import type { Converter } from './conversion.ts';
 import { isParkingAddress } from './endpoints.ts';
 import type { Listing } from './entries.ts';
 import { contentKeys, lengthOf, metadataLimit } from './metadata-keys.ts';
-import type { Observations } from './observations.ts';
 import type { NacosSettings } from './options.ts';
 import {
   mayPersist,
@@ -50,7 +49,7 @@ export interface Found {
 }
 
 export interface SinkOptions {
-  readonly api: Pick<NacosApi, 'renew'>;
+  readonly api: Pick<NacosApi, 'renew' | 'generation'>;
   readonly ids: NacosIds;
   readonly registrar: Registrar;
   readonly history: WriteHistory;
@@ -61,7 +60,6 @@ export interface SinkOptions {
   > &
     PersistenceSettings;
   readonly states: Pick<ServiceStates, 'get'>;
-  readonly observations: Pick<Observations, 'oldVersion'>;
   readonly converter: Pick<Converter, 'convert'>;
   readonly context: DriverContext<Found, Listing>;
 }
@@ -132,7 +130,7 @@ function recentlyListed(
 }
 
 async function putCopy(
-  { registrar, settings, states, context, ids }: SinkOptions,
+  { api, registrar, settings, states, context, ids }: SinkOptions,
   { ref, copy, existing, service }: Put<Found>,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
@@ -160,10 +158,12 @@ async function putCopy(
   const key = locationKey(location);
   const persistent = states.get(key)?.persistent;
   const isAllowed = mayPersist(settings, location) || persistent === 'only-copies';
-  const isPersistent =
-    context.informer.cache.sizeOf(key) === 0
-      ? wantedType(settings, location) === 'persistent'
-      : isAllowed && persistent !== undefined;
+  const type = wantedType(settings, location);
+  const isFreeToChoose =
+    context.informer.cache.sizeOf(key) === 0 || (api.generation().mixesTypes && type !== undefined);
+  const isPersistent = isFreeToChoose
+    ? type === 'persistent'
+    : isAllowed && persistent !== undefined;
   const ephemeral = replaced?.ephemeral ?? !isPersistent;
   let result = await write(ephemeral);
   // Nacos also keeps the type of an empty service, for a minute or two.
@@ -173,18 +173,10 @@ async function putCopy(
 }
 
 async function renewAll(
-  { api, registrar, history, context, settings, states, observations, converter, ids }: SinkOptions,
+  { api, registrar, history, context, settings, converter, ids }: SinkOptions,
   refs: readonly InstanceRef[],
   signal: AbortSignal,
 ): Promise<Result<readonly InstanceRef[]>> {
-  const { oldVersion = '' } = observations;
-  // Our heartbeats find nothing at 1.x. Copies that consumers still get must not count as missing.
-  if (oldVersion.startsWith('1.')) {
-    return {
-      ok: false,
-      error: badAnswer(`Nacos ${oldVersion} cannot renew copies; upgrade it to 2.2 or later`),
-    };
-  }
   const targetOf = ({ serviceId, instanceId }: InstanceRef) => {
     const location = ids.parseServiceId(serviceId)?.location;
     if (location === undefined) return undefined;
@@ -193,9 +185,7 @@ async function renewAll(
     const cached = context.informer.cache.get(keyAt(location, instanceId));
     // An unlisted copy is registered again, because an application may have its address now.
     if (cached?.origin === undefined || !cached.listed) return undefined;
-    const { ip, port } = cached.data;
-    const ephemeral = states.get(cached.group)?.persistent === undefined;
-    return { ...location, ip, port, ephemeral, intervalMs: ownerMark(instanceId, cached.leaseMs) };
+    return { ...location, ...cached.data, intervalMs: ownerMark(instanceId, cached.leaseMs) };
   };
 
   const missing: InstanceRef[] = [];
@@ -224,9 +214,9 @@ async function renewAll(
   });
   for (const [key, { project, group, name, ephemeral }] of error === undefined ? mistyped : []) {
     const members = [...context.informer.cache.entries(key)];
-    if (context.tools.groups.has(key) || members.some(({ origin }) => origin === undefined)) {
-      continue;
-    }
+    const isShared =
+      context.tools.groups.has(key) || members.some(({ origin }) => origin === undefined);
+    if (isShared && !api.generation().mixesTypes) continue;
     await converter.convert({ project, group, name }, !ephemeral, signal);
   }
   return error === undefined ? { ok: true, value: missing } : { ok: false, error };

@@ -2,7 +2,7 @@
 // instance counts of all services are the cursor that answers `changes`. Without push, every poll reads everything.
 
 import type { Level } from '../../../../proto/compatibility.ts';
-import { because, type Reason } from '../../../model/reason.ts';
+import type { Reason } from '../../../model/reason.ts';
 import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
 import {
@@ -23,7 +23,7 @@ import {
 } from '../../assemble.ts';
 import type { NacosApi } from './api.ts';
 import { ClusterReader, replicationLagMs } from './cluster-reader.ts';
-import { ClusterState, isTooOld } from './cluster-state.ts';
+import { ClusterState } from './cluster-state.ts';
 import { keyOf } from './codec.ts';
 import { sameAddress } from './endpoints.ts';
 import { addressKey, entriesOf, type Listing } from './entries.ts';
@@ -150,7 +150,7 @@ export class NacosSource implements Source<Listing> {
 
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
   afterRead(read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
-    this.#options.observations.afterRead(this.#state.version);
+    this.#options.observations.afterRead();
     this.#subscriptions.followFailover();
     if (read.scope === 'all' && this.#servers.isComplete) this.stalls.afterCompleteRead();
     if (!servicesChanged && !this.#haveToolGroupsChanged) return;
@@ -194,10 +194,9 @@ export class NacosSource implements Source<Listing> {
     let hidden = 0;
     for (const { data } of informer.cache.entries()) if (data.hidden) hidden += 1;
     const { version = 'unknown' } = this.#state;
-    const ofVersion = isTooOld(version) ? [because('nacos-old-version', { version })] : [];
     return {
       version,
-      warnings: [...ofVersion, ...this.#options.warnings()],
+      warnings: this.#options.warnings(),
       findings: {
         namespaces: String(settings.projects.length),
         push: this.#subscriptions.state,

@@ -14,6 +14,7 @@ import type { FailoverEvents } from '../../http/failover.ts';
 import type { NacosApi } from './api.ts';
 import { createDriver } from './index.ts';
 import type { NacosAddress } from './options.ts';
+import { currentGeneration } from './negotiation.ts';
 import type { PushEvents } from './push/subscriptions.ts';
 import type { Servers } from './servers.ts';
 import { locationKey, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
@@ -120,6 +121,12 @@ export function timedCluster(count: number, isDirect = true, compatibility = new
         return registered.get(keyOf(copy));
       }),
     register: (copy: NacosInstance) => call('writes', () => write(copy, copy)),
+    replace: (_copy: NacosInstance, next: NacosInstance) =>
+      call('writes', () => {
+        write(next, next);
+        return true;
+      }),
+    generation: () => currentGeneration,
     deregister: (copy: NacosInstance) => call('writes', () => write(copy)),
     hasOverlay: async () => (await call('heartbeats', () => false)).value,
   } as unknown as NacosApi;

@@ -2,6 +2,7 @@
 // wrong shape.
 
 import type { StringMap } from '../../../model/service.ts';
+import { mapKeys } from '../../../model/string-map.ts';
 import {
   stringifiedMapIn,
   AnswerError,
@@ -10,7 +11,7 @@ import {
   positive,
   type Json,
 } from '../../http/json.ts';
-import { leaseKeys } from './metadata-keys.ts';
+import { contentKeys, leaseKeys } from './metadata-keys.ts';
 
 /** Shown in consoles, and as the agent of our subscriptions. */
 export const clientName = 'ServiceCenter-Syncer';
@@ -54,6 +55,8 @@ export interface NacosInstance extends ServiceLocation, Address {
   /** False if consumers do not see it. */
   readonly enabled: boolean;
   readonly ephemeral: boolean;
+  /** Its metadata has stated its type, which may differ from that of its service. */
+  readonly hasOwnType?: boolean;
   readonly metadata: StringMap;
   /** How often its owner intends to renew it. */
   readonly intervalMs: number;
@@ -163,13 +166,18 @@ export function decodeNamespaces(data: unknown): readonly Namespace[] {
   });
 }
 
-/** Decodes an instance. 2.x returns its times only in the metadata, and not its type (service-types.ts). */
+/** Decodes an instance. 1.x and 2.x return its times only in the metadata, and not its type (service-types.ts). */
 function decodeHost(value: unknown, cluster: string, location: ServiceLocation): NacosInstance {
   const host = objectOf(value, 'host');
   // Over gRPC, a server accepts an instance without an address.
   const ip = text({ ip: '', ...host }, 'ip');
   const port = count(host, 'port');
-  const metadata = stringifiedMapIn(host.metadata, 'metadata');
+  const listed = stringifiedMapIn(host.metadata, 'metadata');
+  const type = listed[contentKeys.type];
+  const metadata =
+    type === undefined
+      ? listed
+      : mapKeys(listed, (key) => (key === contentKeys.type ? undefined : key));
   const metadataMs = (key: string): number | undefined => positive(Number(metadata[key]));
   return {
     ...location,
@@ -179,7 +187,8 @@ function decodeHost(value: unknown, cluster: string, location: ServiceLocation):
     weight: typeof host.weight === 'number' ? host.weight : 1,
     healthy: (host.healthy ?? host.valid) !== false,
     enabled: host.enabled !== false,
-    ephemeral: host.ephemeral !== false,
+    ephemeral: (host.ephemeral ?? type !== 'persistent') !== false,
+    ...(type !== undefined && { hasOwnType: true }),
     metadata,
     intervalMs:
       positive(host.instanceHeartBeatInterval) ??

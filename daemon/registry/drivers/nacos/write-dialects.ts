@@ -6,6 +6,8 @@ import type { ApiRequest } from './read-dialects.ts';
 import type { Call } from './client.ts';
 import { decodeData, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
 
+export type Target = ServiceLocation & Address & Pick<NacosInstance, 'cluster'>;
+
 /** The registration at an address in a service. */
 export interface Occupant {
   /**
@@ -13,6 +15,8 @@ export interface Occupant {
    * return it.
    */
   readonly intervalMs: number | undefined;
+  /** The server is like 1.x: the address can have one registration for each cluster and type. */
+  readonly isPerCluster?: boolean;
 }
 
 export interface WriteDialect {
@@ -23,7 +27,9 @@ export interface WriteDialect {
   /** Registers an instance if its address is free. `undefined` if the server has no such call. */
   claim(instance: NacosInstance, namespace: string): ApiRequest<Occupant | undefined> | undefined;
   /** Renews the registration at the address. The answer is `undefined` if there is none. */
-  renew(target: ServiceLocation & Address, namespace: string): ApiRequest<Occupant | undefined>;
+  renew(target: Target, namespace: string): ApiRequest<Occupant | undefined>;
+  /** For servers that may find a registration only in its own cluster. */
+  readonly renewInCluster?: (target: Target, namespace: string) => ApiRequest<Occupant | undefined>;
   /**
    * Asks whether an operator has saved an overlay for this copy. Any occupant of its address is then listed with the
    * copy's metadata. `undefined` if the server has no such call.
@@ -42,7 +48,7 @@ const beatUnknown = 20_404;
 const unedited = 'syncer';
 
 /**
- * For versions up to 3.1. These calls are enabled by default, because applications with an SDK 1.x
+ * For 2.2 to 3.1. These calls are enabled by default, because applications with an SDK 1.x
  * use them too.
  */
 export const writesV1: WriteDialect = {
@@ -68,8 +74,8 @@ export const writesV1: WriteDialect = {
   }),
 };
 
-function beatOf(
-  target: ServiceLocation & Address,
+export function beatOf(
+  target: Target,
   namespace: string,
   more: Readonly<Record<string, string>>,
 ): ApiRequest<Occupant | undefined> {
@@ -84,11 +90,7 @@ function beatOf(
   };
 }
 
-function beatCall(
-  target: ServiceLocation & Address,
-  namespace: string,
-  more: Readonly<Record<string, string>>,
-): Call {
+function beatCall(target: Target, namespace: string, more: Readonly<Record<string, string>>): Call {
   return write('PUT', '/v1/ns/instance/beat', { ...targetForm(target, namespace), ...more });
 }
 
@@ -155,7 +157,7 @@ function typedForm(instance: NacosInstance, namespace: string): Readonly<Record<
 
 /** Returns the fields that identify an ephemeral instance. `/v1` also reads the group from the name. */
 function targetForm(
-  { group, name, ip, port }: ServiceLocation & Address,
+  { group, name, ip, port }: Target,
   namespace: string,
 ): Readonly<Record<string, string>> {
   return {
