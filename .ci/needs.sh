@@ -63,6 +63,7 @@ need_peers() {
   command -v mvn >/dev/null || debian maven
   "$servers/eureka.sh" --install >/dev/null
   "$servers/nacos.sh" --install >/dev/null
+  NACOS_VERSION=2.2.4 "$servers/nacos.sh" --install >/dev/null
   if [ -n "${CONSUL_BIN:-}" ] || command -v go >/dev/null; then
     CONSUL_BIN=$("$servers/consul.sh" --install 2>"$scratch/consul.log") || { tail "$scratch/consul.log" && exit 1; }
     export CONSUL_BIN
@@ -98,6 +99,7 @@ need_suites() {
   need_desktop
   debian nsis mariadb-server
   [ -n "${SERVICECENTER_2_BIN:-}" ] || without servicecenter-2 'ServiceCenter 2.2.0: it needs SERVICECENTER_2_BIN'
+  [ -n "${NACOS_RELEASES:-}" ] || without nacos-releases 'Nacos 1.4, 2.0, 2.1 and 2.5: they need NACOS_RELEASES'
   [ -n "${GO_SYNCER_BIN:-}" ] && [ -n "${GO_SYNCER_13_BIN:-}" ] ||
     without go-syncer 'the Go syncer: it needs GO_SYNCER_BIN and GO_SYNCER_13_BIN'
 }

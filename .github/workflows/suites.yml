@@ -56,6 +56,7 @@ jobs:
           for name in SERVICECENTER_BIN SERVICECENTER_2_BIN GO_SYNCER_BIN GO_SYNCER_13_BIN; do
             echo "$name=$RUNNER_TEMP/$name" >>"$GITHUB_ENV"
           done
+          if [ -d "$RUNNER_TEMP/NACOS_RELEASES" ]; then echo "NACOS_RELEASES=$RUNNER_TEMP/NACOS_RELEASES" >>"$GITHUB_ENV"; fi
         env:
           URL: ${{ vars.PEER_BINARIES_URL }}
       - run: .ci/run suites --full "$SUITE"

@@ -13,6 +13,7 @@ import { dataFileReference } from './data-files.ts';
 import { httpApiReference } from './http-api.ts';
 import { jsonReference, readCommandFacts } from './json.ts';
 import { metricReference } from './metrics.ts';
+import { testedVersionReference } from './tested-versions.ts';
 
 export interface GeneratedPage {
   /** Relative to the root of the repository. */
@@ -64,6 +65,11 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
       path: `${folder}/reference/registry-options.md`,
       mark: 'options',
       generate: () => optionReference(say, locale),
+    },
+    {
+      path: `${folder}/reference/registry-options.md`,
+      mark: 'versions',
+      generate: () => testedVersionReference(locale),
     },
   ];
 }

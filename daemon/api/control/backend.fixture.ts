@@ -217,6 +217,7 @@ export function fixtureBackend(
       guarded: { gossip: false, rpc: false },
       advertise: undefined,
       joinAddresses: [],
+      registryKind: 'servicecenter',
       registryAddresses: [],
       askDriver: undefined,
       etcd: undefined,

@@ -77,6 +77,7 @@ export interface CheckContext {
   /** As configured: `host` or `host:port`. */
   readonly joinAddresses: readonly string[];
   readonly addressOrder?: AddressOrder;
+  readonly registryKind: string;
   /** URLs of the registry, in the order that they are tried. */
   readonly registryAddresses: readonly string[];
   /** Returns the certificates for these, if some are configured. Throws if a file cannot be read. */

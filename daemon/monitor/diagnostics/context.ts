@@ -55,6 +55,7 @@ export function createCheckContext(
     advertise: config.gossip.advertise,
     joinAddresses: config.gossip.join,
     addressOrder: addressOrderAt(config.compatibility),
+    registryKind: config.registry.kind,
     registryAddresses: config.registry.addresses,
     registryTls: () => registryAccess(config.registry, config.clusterName).tls,
     askDriver:

@@ -12,6 +12,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/status/health.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
+import { verbatim } from '../../model/reason.ts';
 import { systemClock } from '../../support/clock.ts';
 import { openSqlite } from '../../support/sqlite/open.ts';
 import type { CheckContext, CheckResult } from './check.ts';
@@ -51,6 +52,7 @@ function context(more: Partial<CheckContext> = {}): CheckContext {
     guarded: { gossip: false, rpc: false },
     advertise: undefined,
     joinAddresses: [],
+    registryKind: 'servicecenter',
     registryAddresses: [`http://127.0.0.1:${portOf(registry)}`],
     askDriver: undefined,
     etcd: undefined,
@@ -211,6 +213,25 @@ describe('the self-checks', () => {
     expect((await check('registry', { registryAddresses: ['http://127.0.0.1:1'] })).status).toBe(
       'fail',
     );
+  });
+
+  it.for([
+    ['nacos', '2.3.2', true],
+    ['nacos', '2.10.0', true],
+    ['nacos', '1.4.1', false],
+    ['nacos', '2.x', false],
+    ['kubernetes', 'v1.29.4-eks-1', true],
+    ['servicecenter', '0.0.1', false],
+    ['external', '9.9.9', false],
+  ] as const)('names %s %s as untested: %s', async ([registryKind, version, isNamed]) => {
+    for (const warnings of [[], [verbatim('A risk.')]]) {
+      const askDriver = () =>
+        Promise.resolve({ address: 'a', version, warnings, error: undefined, tookMs: 1 });
+      const { status, text } = await check('registry', { registryKind, askDriver });
+      const said = renderText(text, createTranslator('en'), 0);
+      expect(said.includes(`not tested with version ${version}`)).toBe(isNamed);
+      expect(status).toBe(warnings.length === 0 ? 'ok' : 'warn');
+    }
   });
 
   it('distinguish an intact store from a damaged one', async () => {

@@ -95,11 +95,11 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
     if (there === undefined) throw new Error(`never registered: ${serviceId}`);
     const service = { ...there.service, ...part };
     services.set(serviceId, { ...there, service });
-    await server.call(
-      'PUT',
-      `${servicesPath}/${there.identity.place.name}`,
-      bodyOf(there.identity, service),
-    );
+    const path = `${servicesPath}/${there.identity.place.name}`;
+    // 1.21 demands the version and the cluster IP in an update.
+    const stored = (await server.call('GET', path)) as { metadata: object };
+    const { metadata } = bodyOf(there.identity, service);
+    await server.call('PUT', path, { ...stored, metadata: { ...stored.metadata, ...metadata } });
   };
 
   return {

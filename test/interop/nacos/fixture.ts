@@ -17,11 +17,13 @@ import { writeProxy } from '../../contract/write-proxy.ts';
 /** How long a restart that keeps the data takes. */
 const cutMs = 1_000;
 
-let counter = 0;
+/** How many fixtures each server has had. */
+const counters = new WeakMap<NacosServer, number>();
 
 /** Returns a fixture at this server. With `pushes`, the driver subscribes to changes over gRPC. */
 export async function nacosFixture(server: NacosServer, pushes = true): Promise<RegistryFixture> {
-  counter += 1;
+  const counter = (counters.get(server) ?? 0) + 1;
+  counters.set(server, counter);
   const namespace = `contract-${counter}`;
   // All fixtures use the same second project, one after another, and empty it at the end.
   const projects = ['default', 'other'];

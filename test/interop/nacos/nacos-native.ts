@@ -11,6 +11,7 @@ import {
   sameRegistration,
 } from '../../../daemon/registry/drivers/nacos/codec.ts';
 import { createNacosClient } from '../../../daemon/registry/drivers/nacos/client.ts';
+import { sameAddress } from '../../../daemon/registry/drivers/nacos/endpoints.ts';
 import { nacosSettings } from '../../../daemon/registry/drivers/nacos/options.ts';
 import {
   identityFor,
@@ -36,13 +37,35 @@ export interface NacosNative extends NativeApplication {
   close(): Promise<void>;
 }
 
-/** Creates namespaces with these ids. On 2.x, they need not exist. */
+/** Creates namespaces with these ids. At a server without a console, they need not exist. */
 export async function createNamespaces(base: string, ...ids: readonly string[]): Promise<void> {
   for (const id of ids) {
-    const body = new URLSearchParams({ namespaceId: id, namespaceName: `${id}-by-name` });
-    const answer = await fetch(`${base}/v3/admin/core/namespace`, { method: 'POST', body });
+    const body = new URLSearchParams({
+      namespaceId: id,
+      customNamespaceId: id,
+      namespaceName: `${id}-by-name`,
+    });
+    const post = (path: string) => fetch(base + path, { method: 'POST', body });
+    let answer = await post('/v3/admin/core/namespace');
+    if (answer.status === 404) answer = await post('/v1/console/namespaces');
     if (!answer.ok && answer.status !== 404) throw new Error(await answer.text());
   }
+}
+
+/** Registers or removes an instance as an SDK 1.x does. */
+export async function callV1(
+  base: string,
+  method: 'POST' | 'DELETE',
+  query: string,
+): Promise<void> {
+  const text = await (await fetch(`${base}/v1/ns/instance?${query}`, { method })).text();
+  if (text !== 'ok') throw new Error(text);
+}
+
+/** Returns what a consumer with an SDK 1.x gets. */
+export async function consumedAt(base: string, query: string): Promise<NacosJson[]> {
+  const answer = await fetch(`${base}/v1/ns/instance/list?${query}`);
+  return ((await answer.json()) as { hosts: NacosJson[] }).hosts;
 }
 
 /** Returns an application for the server at `base`, in the namespaces for `projects`. */
@@ -95,7 +118,8 @@ export function nacosNative(
   ): Promise<InstanceRef> => {
     const at = { ...ref, instanceId: instance.instanceId };
     const wanted = registration(ref, instance, service);
-    good(await api.register(wanted, never));
+    const before = said.has(keyOf(at)) ? target(at) : wanted;
+    good(await api.replace(sameAddress(before, wanted) ? before : wanted, wanted, never));
     said.set(keyOf(at), { instance, service });
     await poll(async () => {
       const there = (await list(ref)).find((each) => idOf(each) === instance.instanceId);
@@ -170,8 +194,7 @@ export function nacosNative(
       const current = await fetch(`${base}/v3/client/ns/instance/list?${query}`);
       const body = (await current.json()) as { data?: NacosJson[] };
       if (current.status !== 404) return nacosTargets(body.data ?? []);
-      const older = await fetch(`${base}/v1/ns/instance/list?${query}`);
-      return nacosTargets(((await older.json()) as { hosts: NacosJson[] }).hosts);
+      return nacosTargets(await consumedAt(base, query));
     },
     async wipe() {
       for (const project of projects) {

@@ -33,8 +33,6 @@ export const startLimitMs = 600_000;
 const cleanUpMs = 15_000;
 
 export interface NacosServerOptions {
-  /** Starts 2.2.4 instead of 3.x. */
-  readonly version?: 2;
   readonly properties?: readonly string[];
   /** Requires a login. */
   readonly auth?: boolean;
@@ -73,7 +71,6 @@ export async function startNacos(options: NacosServerOptions = {}): Promise<Naco
   const properties = [patientDatabase, path, ...(options.properties ?? [])];
   const members = cluster?.map((each) => `127.0.0.1:${each}`).sort();
   const env = {
-    ...(options.version === 2 ? { NACOS_VERSION: '2' } : {}),
     ...(options.auth === true ? { NACOS_AUTH: 'true' } : {}),
     ...(options.asShipped === true ? { NACOS_AS_SHIPPED: 'true' } : {}),
     ...(members === undefined ? {} : { NACOS_CLUSTER: members.join(',') }),

@@ -28,6 +28,11 @@ digest() {
   (cd "$here/$1" && find pom.xml src -type f | sort | xargs cat | sha256sum | cut -c1-12)
 }
 
+# download PACKAGE: for `cached`, installs a package of conda-forge.
+download() {
+  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge "$1"
+}
+
 pids=()
 scratch=
 finish() {

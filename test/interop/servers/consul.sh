@@ -2,7 +2,7 @@
 # Usage: consul.sh HTTP_PORT [DATACENTER] [options of the agent]    runs a Consul server on that port and the next five
 #        consul.sh --install                                        prints the path of the program
 # CONSUL_BIN names an installed release. Without it, Consul is compiled with Go, which takes minutes: Debian has no
-# package, and conda-forge's is from 2020.
+# package, and conda-forge's is from 2020. CONSUL_VERSION=1.7.3 runs that one.
 # CONSUL_DATA=DIR keeps the state there. Without it, the server runs in dev mode.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 version=v1.22.5
@@ -14,6 +14,9 @@ compile() {
     -exclude=github.com/hashicorp/go-msgpack@v1.1.5 -exclude=github.com/hashicorp/go-msgpack@v1.1.6
   CGO_ENABLED=0 go build -mod=mod -trimpath -ldflags '-s -w' -o out github.com/hashicorp/consul
 }
+if [ -n "${CONSUL_VERSION:-}" ]; then
+  CONSUL_BIN=$(cached "consul/consul-$CONSUL_VERSION" download "consul=$CONSUL_VERSION")/bin/consul
+fi
 consul=${CONSUL_BIN:-$(cached "consul/consul-$version" compile)}
 if [ "${1:-}" = --install ]; then echo "$consul" && exit; fi
 

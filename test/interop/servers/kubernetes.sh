@@ -5,12 +5,10 @@
 # Its etcd (from the PATH) listens on PORT+1 and PORT+2. The certificate is self-signed. The token `syncer-admin` may do
 # everything, and `syncer-none` nothing.
 # KUBE_APISERVER_BIN names an installed release. Without it, micromamba installs conda-forge's build.
+# KUBERNETES_VERSION chooses another of its builds.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-version=1.34.3
+version=${KUBERNETES_VERSION:-1.34.3}
 
-download() {
-  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge "$1"
-}
 # installed NAME PACKAGE PROGRAM: prints the path of a program from conda-forge.
 installed() {
   local folder
@@ -25,6 +23,7 @@ if [ "${1:-}" = --install ]; then
   esac
   if [ -n "${2:-}" ]; then echo "$2 could not be installed" >&2 && exit 1; fi
 fi
+[ -z "${KUBERNETES_VERSION:-}" ] || unset KUBE_APISERVER_BIN
 server=${KUBE_APISERVER_BIN:-$(installed "kubernetes-$version" "kubernetes-server=$version" kube-apiserver)}
 if [ "${1:-}" = --install ]; then echo "$server" && exit; fi
 

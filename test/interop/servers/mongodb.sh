@@ -4,8 +4,4 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 version=6.0.12
 
-download() {
-  micromamba create --quiet --yes --always-copy --prefix "$PWD/out" --override-channels --channel conda-forge \
-    "mongodb=$version"
-}
-echo "${MONGOD_BIN:-$(cached "mongodb/mongodb-$version" download)/bin/mongod}"
+echo "${MONGOD_BIN:-$(cached "mongodb/mongodb-$version" download "mongodb=$version")/bin/mongod}"

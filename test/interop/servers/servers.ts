@@ -5,7 +5,7 @@ import path from 'node:path';
 import { javaMissing } from '../../support/java-process.ts';
 import { missingCommand, missingProgram, pathFrom } from '../../support/missing.ts';
 
-type Kind = 'consul' | 'eureka' | 'kubernetes' | 'nacos' | 'zookeeper';
+export type Kind = 'consul' | 'eureka' | 'kubernetes' | 'nacos' | 'zookeeper';
 
 /** Returns the command that runs a server until SIGTERM, and prints READY once it answers. */
 export function serverCommand(
@@ -30,6 +30,18 @@ export const kubernetesMissing =
   (pathFrom('KUBE_APISERVER_BIN') === undefined
     ? missingCommand('micromamba', 'install it, or set KUBE_APISERVER_BIN')
     : undefined) ?? missingCommand('etcd', "install Debian's etcd-server");
+
+/** Why a script cannot run this version instead of its default, or `undefined`. */
+export function versionMissing(kind: Kind, version: string): string | undefined {
+  const micromamba = missingCommand('micromamba', 'install it');
+  if (kind === 'consul') return micromamba;
+  if (kind === 'kubernetes') return micromamba ?? kubernetesMissing;
+  if (kind !== 'nacos' || version === '2.2.4') return javaMissing;
+  const releases = pathFrom('NACOS_RELEASES');
+  return releases !== undefined && existsSync(path.join(releases, `nacos-${version}`))
+    ? java
+    : missingProgram('nacos-releases', `unpack the release as $NACOS_RELEASES/nacos-${version}`);
+}
 
 /** Compiling Consul takes minutes, so only nightly runs do it unasked. */
 function compilerMissing(): string | undefined {

@@ -1,8 +1,15 @@
 #!/usr/bin/env bash
 # Usage: zookeeper.sh PORT [lines of zoo.cfg]    runs a ZooKeeper server
 # ZOOKEEPER_HOME names an unpacked release. Without it, Debian's package `zookeeper` is used.
+# ZOOKEEPER_VERSION runs that version from Maven Central instead.
 # ZOOKEEPER_DATA=DIR keeps the state there. JVMFLAGS has options for Java.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+copy_jars() {
+  cp "$here/zookeeper/pom.xml" .
+  mvn -q -B -Dzookeeper.version="$ZOOKEEPER_VERSION" dependency:copy-dependencies -DoutputDirectory=out/lib
+}
+if [ -n "${ZOOKEEPER_VERSION:-}" ]; then ZOOKEEPER_HOME=$(cached "zookeeper/zookeeper-$ZOOKEEPER_VERSION" copy_jars); fi
 
 port=${1:?usage: zookeeper.sh PORT [lines of zoo.cfg]}
 class_path='/etc/zookeeper/conf:/usr/share/java/*'

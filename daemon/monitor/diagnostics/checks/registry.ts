@@ -1,6 +1,7 @@
 // Checks that the registry answers, reports its version, and accepts our credentials.
 
-import { inOneReason, type Reason } from '../../../model/reason.ts';
+import { because, inOneReason, type Reason } from '../../../model/reason.ts';
+import { testedInsteadOf } from '../../../registry/catalog/tested-versions.ts';
 import {
   fail,
   ok,
@@ -14,7 +15,7 @@ import { askRegistry } from '../registry-probe.ts';
 
 export const registry: Check = {
   id: 'registry',
-  async run({ registryAddresses, registryTls, askDriver, running }, signal) {
+  async run({ registryKind: kind, registryAddresses, registryTls, askDriver, running }, signal) {
     // A probe would find that it answers, and not what it lacks. A registry that is only empty may be new.
     const condition = running?.sync.condition;
     const count = condition?.state === 'unknown' ? (condition.missing?.instances ?? 0) : 0;
@@ -31,20 +32,12 @@ export const registry: Check = {
           values,
         );
       }
-      return (
-        warningOf(warnings) ??
-        ok('doctor.text.registry', {
-          address,
-          version: version === '' ? 'unknown' : version,
-          took: roundMs === undefined ? '' : { durationMs: roundMs },
-          measured: roundMs === undefined ? 'no' : 'yes',
-        })
-      );
+      return answering(kind, { address, version, tookMs: roundMs, warnings });
     }
-    if (askDriver !== undefined) return findingOf(await askDriver(signal));
+    if (askDriver !== undefined) return findingOf(kind, await askDriver(signal));
     const findings: CheckFinding[] = [];
     for (const address of registryAddresses)
-      findings.push(await probe(address, signal, registryTls));
+      findings.push(await probe(kind, address, signal, registryTls));
     const bad = findings.filter(({ status }) => status !== 'ok');
     // One working address is enough, so the others only cause a warning.
     const [worst] = bad;
@@ -53,17 +46,37 @@ export const registry: Check = {
   },
 };
 
-function warningOf(reasons: readonly Reason[] = []): CheckFinding | undefined {
-  const warnings = inOneReason(reasons);
-  return warnings && warn('health.text.risky-setting', 'health.remedy.risky-setting', { warnings });
+interface Answer {
+  readonly address: string;
+  readonly version: string;
+  readonly tookMs: number | undefined;
+  readonly warnings?: readonly Reason[] | undefined;
 }
 
-function findingOf({ address, version, error, tookMs, warnings }: RegistryProbe): CheckFinding {
-  if (error === undefined) {
-    const took = { durationMs: tookMs };
-    const values = { address, version: version || 'unknown', measured: 'yes', took };
-    return warningOf(warnings) ?? ok('doctor.text.registry', values);
-  }
+/** An untested version is named, but is no warning: most of them work, and nothing needs to be done. */
+function answering(
+  kind: string,
+  { address, version, tookMs, warnings: own = [] }: Answer,
+): CheckFinding {
+  const tested = testedInsteadOf(kind, version)?.join(', ');
+  const note = tested === undefined ? undefined : because('untested-version', { version, tested });
+  const warnings = inOneReason(note === undefined || own.length === 0 ? own : [...own, note]);
+  if (warnings !== undefined)
+    return warn('health.text.risky-setting', 'health.remedy.risky-setting', { warnings });
+  const found = ok('doctor.text.registry', {
+    address,
+    version: version || 'unknown',
+    took: tookMs === undefined ? '' : { durationMs: tookMs },
+    measured: tookMs === undefined ? 'no' : 'yes',
+  });
+  return note === undefined
+    ? found
+    : { ...found, text: because('both', { first: found.text, rest: note }) };
+}
+
+function findingOf(kind: string, probed: RegistryProbe): CheckFinding {
+  const { address, error } = probed;
+  if (error === undefined) return answering(kind, probed);
   const { reason, detail } = error;
   if (reason === 'replaced') {
     return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', { detail });
@@ -74,6 +87,7 @@ function findingOf({ address, version, error, tookMs, warnings }: RegistryProbe)
 }
 
 async function probe(
+  kind: string,
   address: string,
   signal: AbortSignal,
   tls: CheckContext['registryTls'],
@@ -97,12 +111,7 @@ async function probe(
       status: answer.status,
     });
   }
-  return ok('doctor.text.registry', {
-    address,
-    version: answer.version,
-    measured: 'yes',
-    took: { durationMs: answer.roundTripMs },
-  });
+  return answering(kind, { address, version: answer.version, tookMs: answer.roundTripMs });
 }
 
 function noAddress(): CheckFinding {
