@@ -16,6 +16,7 @@
   const deferred: Readonly<
     Record<Exclude<Page, keyof typeof atOnce>, () => Promise<{ default: Component }>>
   > = {
+    'all-sites': () => import('./all-sites/AllSitesPage.svelte'),
     clusters: () => import('./sites/SitesPage.svelte'),
     held: () => import('./removals/RemovalsPage.svelte'),
     move: () => import('./move/MovePage.svelte'),

@@ -5,6 +5,7 @@ import type { Locale } from '../../proto/text/translate.ts';
 /** The first entry that fits decides. A value in a query only has to begin like this. */
 export const manualPages: readonly (readonly [route: string, en: string, zhCN?: string])[] = [
   ['overview', 'start/desktop'],
+  ['all-sites', 'guides/several-machines'],
   ['services', 'reference/service-discovery'],
   [
     'service',

@@ -11,23 +11,35 @@ export interface Reported {
   readonly condition: Condition;
 }
 
-/** Returns the conditions of the sites, without those that repeat one of another site. `last` includes sites that are away. */
+/** Returns the conditions of the sites, without those that repeat another. `last` includes sites that are away. */
 export function reportedConditions(
   sites: readonly FleetSite[],
   which: 'present' | 'last' = 'present',
 ): readonly Reported[] {
-  const conditionsOf = ({ managed }: FleetSite) =>
-    (which === 'last' ? managed?.report : presentReport(managed))?.conditions ?? [];
-  const bySite = new Map(sites.map((site) => [site.name, conditionsOf(site)]));
-  const all = sites.flatMap((site) => conditionsOf(site).map((condition) => ({ site, condition })));
-  const heldFrom = new Set(
-    all.flatMap(({ condition: { code, subject } }) => (code === 'held-removals' ? [subject] : [])),
-  );
-  return all.filter(({ site, condition }) =>
+  const all = sites.flatMap((site) => {
+    const report = which === 'last' ? site.managed?.report : presentReport(site.managed);
+    return (report?.conditions ?? []).map((condition) => ({ site, condition }));
+  });
+  const isRepeated = repeatsAny(all);
+  return all.filter(({ site, condition }) => !isRepeated(condition, site.name));
+}
+
+/** Returns a test of whether the condition of a site is only its view of a present one among `reported`. */
+export function repeatsAny(
+  reported: readonly Reported[],
+): (condition: Condition, site: string) => boolean {
+  const present = reported.filter(({ site }) => site.managed?.connected === true);
+  const bySite = new Map(present.map(({ site }) => [site.name, site.managed?.report?.conditions]));
+  const heldFrom = new Set(present.flatMap(({ condition }) => heldOrigins(condition)));
+  return (condition, site) =>
     condition.code === 'held-there'
-      ? !heldFrom.has(site.name)
-      : !repeatsRegistry(condition, bySite.get(condition.subject)),
-  );
+      ? heldFrom.has(site)
+      : repeatsRegistry(condition, bySite.get(condition.subject));
+}
+
+/** Returns the sites whose copies wait for a decision, if that is the condition. */
+export function heldOrigins({ code, subject }: Condition): readonly string[] {
+  return code === 'held-removals' ? subject.split(', ') : [];
 }
 
 /** Each site has its own addresses, syncers and files, so only a subject that they share tells two incidents apart. */

@@ -328,7 +328,7 @@ function directionOf(
 }
 
 /** A syncer that was stopped on purpose is left out, unless all were. */
-function syncersOf(
+export function syncersOf(
   members: readonly { readonly name: string; readonly status: string }[],
   leader: string | undefined,
 ): Syncer[] {

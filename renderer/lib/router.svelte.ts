@@ -20,7 +20,7 @@ export const pages = [
 ] as const;
 
 /** Pages that have no entry in the side bar. */
-const otherPages = ['service', 'site', 'replicas', 'wizard'] as const;
+const otherPages = ['all-sites', 'service', 'site', 'replicas', 'wizard'] as const;
 
 export type MainPage = (typeof pages)[number];
 export type Page = MainPage | (typeof otherPages)[number];

@@ -23,6 +23,7 @@
   import RulesDue from '../shell/RulesDue.svelte';
   import SiteName from '../topology/SiteName.svelte';
   import ActionButton from './ActionButton.svelte';
+  import IncidentList from './IncidentList.svelte';
   import { openIncidents, type OpenIncident } from './open-incidents.ts';
 
   interface Props {
@@ -147,11 +148,11 @@
   {/if}
 {/snippet}
 
-{#if shown.length > 0}<ul>
+{#if shown.length > 0}<IncidentList>
     {#each shown as group, index (keys[index])}
       {#if group.length > 1}{@render many(group)}{:else}{@render row(group[0])}{/if}
     {/each}
-  </ul>{/if}
+  </IncidentList>{/if}
 {#if shown.length < incidents.length}
   <div>
     <Button kind="quiet" size="low" iconAfter={ChevronDown} onclick={() => (showsAll = true)}>
@@ -161,86 +162,10 @@
 {/if}
 
 <style>
-  ul {
-    display: grid;
-    grid-template-columns: auto fit-content(160px) minmax(0, 1fr) auto auto;
-    column-gap: var(--space-4);
-    padding: 0;
-    list-style: none;
-  }
-  li {
-    display: grid;
-    grid-column: 1 / -1;
-    grid-template-columns: subgrid;
-    align-items: start;
-    border-top: 1px solid var(--line);
-  }
-  .first {
-    --control: 26px;
-    display: flex;
-    align-items: center;
-    gap: var(--space-2);
-    min-height: 35px;
-    white-space: nowrap;
-  }
-  b {
-    min-width: 0;
-  }
-  .since,
-  .actions {
-    justify-content: end;
-  }
-  .actions > :global(.button) {
-    min-width: 88px;
-  }
   .others {
     display: flex;
     flex-wrap: wrap;
     gap: var(--space-2);
     margin-top: var(--space-2);
-  }
-  details {
-    padding-block: 7px;
-    overflow-wrap: anywhere;
-  }
-  summary {
-    display: flex;
-    gap: 6px;
-    list-style: none;
-  }
-  summary :global(svg) {
-    color: var(--text-quiet);
-    margin-top: var(--space-1);
-  }
-  details[open] summary :global(svg) {
-    rotate: 180deg;
-  }
-  p {
-    margin-top: var(--space-1);
-  }
-  @media (width < 900px) {
-    ul {
-      grid-template-columns: auto minmax(0, 1fr) auto auto;
-    }
-    details {
-      grid-area: 2 / 1 / 3 / -1;
-      padding-top: 0;
-    }
-  }
-  @media (width <= 520px) {
-    ul {
-      display: block;
-    }
-    li {
-      display: flex;
-      flex-wrap: wrap;
-      column-gap: var(--space-3);
-    }
-    .first {
-      min-width: 0;
-    }
-    details {
-      flex-basis: 100%;
-    }
   }
 </style>

@@ -8,6 +8,7 @@
   import { siteStates } from '../../proto/status/site-state.ts';
   import { judgeStatus } from '../../proto/status/verdict.ts';
   import PastIncidents from '../activity/PastIncidents.svelte';
+  import ElsewhereNotice from '../all-sites/ElsewhereNotice.svelte';
   import Button from '../components/Button.svelte';
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
@@ -141,6 +142,7 @@
   {/snippet}
 
   {#if pool !== undefined}
+    <ElsewhereNotice />
     {#if hasOpen}{@render incidents()}{/if}
     <PoolCard
       {pool}

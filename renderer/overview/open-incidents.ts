@@ -54,13 +54,14 @@ export function openIncidents(
   ]);
 }
 
-function rank(condition: Condition): number {
+/** The lowest comes first in a list. */
+export function rank(condition: Condition): number {
   const { tone } = lookOf(condition);
   const isError = condition.severity === 'error';
   return [isError, tone === 'held', tone === 'silent', tone === 'bad', true].indexOf(true);
 }
 
-function lookOf(condition: Condition): Look {
+export function lookOf(condition: Condition): Look {
   const { badge = severityOf(condition), siteState = 'unknown' } = factsOf(condition);
   if (badge !== 'site') return looks[badge];
   return { tone: siteTones[siteState], word: textOf(`health.site.word.${siteState}`) };

@@ -7,6 +7,9 @@
     missingText,
     waitingOnlyElsewhere,
   } from '../../proto/control/held-facts.ts';
+  import BatchDialog from '../all-sites/BatchDialog.svelte';
+  import HeldEverywhere from '../all-sites/HeldEverywhere.svelte';
+  import type { Proposal } from '../all-sites/offers.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
@@ -44,6 +47,8 @@
   let limit = $state(step);
   /** The subject of the open dialog. */
   let asked = $state.raw<Subject | undefined>();
+  let proposal = $state.raw<Proposal>();
+  const propose = (next: Proposal): void => void (proposal = next);
   const chosen = new SvelteSet<string>();
   const cluster = $derived(router.get('cluster'));
   const text = $derived(router.get('text'));
@@ -142,7 +147,7 @@
   {/if}
 
   {#if review !== undefined}
-    {#each waiting as site (site.cluster)}<SiteFacts {site} {review} {decisions} />{/each}
+    {#each waiting as site (site.cluster)}<SiteFacts {site} {review} {decisions} {propose} />{/each}
     {#each waitingOnlyElsewhere(review) as origin (origin)}
       {@const [waits, unknown] = elsewhereTexts(origin, review, t)}
       <Notice
@@ -150,7 +155,9 @@
         word={stateLabel('held')}
         text={reasonText(waits)}
         remedy={reasonText(unknown)}
-      />
+      >
+        {#snippet actions()}<HeldEverywhere {origin} {propose} />{/snippet}
+      </Notice>
     {/each}
     {#if missing !== undefined}
       <p>{reasonText(missingText(missing))}</p>
@@ -197,6 +204,7 @@
   {/if}
 </Page>
 
+{#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
 {#if asked !== undefined}
   {@const subject = asked}
   <ApproveDialog

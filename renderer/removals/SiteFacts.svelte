@@ -10,6 +10,8 @@
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { HeldSite, ReviewHeldResponse } from '../../proto/gen/syncer/control/v1/held.ts';
   import { renderText } from '../../proto/status/health.ts';
+  import HeldEverywhere from '../all-sites/HeldEverywhere.svelte';
+  import type { Propose } from '../all-sites/offers.ts';
   import Card from '../components/Card.svelte';
   import Sign from '../components/Sign.svelte';
   import type { Tone } from '../components/tone.ts';
@@ -22,8 +24,9 @@
     site: HeldSite;
     review: ReviewHeldResponse;
     decisions: Decisions;
+    propose: Propose;
   }
-  const { site, review, decisions }: Props = $props();
+  const { site, review, decisions, propose }: Props = $props();
   const { t } = language;
   const { waiting, answering, notAnswering } = $derived(countsOf(site));
   /** An address that answers speaks against the removal. */
@@ -50,6 +53,7 @@
   divided
 >
   {#snippet actions()}
+    <HeldEverywhere origin={site.cluster} {propose} />
     <DecisionButtons size="low" subject={siteSubject(site, review.services)} {decisions} />
   {/snippet}
   <dl>

@@ -1,7 +1,10 @@
 <!-- One site, another or this one: its state over time, both directions, and what its failure would cost. -->
 <script lang="ts">
   import { formatDuration, renderText } from '../../proto/status/health.ts';
+  import { withReports } from '../../proto/status/fleet.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
+  import { fleet } from '../all-sites/fleet.svelte.ts';
+  import OwnReport from '../all-sites/OwnReport.svelte';
   import SiteCalls from '../calls/SiteCalls.svelte';
   import { callsWith } from '../calls/view.ts';
   import Button from '../components/Button.svelte';
@@ -50,7 +53,8 @@
   );
   const isOwn = $derived(name === own);
   const site = $derived(
-    current && siteStates(current, isOutdated).find((one) => one.name === name),
+    current &&
+      withReports(siteStates(current, isOutdated), fleet.sites).find((one) => one.name === name),
   );
   const isKnown = $derived(current !== undefined && (isOwn || site !== undefined));
   const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
@@ -115,6 +119,7 @@
     {/if}
   {/snippet}
 
+  {#if !isOwn && !isOutdated}<OwnReport {name} />{/if}
   <Conditions conditions={problems} />
   {#if site !== undefined && isCutOff(site)}
     {#key name}<Impact site={name} isCutOff />{/key}

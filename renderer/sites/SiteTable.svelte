@@ -1,13 +1,17 @@
 <!-- The other sites, one per row. A row opens the page of its site. -->
 <script lang="ts">
+  import { syncerVersions } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
+  import { fleet } from '../all-sites/fleet.svelte.ts';
+  import Seen from '../all-sites/Seen.svelte';
+  import Version from '../all-sites/Version.svelte';
   import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
-  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
@@ -17,6 +21,8 @@
 
   const { sites }: { sites: readonly SiteState[] } = $props();
   const { t } = language;
+  const versions = $derived(syncerVersions(daemonState.state));
+  const isLive = $derived(daemonState.connection.state === 'connected');
   const shown = (value: number | undefined, format: typeof formatCount): string =>
     value === undefined ? '–' : format(value, language.locale);
 </script>
@@ -27,7 +33,9 @@
       <th scope="col">{t('ui.column.cluster')}</th>
       <th scope="col">{t('ui.column.state')}</th>
       <th scope="col" class="ample">{t('ui.column.registry')}</th>
-      <th scope="col" class="roomy">{t('ui.clusters.members')}</th>
+      <th scope="col" class="ample">{t('ui.clusters.members')}</th>
+      <th scope="col" class="roomy">{t('ui.column.version')}</th>
+      <th scope="col" class="roomy">{t('ui.fleet.seen')}</th>
       <th scope="col" class="numeric wide">{t('ui.column.copies')}</th>
       <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}>
         {t('ui.sites.delay-in')}
@@ -38,6 +46,7 @@
   </thead>
   <tbody>
     {#each sites as { name, tone, text, peer, syncers, route, inward, outward } (name)}
+      {@const known = fleet.get(name)}
       <tr>
         <th scope="row">
           <span class="row">
@@ -59,7 +68,17 @@
         <td class="ample second">
           {registryText(peer?.registryKind, peer?.registryVersion) || '–'}
         </td>
-        <td class="roomy"><SyncerDots {syncers} /></td>
+        <td class="ample"><SyncerDots {syncers} /></td>
+        <td class="roomy second">
+          <Version
+            version={known?.version ?? versions.get(name) ?? ''}
+            level={known?.managed?.report?.level}
+            isBehind={known?.isBehind}
+          />
+        </td>
+        <td class="roomy">
+          <Seen at={isLive && peer?.link === 'connected' ? 'now' : peer?.lastHeardMs} />
+        </td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
         <td class="numeric roomy"><Delay of={inward} withAge /></td>
         <td class="numeric roomy"><Delay of={outward} withAge /></td>
@@ -82,6 +101,10 @@
   }
   tbody tr:hover {
     background: var(--surface-hover);
+  }
+  /* What a site reports of itself is a whole sentence. */
+  .words :global(.badge) {
+    white-space: normal;
   }
   a {
     color: inherit;

@@ -2,8 +2,10 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { isErrorCode } from '../../proto/errors.ts';
+  import { withReports } from '../../proto/status/fleet.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
   import { having } from '../../proto/status/conditions.ts';
+  import { fleet } from '../all-sites/fleet.svelte.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -36,7 +38,9 @@
 
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
-  const sites = $derived(current === undefined ? [] : siteStates(current, isOutdated));
+  const sites = $derived(
+    current === undefined ? [] : withReports(siteStates(current, isOutdated), fleet.sites),
+  );
   /** Addresses of earlier versions name one site as `cluster`. */
   const text = $derived(router.get('text') || router.get('cluster'));
   const rows = $derived(listed(sites, text));

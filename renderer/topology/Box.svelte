@@ -9,7 +9,7 @@
     at: Rect;
     kind?: 'large' | 'low' | 'own' | 'vacant';
     tone?: Tone;
-    href?: string;
+    href?: string | undefined;
     children: Snippet;
   }
   const { at, kind = 'large', tone = 'good', href, children }: Props = $props();

@@ -4,8 +4,8 @@
   import type { SiteState, Syncer } from '../../proto/status/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import { lookOf, type LineLook } from './line-look.ts';
-  import LinkLine from './LinkLine.svelte';
+  import { lookOf } from './line-look.ts';
+  import LineSample from './LineSample.svelte';
   import type { Layout } from './placement.ts';
   import { ageText } from './site-words.ts';
 
@@ -17,7 +17,6 @@
   }
   const { own, ownSyncers, sites, kind }: Props = $props();
   const { t } = language;
-  const sample = { start: { x: 0, y: 4 }, end: { x: 30, y: 4 }, curve: [10, 20] } as const;
   const heads = $derived(
     new Set(
       sites
@@ -33,14 +32,6 @@
   const syncers = $derived([...ownSyncers, ...sites.flatMap((site) => site.syncers)]);
 </script>
 
-{#snippet line(look: Omit<LineLook, 'tone'>, text: string)}
-  <span class="row tight">
-    <svg width="30" height="8" aria-hidden="true">
-      <LinkLine line={sample} look={{ ...look, tone: undefined }} />
-    </svg>
-    {text}
-  </span>
-{/snippet}
 {#snippet dot(leads: boolean, answers: boolean, text: string)}
   <span class="row tight">
     <SyncerDots syncers={[{ name: '', leads, answers }]} decorative />{text}
@@ -48,12 +39,12 @@
 {/snippet}
 
 {#if heads.has(2)}
-  {@render line({ arrivesHere: true, arrivesThere: true }, t('ui.topology.legend.both'))}
+  <LineSample heads={2} text={t('ui.topology.legend.both')} />
 {:else if heads.has(1)}
-  {@render line({ arrivesHere: false, arrivesThere: true }, t('ui.topology.legend.one'))}
+  <LineSample heads={1} text={t('ui.topology.legend.one')} />
 {/if}
 {#if heads.has(0)}
-  {@render line({ arrivesHere: false, arrivesThere: false }, t('ui.topology.legend.none'))}
+  <LineSample heads={0} text={t('ui.topology.legend.none')} />
 {/if}
 {#if syncers.some(({ leads }) => leads)}
   {@render dot(true, true, t('ui.topology.legend.leader'))}

@@ -6,35 +6,42 @@
   import Sign from '../components/Sign.svelte';
   import { formatDelay } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
   import Box from './Box.svelte';
   import { groupSizes } from './group-layout.ts';
   import type { PlacedGroup } from './placement.ts';
-  import { siteHref, stateText } from './site-words.ts';
+  import { stateText } from './site-words.ts';
   import SiteName from './SiteName.svelte';
 
-  const { group, sites }: { group: PlacedGroup; sites: readonly SiteState[] } = $props();
+  type Square = Pick<SiteState, 'name' | 'tone' | 'text'> &
+    Partial<Pick<SiteState, 'route' | 'inward'>> & { readonly href: string | undefined };
+
+  interface Props {
+    group: PlacedGroup;
+    sites: readonly Square[];
+    /** The address of the table with the same sites. */
+    table: string;
+  }
+  const { group, sites, table }: Props = $props();
   const { t } = language;
   const { head, inset, cell, cellRow, foot, row } = groupSizes;
-  const table = formatRoute({ page: 'overview', query: { view: 'table' } });
   const title = $derived(
     group.relay === undefined
       ? t('ui.topology.direct-sites')
       : t('ui.topology.through', { relay: group.relay }),
   );
   const summary = $derived.by(() => {
-    const good = sites.filter(({ kind }) => kind === 'in-sync').length;
+    const good = sites.filter(({ tone }) => tone === 'good').length;
     const counts = t('ui.topology.group', {
       good,
       total: sites.length,
       all: good === sites.length,
     });
-    const delays = sites.flatMap(({ inward }) => inward.delayMs ?? []);
+    const delays = sites.flatMap(({ inward }) => inward?.delayMs ?? []);
     if (delays.length === 0 || group.box.width < 330) return counts;
     const delay = formatDelay(Math.max(...delays), language.locale);
     return `${counts} · ${t('ui.topology.slowest', { delay })}`;
   });
-  const titleOf = (site: SiteState): string =>
+  const titleOf = (site: Square): string =>
     `${site.name}: ${stateText(site)}${site.route === undefined ? '' : ` · ${renderText(site.route, t, 0)}`}`;
   const named = $derived(group.named.flatMap((one) => sites.filter(({ name }) => name === one)));
 </script>
@@ -53,18 +60,13 @@
     style:padding="0 {inset}px {foot}px"
   >
     {#each sites as site (site.name)}
-      <a href={siteHref(site.name)} tabindex="-1" title={titleOf(site)}>
-        {#if site.kind === 'in-sync'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
+      <a href={site.href} tabindex="-1" title={titleOf(site)}>
+        {#if site.tone === 'good'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
       </a>
     {/each}
   </div>
   {#each named as site (site.name)}
-    <a
-      class="named row small"
-      href={siteHref(site.name)}
-      data-tone={site.tone}
-      style:height="{row}px"
-    >
+    <a class="named row small" href={site.href} data-tone={site.tone} style:height="{row}px">
       <Sign tone={site.tone} size={14} />
       <b><SiteName name={site.name} /></b>
       <span class="state toned medium truncate">{stateText(site)}</span>

@@ -6,12 +6,14 @@
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { formatRoute } from '../lib/router.svelte.ts';
   import Box from './Box.svelte';
   import Delay from './Delay.svelte';
   import { lookOf } from './line-look.ts';
   import LinkLine from './LinkLine.svelte';
   import OwnSite from './OwnSite.svelte';
   import type { Layout } from './placement.ts';
+  import { siteHref } from './site-words.ts';
   import SiteBox from './SiteBox.svelte';
   import SiteGroup from './SiteGroup.svelte';
   import SiteRow from './SiteRow.svelte';
@@ -70,7 +72,11 @@
       {/if}
     {/each}
     {#each layout.groups as group (group.relay)}
-      <SiteGroup {group} sites={sitesOf(group.names)} />
+      <SiteGroup
+        {group}
+        sites={sitesOf(group.names).map((site) => ({ ...site, href: siteHref(site.name) }))}
+        table={formatRoute({ page: 'overview', query: { view: 'table' } })}
+      />
     {/each}
     {#if layout.vacancy}<Box at={layout.vacancy.box} kind="vacant">{@render invitation()}</Box>{/if}
   </div>

@@ -13,7 +13,7 @@ export function siteHref(name: string): string {
 }
 
 /** Reads the clock only for a text with a time in it, so that other sites are not drawn every second. */
-export function stateText({ text }: SiteState): string {
+export function stateText({ text }: Pick<SiteState, 'text'>): string {
   const hasTime = text.arguments.some(({ value }) => value?.$case === 'elapsedSinceMs');
   return renderText(text, language.t, hasTime ? clock.daemonMs : clock.todayMs);
 }

@@ -7,6 +7,8 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { chosenParts, goal, type BenchContext, type Goal } from '../bench.ts';
+import { distribution } from '../statistics.ts';
+import { measureAllSites } from './all-sites.ts';
 import { measureBundle } from './bundle.ts';
 import { measureMatrix } from './matrix.ts';
 import { measureShell } from './shell.ts';
@@ -38,6 +40,13 @@ const parts: Readonly<Record<string, (context: BenchContext) => Promise<[object,
   async topology(context) {
     const cores = await measureTopology(context, page, context.quick ? 10 : 20);
     return [{ cores }, goal('page: topology of 50 clusters, cores', { atMost: 0.05 }, cores)];
+  },
+  async 'all-sites'(context) {
+    const openMs = distribution(await measureAllSites(context, page, context.quick ? 5 : 11));
+    return [
+      { openMs },
+      goal('page: All sites with 100 managed sites, p50 ms', { atMost: 1000 }, openMs.p50),
+    ];
   },
   async table(context) {
     const { quick } = context;

@@ -30,6 +30,7 @@ export interface Opened {
 interface Wish extends Partial<FakeDesktopOptions> {
   /** Who may take part in the pool. */
   readonly securityMode?: 'open' | 'closed';
+  readonly isManager?: boolean;
   /** In a browser, with the role Viewer. */
   readonly viewer?: boolean;
 }
@@ -60,8 +61,11 @@ export const it = itWithBrowser.extend<{ open: Open }>({
     if (shared === undefined) return skip(missing);
     const { browser, pageFolder } = shared;
     await using opened = new AsyncDisposableStack();
-    await use(async (scenario, address, { securityMode, viewer = false, ...desktop } = {}) => {
-      const host = opened.use(await startFakeHost({ scenario, securityMode, pageFolder }));
+    await use(async (scenario, address, wish = {}) => {
+      const { securityMode, isManager, viewer = false, ...desktop } = wish;
+      const host = opened.use(
+        await startFakeHost({ scenario, securityMode, isManager, pageFolder }),
+      );
       const context = opened.use(
         await browser.newContext({
           viewport: { width: 1_000, height: 700 },

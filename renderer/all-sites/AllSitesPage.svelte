@@ -1,0 +1,164 @@
+<!-- All sites as they describe themselves: one verdict, their incidents, the topology, and a table with trouble first. -->
+<script lang="ts">
+  import Plus from '@lucide/svelte/icons/plus';
+  import { SvelteSet } from 'svelte/reactivity';
+  import { levelKey } from '../../proto/compatibility.ts';
+  import { judgeFleet, type FleetSite } from '../../proto/status/fleet.ts';
+  import { renderText } from '../../proto/status/health.ts';
+  import { isWorkstation } from '../../proto/status/workstation.ts';
+  import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import Dialog from '../components/Dialog.svelte';
+  import FilterBox from '../components/FilterBox.svelte';
+  import Loading from '../components/Loading.svelte';
+  import Page from '../components/Page.svelte';
+  import { access } from '../lib/access.svelte.ts';
+  import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { managedSites } from '../lib/managed-sites.svelte.ts';
+  import { router } from '../lib/router.svelte.ts';
+  import Conditions from '../overview/Conditions.svelte';
+  import VerdictSign from '../overview/VerdictSign.svelte';
+  import { overallState } from '../shell/overall-state.ts';
+  import { passingOf } from '../shell/pinned-conditions.ts';
+  import { stateText } from '../topology/site-words.ts';
+  import BatchDialog from './BatchDialog.svelte';
+  import { fleet } from './fleet.svelte.ts';
+  import FleetMap from './FleetMap.svelte';
+  import FleetTable from './FleetTable.svelte';
+  import GrantSteps from './GrantSteps.svelte';
+  import Incidents from './Incidents.svelte';
+  import type { Proposal } from './offers.ts';
+  import { hubOf } from './reported-map.ts';
+  import { registryKindOf } from './site-facts.ts';
+  import SiteActions from './SiteActions.svelte';
+
+  const { t } = language;
+  const { daemon } = getHost();
+  const { sites } = $derived(fleet);
+  const isKnown = $derived(managedSites.isLoaded && daemonState.connection.state === 'connected');
+  const verdict = $derived(isKnown ? judgeFleet(sites) : undefined);
+  const behind = $derived(sites.filter(({ isBehind }) => isBehind).length);
+  const isListed = $derived(sites.some(({ isOwn }) => isOwn));
+  /** A workstation has no row and no overview, and its problem may be why nobody reports. */
+  const ownProblems = $derived(
+    passingOf(daemonState.state?.summary?.conditions ?? []).filter(
+      ({ severity }) => severity !== 'info',
+    ),
+  );
+
+  let windowWidth = $state(innerWidth);
+  const hub = $derived(windowWidth >= 900 && sites.length > 1 ? hubOf(sites) : undefined);
+  const showsMap = $derived(router.get('view') !== 'table');
+  const text = $derived(router.get('text'));
+  const rows = $derived(text === '' ? sites : sites.filter(matches));
+  const chosen = new SvelteSet<string>();
+  const managed = $derived(rows.filter((site) => site.managed !== undefined));
+  const ticked = $derived(managed.filter(({ name }) => chosen.has(name)));
+  let proposal = $state.raw<Proposal>();
+  const propose = (next: Proposal): void => void (proposal = next);
+  let isExplaining = $state(false);
+
+  function matches(site: FleetSite): boolean {
+    const words = [
+      site.name,
+      stateText(site),
+      registryKindOf(site),
+      site.managed?.report?.registryAddress ?? '',
+      site.version,
+      site.isBehind ? t('ui.fleet.behind') : '',
+    ];
+    return words.some((word) => word.toLowerCase().includes(text.toLowerCase()));
+  }
+
+  $effect(() => {
+    if (!isKnown || !isListed) return;
+    daemon.config({}).then(
+      ({ entries }) =>
+        (fleet.level = JSON.parse(
+          entries.find(({ key }) => key === levelKey)?.valueJson ?? '""',
+        ) as string),
+      () => (fleet.level = undefined),
+    );
+  });
+</script>
+
+<svelte:window bind:innerWidth={windowWidth} />
+
+<Page
+  title={t('ui.page.all-sites')}
+  headline={verdict === undefined
+    ? t('ui.overview.no-verdict', {
+        state: daemonState.connection.state === 'lost' ? overallState() : 'connecting',
+      })
+    : renderText(verdict.headline, t, 0)}
+  verdict
+>
+  {#snippet sign()}<VerdictSign tone={verdict?.tone ?? 'unknown'} />{/snippet}
+  {#snippet sentence()}
+    <p>
+      {#if verdict === undefined}
+        {#if daemonState.connection.state !== 'lost'}<Loading
+            text={t('ui.overview.not-yet')}
+            brief
+          />{/if}
+      {:else if sites.length === 0}
+        {t('ui.fleet.empty')}
+      {:else}
+        {verdict.detail.map((one) => renderText(one, t, 0)).join(' ') || t('ui.fleet.live')}
+        {#if behind > 0}{t('ui.fleet.behind-count', { count: behind })}{/if}
+      {/if}
+    </p>
+  {/snippet}
+  {#snippet actions()}
+    {#if sites.length > 0}
+      <Button does="invite" icon={Plus} onclick={() => (isExplaining = true)}>
+        {t('ui.fleet.add')}
+      </Button>
+    {/if}
+  {/snippet}
+
+  {#if isKnown && isWorkstation(daemonState.state)}<Conditions conditions={ownProblems} />{/if}
+  {#if sites.length > 0}
+    <Incidents {sites} {propose} />
+    {#if hub !== undefined && showsMap}<FleetMap {sites} {hub} />{/if}
+    <div class="tools">
+      <FilterBox
+        value={text}
+        label={t('ui.sites.filter')}
+        onchange={(value: string) => router.refine({ text: value })}
+      />
+      {#if hub !== undefined && !showsMap}
+        <Button kind="quiet" onclick={() => router.refine({ view: '' })}>
+          {t('ui.fleet.show-map')}
+        </Button>
+      {/if}
+      {#if managed.length > 0 && access.may('pause')}
+        {@const some = ticked.length > 0 ? ticked : managed}
+        <div class="tools end" role="group" aria-labelledby="scope">
+          <span id="scope" class="quiet">
+            {t('ui.many.scope', { count: some.length, ticked: ticked.length > 0 })}
+          </span>
+          <SiteActions sites={some} {propose} />
+        </div>
+      {/if}
+    </div>
+    <Card padded={rows.length === 0}>
+      {#if rows.length === 0}
+        <p class="quiet" role="status">{t('ui.sites.no-match', { text })}</p>
+      {:else}
+        <div class="scroll-x">
+          <FleetTable sites={rows} {chosen} onexplain={() => (isExplaining = true)} />
+        </div>
+      {/if}
+    </Card>
+  {:else if isKnown}
+    <Card padded><GrantSteps /></Card>
+  {/if}
+</Page>
+
+{#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
+{#if isExplaining}
+  <Dialog title={t('ui.fleet.add')} oncancel={() => (isExplaining = false)}><GrantSteps /></Dialog>
+{/if}

@@ -1,0 +1,136 @@
+<!-- All sites, one per row. The ticked ones are those of the next decision. -->
+<script lang="ts">
+  import type { SvelteSet } from 'svelte/reactivity';
+  import type { FleetSite } from '../../proto/status/fleet.ts';
+  import Button from '../components/Button.svelte';
+  import KindMark from '../components/KindMark.svelte';
+  import Sign from '../components/Sign.svelte';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { access } from '../lib/access.svelte.ts';
+  import { registryLabel } from '../lib/labels.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { rank } from '../overview/open-incidents.ts';
+  import { stateText } from '../topology/site-words.ts';
+  import RemedyButton from './RemedyButton.svelte';
+  import Seen from './Seen.svelte';
+  import { hrefOf, registryKindOf, seenOf, shownTone, syncersAt } from './site-facts.ts';
+  import Version from './Version.svelte';
+
+  interface Props {
+    sites: readonly FleetSite[];
+    chosen: SvelteSet<string>;
+    /** Explains how a site becomes managed. */
+    onexplain: () => void;
+  }
+  const { sites, chosen, onexplain }: Props = $props();
+  const { t } = language;
+  const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
+
+  function choose(some: readonly string[], isChosen: boolean): void {
+    for (const name of some) chosen[isChosen ? 'add' : 'delete'](name);
+  }
+</script>
+
+{#snippet tick(some: readonly string[], label: string)}
+  {@const count = some.filter((name) => chosen.has(name)).length}
+  {#if access.may('pause')}
+    <input
+      type="checkbox"
+      aria-label={label}
+      disabled={some.length === 0}
+      checked={count > 0 && count === some.length}
+      indeterminate={count > 0 && count < some.length}
+      onchange={({ currentTarget }) => choose(some, currentTarget.checked)}
+    />
+  {/if}
+{/snippet}
+
+<table aria-label={t('ui.page.all-sites')}>
+  <thead>
+    <tr>
+      <th scope="col">
+        <span class="site row">
+          {@render tick(names, t('ui.held.choose-all'))}{t('ui.column.cluster')}
+        </span>
+      </th>
+      <th scope="col">{t('ui.column.state')}</th>
+      <th scope="col" class="roomy">{t('ui.column.registry')}</th>
+      <th scope="col" class="ample">{t('ui.topology.column.syncers')}</th>
+      <th scope="col" class="wide">{t('ui.column.version')}</th>
+      <th scope="col" class="wide">{t('ui.fleet.seen')}</th>
+      <th scope="col" class="roomy"><span class="spoken">{t('ui.column.action')}</span></th>
+    </tr>
+  </thead>
+  <tbody>
+    {#each sites as site (site.name)}
+      {@const { name, managed, standing, needsYou, version, isBehind } = site}
+      {@const [href, kind, tone] = [hrefOf(site), registryKindOf(site), shownTone(site)] as const}
+      {@const address = managed?.report?.registryAddress ?? ''}
+      <tr class:chosen={chosen.has(name)}>
+        <th scope="row">
+          <span class="site row">
+            {@render tick(managed ? [name] : [], t('ui.held.choose', { instance: name }))}
+            <span class="wide"><KindMark {kind} own={site.isOwn} size={26} /></span>
+            <span>
+              {#if href === undefined}{name}{:else}<a {href}>{name}</a>{/if}
+              {#if site.isOwn}<div class="small quiet">{t('ui.topology.here')}</div>{/if}
+            </span>
+          </span>
+        </th>
+        <td class="words">
+          <span class="row tight" data-tone={tone}>
+            <Sign {tone} />
+            <span class={needsYou ? 'toned medium' : 'second'}>{stateText(site)}</span>
+          </span>
+        </td>
+        <td class="roomy second">
+          <div class="truncate">{kind === '' ? '–' : registryLabel(kind)}</div>
+          <div class="small quiet truncate" title={address}>
+            {address.replace(/^http:\/\//, '')}
+          </div>
+        </td>
+        <td class="ample"><SyncerDots syncers={syncersAt(site)} /></td>
+        <td class="wide second"><Version {version} {isBehind} level={managed?.report?.level} /></td>
+        <td class="wide"><Seen at={seenOf(site)} /></td>
+        <td class="roomy numeric">
+          {#if standing === 'troubled' || standing === 'paused'}
+            <RemedyButton
+              {site}
+              condition={site.problems.toSorted((a, b) => rank(a) - rank(b))[0]}
+            />
+          {:else if managed === undefined}
+            <Button size="low" kind="quiet" onclick={onexplain}>
+              {t('ui.fleet.manage')}<span class="spoken">: {name}</span>
+            </Button>
+          {/if}
+        </td>
+      </tr>
+    {/each}
+  </tbody>
+</table>
+
+<style>
+  tbody tr {
+    height: 46px;
+  }
+  tbody tr:hover {
+    background: var(--surface-hover);
+  }
+  tbody tr.chosen {
+    background: var(--accent-soft);
+  }
+  .site {
+    gap: 10px;
+    width: max-content;
+    max-width: min(240px, 36vw);
+  }
+  input {
+    flex: none;
+  }
+  a {
+    color: inherit;
+  }
+  .truncate {
+    max-width: 150px;
+  }
+</style>

@@ -1,0 +1,69 @@
+<!-- How a site comes to be managed from this machine. -->
+<script lang="ts">
+  import Copy from '@lucide/svelte/icons/copy';
+  import { shellWord } from '../../proto/text/typed-text.ts';
+  import Button from '../components/Button.svelte';
+  import { copyText } from '../lib/copy-text.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+
+  const { t } = language;
+  const own = $derived(daemonState.state?.identity?.cluster ?? '');
+  const command = $derived(`syncer managers allow ${shellWord(own)} --role admin`);
+</script>
+
+<ol>
+  {#each ['pool', 'grant', 'see'] as const as step, index (step)}
+    <li>
+      <span class="number num medium" aria-hidden="true">{index + 1}</span>
+      <div class="stack">
+        <div>
+          <b>{t(`ui.fleet.steps.${step}`)}</b>
+          <p class="second">{t(`ui.fleet.steps.${step}-about`)}</p>
+        </div>
+        {#if step === 'pool'}
+          <div>
+            <Button size="low" does="invite" href="#/clusters">{t('health.action.sites')}</Button>
+          </div>
+        {:else if step === 'grant'}
+          <div class="note row">
+            <code>{command}</code>
+            <Button
+              size="low"
+              icon={Copy}
+              label={t('ui.do.copy')}
+              onclick={() => void copyText(command, t)}
+            />
+          </div>
+        {/if}
+      </div>
+    </li>
+  {/each}
+</ol>
+
+<style>
+  ol {
+    display: grid;
+    gap: var(--space-6);
+    max-width: 640px;
+    padding: var(--space-2) 0;
+  }
+  li {
+    display: flex;
+    gap: var(--space-3);
+  }
+  .number {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 22px;
+    height: 22px;
+    border-radius: 50%;
+    background: var(--accent-soft);
+    color: var(--accent);
+  }
+  code {
+    flex: 1;
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,112 @@
+<!-- What the sites report now, with one row for one cause. A click on the text shows the remedy, or each site. -->
+<script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { fleetIncidents, type Reported } from '../../proto/status/fleet-incidents.ts';
+  import type { FleetSite } from '../../proto/status/fleet.ts';
+  import { renderText, timeOfDay } from '../../proto/status/health.ts';
+  import { withCommandsAt } from '../../proto/text/commands-at.ts';
+  import Button from '../components/Button.svelte';
+  import Menu from '../components/Menu.svelte';
+  import StateBadge from '../components/StateBadge.svelte';
+  import { clock } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import IncidentList from '../overview/IncidentList.svelte';
+  import { lookOf, rank } from '../overview/open-incidents.ts';
+  import SiteName from '../topology/SiteName.svelte';
+  import { offersFor, type Propose } from './offers.ts';
+  import RemedyButton from './RemedyButton.svelte';
+
+  const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
+  const { t } = language;
+  const atFirst = 5;
+  const incidents = $derived(
+    [...fleetIncidents(sites)].sort(([, [a]], [, [b]]) => rank(a.condition) - rank(b.condition)),
+  );
+  const unfolded = $state<Record<string, boolean>>({});
+  let showsAll = $state(false);
+  const shown = $derived(showsAll ? incidents : incidents.slice(0, atFirst));
+
+  function say({ name, isOwn }: FleetSite, text: Text | undefined): string {
+    return text ? renderText(text, isOwn ? t : withCommandsAt(t, name), clock.daemonMs) : '';
+  }
+</script>
+
+{#snippet since(some: readonly Reported[])}
+  {@const times = some.flatMap(({ condition }) => condition.sinceMs ?? [])}
+  <span class="first since quiet num">
+    {#if times.length > 0}{t('ui.overview.since', {
+        time: timeOfDay(Math.min(...times), t, clock.todayMs),
+      })}{/if}
+  </span>
+{/snippet}
+
+{#snippet atOneSite(reported: Reported)}
+  {@const { site, condition } = reported}
+  <b class="first"><SiteName name={site.name} /></b>
+  <details>
+    <summary>{say(site, condition.text)}<ChevronDown size={12} /></summary>
+    <p class="second">{say(site, condition.remedy)}</p>
+  </details>
+  {@render since([reported])}
+  <span class="first actions"><RemedyButton {site} {condition} /></span>
+{/snippet}
+
+{#if incidents.length > 0}
+  <section class="section" aria-labelledby="incidents">
+    <div class="row">
+      <h2 id="incidents">{t('ui.overview.incidents')}</h2>
+      <span class="quiet">
+        {t('ui.overview.incident-counts', { open: incidents.length, past: 0 })}
+      </span>
+    </div>
+    <IncidentList>
+      {#each shown as [cause, group] (cause)}
+        {@const [{ site, condition }] = group}
+        {@const { tone, word } = lookOf(condition)}
+        {@const count = new Set(group.map((one) => one.site)).size}
+        <li>
+          <span class="first"><StateBadge chip {tone} word={renderText(word, t, 0)} /></span>
+          {#if group.length === 1}
+            {@render atOneSite(group[0])}
+          {:else}
+            {@const items = offersFor(condition, propose)}
+            <b class="first">
+              <SiteName name={count === 1 ? site.name : t('health.group.sites', { count })} />
+            </b>
+            <details bind:open={unfolded[cause]}>
+              <summary>
+                {t('ui.fleet.example', {
+                  site: site.name,
+                  text: say(site, condition.text),
+                })}<ChevronDown size={12} />
+              </summary>
+            </details>
+            {@render since(group)}
+            <span class="first actions">
+              {#if items.length > 0}
+                <Menu size="low" label={t('ui.many.decide')} {items} />
+              {:else}
+                <Button size="low" onclick={() => (unfolded[cause] = unfolded[cause] !== true)}>
+                  {t('ui.overview.each-site', { shown: unfolded[cause] === true })}
+                </Button>
+              {/if}
+            </span>
+          {/if}
+        </li>
+        {#if unfolded[cause] === true && group.length > 1}
+          {#each group as one, index (index)}<li>
+              <span class="first"></span>{@render atOneSite(one)}
+            </li>{/each}
+        {/if}
+      {/each}
+    </IncidentList>
+    {#if shown.length < incidents.length}
+      <div>
+        <Button kind="quiet" size="low" iconAfter={ChevronDown} onclick={() => (showsAll = true)}>
+          {t('ui.overview.more-conditions', { count: incidents.length - shown.length })}
+        </Button>
+      </div>
+    {/if}
+  </section>
+{/if}

@@ -1,0 +1,88 @@
+<!-- One site in the picture of all sites. -->
+<script lang="ts">
+  import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+  import Sign from '../components/Sign.svelte';
+  import SyncerDots from '../components/SyncerDots.svelte';
+  import { language } from '../lib/language.svelte.ts';
+  import Box from '../topology/Box.svelte';
+  import BoxHead from '../topology/BoxHead.svelte';
+  import type { Rect } from '../topology/geometry.ts';
+  import { registryText, stateText } from '../topology/site-words.ts';
+  import SiteName from '../topology/SiteName.svelte';
+  import { hrefOf, registryKindOf, shownTone, syncersAt } from './site-facts.ts';
+
+  const { site, at, size }: { site: FleetSite; at: Rect; size: 'low' | 'large' | 'hub' } = $props();
+  const { t } = language;
+  const [tone, text, kind, syncers] = $derived([
+    shownTone(site),
+    stateText(site),
+    registryKindOf(site),
+    syncersAt(site),
+  ] as const);
+  const peers = $derived(presentReport(site.managed)?.peers);
+  const tag = $derived.by(() => {
+    if (site.isOwn) return t('ui.topology.here');
+    return site.managed?.report?.dialsOut === true ? t('ui.topology.dials-out') : undefined;
+  });
+</script>
+
+<Box {at} {tone} kind={size === 'low' ? 'low' : 'large'} href={hrefOf(site)}>
+  {#if size === 'low'}
+    <Sign {tone} size={14} />
+    <div class="words">
+      <div class="row tight medium"><SiteName name={site.name} /><SyncerDots {syncers} /></div>
+      <div class="small truncate {site.needsYou ? 'toned medium' : 'quiet'}" title={text}>
+        {text}
+      </div>
+    </div>
+  {:else}
+    <BoxHead name={site.name} {kind} about={registryText(kind)} {tag} />
+    {#if size === 'hub'}
+      <div class="part counts">
+        <b class="num">
+          {peers === undefined
+            ? '–'
+            : `${peers.filter(({ state }) => state === 'in-sync').length} / ${peers.length}`}
+        </b>
+        <span class="small quiet">{t('ui.fleet.in-sync-with')}</span>
+        <b class="row tight num">{syncers.length}<SyncerDots {syncers} /></b>
+        <span class="small quiet">{t('ui.topology.column.syncers')}</span>
+      </div>
+    {/if}
+    <div class="part row tight small" class:hub={size === 'hub'}>
+      <Sign {tone} />
+      <span class="words toned medium truncate" title={text}>{text}</span>
+    </div>
+  {/if}
+</Box>
+
+<style>
+  .words {
+    flex: 1;
+    min-width: 0;
+    line-height: 18px;
+  }
+  .part {
+    flex: none;
+    height: 30px;
+    padding: 0 var(--space-3);
+    border-top: 1px solid color-mix(in srgb, var(--text) 10%, transparent);
+  }
+  .counts {
+    display: grid;
+    grid-auto-flow: column;
+    grid-template: auto auto / 3fr 2fr;
+    align-content: center;
+    height: 60px;
+  }
+  b {
+    font: var(--type-heading);
+  }
+  .hub {
+    height: 60px;
+  }
+  .hub .words {
+    max-height: 54px;
+    white-space: normal;
+  }
+</style>

@@ -1,0 +1,87 @@
+// The entries of menus that begin a decision for many sites.
+
+import { heldOrigins } from '../../proto/status/fleet-incidents.ts';
+import { isAbsence, type FleetSite } from '../../proto/status/fleet.ts';
+import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { MenuItem } from '../components/menu.ts';
+import { language } from '../lib/language.svelte.ts';
+import type { Decision } from './batch.svelte.ts';
+import { dismissDecision, heldDecision, retireDecision } from './decisions.ts';
+import { fleet } from './fleet.svelte.ts';
+
+export interface Proposal {
+  readonly decision: Decision;
+  readonly sites: readonly FleetSite[];
+}
+
+export type Propose = (proposal: Proposal) => void;
+
+const { t } = language;
+
+/** Includes the sites that are away: the same may wait there, and the result has to say that it was not done. */
+function sitesWhere(applies: (site: FleetSite) => boolean, except = ''): readonly FleetSite[] {
+  return fleet.sites.filter(
+    (site) =>
+      site.managed !== undefined &&
+      site.name !== except &&
+      (!site.managed.connected || applies(site)),
+  );
+}
+
+/** Whether removals of the copies from `origin` wait at the site. */
+export function holds({ managed, problems }: FleetSite, origin: string): boolean {
+  return (
+    problems.some((one) => heldOrigins(one).includes(origin)) ||
+    // A report lists only the worst conditions.
+    managed?.report?.peers.some(({ site, state }) => site === origin && state === 'held') === true
+  );
+}
+
+/** `own` stands for this machine in the window of another site, where the list of all sites lacks it. */
+export function heldOffers(
+  origin: string,
+  propose: Propose,
+  own: readonly FleetSite[] = [],
+): readonly MenuItem[] {
+  return (['keep', 'approve'] as const).map((does) => ({
+    text: t(`ui.many.${does}.offer`, { origin }),
+    does,
+    danger: does === 'approve',
+    onselect: () =>
+      propose({
+        decision: heldDecision(origin, does, t),
+        sites: [...own, ...sitesWhere((site) => holds(site, origin), origin)],
+      }),
+  }));
+}
+
+export function retireOffer(site: string, propose: Propose): MenuItem {
+  return {
+    text: t('ui.many.retire', { site }),
+    does: 'closeSite',
+    danger: true,
+    onselect: () =>
+      propose({ decision: retireDecision(site, t), sites: sitesWhere(() => true, site) }),
+  };
+}
+
+/** Returns what can be decided about a condition, wherever it is reported. */
+export function offersFor(condition: Condition, propose: Propose): readonly MenuItem[] {
+  const { code, subject } = condition;
+  if (code === 'held-removals')
+    return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));
+  if (isAbsence(condition) || code === 'unknown-copies') {
+    return fleet.get(subject)?.managed?.connected === true ? [] : [retireOffer(subject, propose)];
+  }
+  if (code !== 'service-down') return [];
+  const reports = ({ problems }: FleetSite) =>
+    problems.some((one) => one.code === code && one.subject === subject);
+  return [
+    {
+      text: `${t('health.action.dismiss')} …`,
+      does: 'dismissServices',
+      onselect: () =>
+        propose({ decision: dismissDecision(subject, t), sites: sitesWhere(reports) }),
+    },
+  ];
+}

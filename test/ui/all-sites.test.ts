@@ -1,0 +1,77 @@
+import type { Page } from 'playwright';
+import { expect } from 'vitest';
+import { eventually, it } from './support/open-page.ts';
+
+const asManager = { isManager: true };
+const rowOf = (page: Page, site: string) =>
+  page.getByRole('row').filter({ has: page.getByRole('rowheader', { name: site }) });
+const stepOf = (page: Page, site: string) =>
+  page.getByRole('dialog').getByRole('listitem').filter({ hasText: site }).innerText();
+
+it('shows trouble first, agrees with the other pages, and knows nothing without its daemon', async ({
+  open,
+}) => {
+  const { page, visit, cut, complaints } = await open('sites-14', 'all-sites', asManager);
+  await page.getByRole('heading', { name: '6 of 14 sites need you' }).waitFor();
+  const remedy = page.locator('tbody').getByRole('link', { name: 'Change the address' });
+  expect(await remedy.getAttribute('href')).toBe('#/settings?key=registry.addresses&at=xian');
+  const names = await page.locator('tbody th').allInnerTexts();
+  expect([names[0], names.at(-1)]).toEqual([
+    expect.stringContaining('xian'),
+    expect.stringContaining('partner-a'),
+  ]);
+  expect(await rowOf(page, 'singapore').innerText()).toMatch(/Unknown.*min ago/s);
+  expect(await rowOf(page, 'nanjing').innerText()).toContain('behind');
+  for (const width of [390, 700, 1_000]) {
+    await page.setViewportSize({ width, height: 700 });
+    await eventually(() =>
+      page.locator('main').evaluate((main) => main.scrollWidth - main.clientWidth),
+    ).toBe(0);
+  }
+
+  for (const address of ['clusters', 'overview', 'site?name=xian']) {
+    await visit(address);
+    await page.getByText('There: The registry does not answer').waitFor();
+  }
+  expect(complaints).toEqual([]);
+
+  await visit('all-sites');
+  await rowOf(page, 'hangzhou').getByText('In sync with').waitFor();
+  await page.route('**/api/**', (route) => route.abort());
+  cut();
+  await rowOf(page, 'hangzhou').getByText('Unknown; was in sync').waitFor();
+  await eventually(() => page.locator('main [data-tone=good]').count()).toBe(0);
+});
+
+it('decides held removals and a setting for many sites, with a result for each', async ({
+  open,
+}) => {
+  const { page, visit, complaints } = await open('sites-14', 'held', asManager);
+  await page.getByRole('button', { name: 'Decide at 4 sites' }).click();
+  await page.getByRole('menuitem', { name: 'Remove' }).click();
+  await page.getByRole('checkbox', { name: 'chengdu' }).uncheck();
+  await page.getByLabel('Type 360 to confirm').fill('360');
+  await page.getByRole('button', { name: 'Remove at 2 sites' }).click();
+  await page.getByRole('heading', { name: 'Done at 2 of 4 sites' }).waitFor();
+  expect(await stepOf(page, 'shanghai')).toContain('Removing 180 copies');
+  expect(await stepOf(page, 'singapore')).toContain('Not done. It is away');
+  expect(await stepOf(page, 'frankfurt')).toContain('not granted the role Operator');
+  await page.keyboard.press('Escape');
+
+  await visit('all-sites');
+  for (const site of ['chengdu', 'shanghai']) await rowOf(page, site).getByRole('checkbox').check();
+  await page.getByRole('button', { name: 'Change a setting' }).click();
+  await page.getByLabel('New value').selectOption('debug');
+  await page.getByRole('button', { name: 'Show the plan' }).click();
+  await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
+  await page.getByRole('heading', { name: 'Done at 2 of 2 sites' }).waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('says how to manage a first site', async ({ open }) => {
+  const { page } = await open('calm', 'all-sites');
+  await page.getByRole('heading', { name: 'No site is managed from here yet' }).waitFor();
+  expect(await page.locator('main code').innerText()).toBe(
+    'syncer managers allow beijing --role admin',
+  );
+});
