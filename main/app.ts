@@ -20,7 +20,7 @@ import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
 import { localeFor, translatorFor } from './desktop/language.ts';
-import { mayEndCalls, mayQuit } from './desktop/stop-questions.ts';
+import { mayEndCalls, mayQuit, mayRestartSite } from './desktop/stop-questions.ts';
 import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
 import { handlersOf } from './ipc/shown-handlers.ts';
@@ -113,6 +113,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const notifier = createNotifier({
     process: () => daemon.process,
     state: () => link.state,
+    managed: () => link.managed,
     wanted: () => request().notifications,
     isLookedAt: () => window.isLookedAt(),
     t: () => t,
@@ -206,6 +207,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
   const known = () => ({
     process: shown().process,
     state: shown().link.state,
+    managed: shown().link.managed,
     lastState,
     goesOn: runs() && (isForeign() || request().keepDaemonOnQuit),
     update: updater.state,
@@ -237,11 +239,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
         return;
       case 'pause': {
         const request = { cluster: '', direction: action.direction, untilMs: action.untilMs() };
-        shown().handlers.pause(request).catch(reportFailure);
+        shown()
+          .link.handlers.pause({ ...request, at: action.at })
+          .catch(reportFailure);
         return;
       }
       case 'resume':
-        shown().handlers.resume({ cluster: action.site }).catch(reportFailure);
+        shown().link.handlers.resume({ cluster: action.site, at: action.at }).catch(reportFailure);
         return;
       case 'start':
         shown().command('start').catch(reportFailure);
@@ -252,6 +256,13 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       case 'restart':
         askFirst(t('desktop.tray.restart'), () => shown().command('restart'));
         return;
+      case 'restart-site': {
+        const { handlers } = shown().link;
+        mayRestartSite(action.at.site, t)
+          .then((may) => (may ? handlers.restart({ at: action.at }) : undefined))
+          .catch(reportFailure);
+        return;
+      }
       case 'update':
         // The menu closes, so the result has to appear somewhere else.
         if (action.step !== 'install') window.show(desktopPage);

@@ -9,8 +9,9 @@ import {
 } from '../../proto/control/contract-handlers.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError, type ErrorCode } from '../../proto/errors.ts';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonHandlers } from '../../proto/ipc/contract.ts';
+import { asAway } from '../../proto/status/site-report.ts';
 import type { ProbeState } from './supervisor.ts';
 
 /**
@@ -25,6 +26,8 @@ export interface DaemonConnection {
   readonly control: ControlLink;
   /** As last heard; `undefined` while the daemon does not answer. */
   readonly state: State | undefined;
+  /** The sites that it manages. All are away while it does not answer. */
+  readonly managed: readonly ManagedSite[];
   /** Probes every candidate, and from then on uses the one that answers. */
   probe(): Promise<ProbeState>;
   /** Reopens the connection, to another address if one is given. */
@@ -45,6 +48,7 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
   const { version } = settings;
   let address = settings.own;
   let state: State | undefined;
+  let managed: readonly ManagedSite[] = [];
   let watching: AbortController | undefined;
   const changes = new Emitter();
   const control = controlLink(() => connectControl(address, { version }, silentMs));
@@ -56,6 +60,21 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
     changes.emit();
   };
 
+  const publishManaged = (next: readonly ManagedSite[]): void => {
+    if (next.length === 0 && managed.length === 0) return;
+    managed = next;
+    changes.emit();
+  };
+
+  const followManaged = async (signal: AbortSignal): Promise<void> => {
+    try {
+      for await (const { sites } of handlers.watchManagedSites({}, signal)) publishManaged(sites);
+    } catch {
+      // A daemon of an earlier version manages nothing. Any other failure also ends the stream of the state.
+    }
+    publishManaged(managed.map(asAway));
+  };
+
   /** Follows the state until `signal` aborts, over every loss of the connection. */
   const follow = async (signal: AbortSignal): Promise<void> => {
     const isOver = (): boolean => signal.aborted;
@@ -63,11 +82,12 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
     // oxlint-disable-next-line no-useless-assignment -- the next round reads it
     for (let isFirst = true; !isOver(); isFirst = false) {
       let heard = false;
-      const hung = new AbortController();
-      const timeout = setTimeout(() => hung.abort(), silentMs);
-      const ending = AbortSignal.any([signal, hung.signal]);
+      const attempt = new AbortController();
+      const timeout = setTimeout(() => attempt.abort(), silentMs);
+      const ending = AbortSignal.any([signal, attempt.signal]);
       try {
         const { daemon } = await control.client();
+        void followManaged(ending);
         for await (const part of handlers.watchState(
           { minIntervalMs: 500, strict: true },
           ending,
@@ -82,6 +102,7 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
         // Reported below. The supervisor knows the reason.
       } finally {
         clearTimeout(timeout);
+        attempt.abort();
       }
       if (isOver()) return;
       control.drop();
@@ -104,6 +125,9 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
     control,
     get state() {
       return state;
+    },
+    get managed() {
+      return managed;
     },
     async probe() {
       for (const candidate of settings.candidates()) {

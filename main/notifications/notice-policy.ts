@@ -5,6 +5,12 @@ import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import { causeKey } from '../../proto/status/causes.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
+import {
+  repeatsAny,
+  reportedConditions,
+  type Reported,
+} from '../../proto/status/fleet-incidents.ts';
+import { isAbsence, type FleetSite } from '../../proto/status/fleet.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -15,7 +21,14 @@ export interface Cause {
   readonly category: Category;
   /** All of one kind, whichever sites they are about. Empty for the daemon's process. */
   readonly conditions: readonly Condition[];
+  /** Set if managed sites have it. Those that are away stay in it, so that their return is no news. */
+  readonly reported?: readonly Reported[];
 }
+
+/** Stands for the causes at managed sites that are too many for a notification each. */
+const moreKey = 'more';
+/** A workstation that wakes learns of a whole night at once. So many causes within `replacesMs` are shown singly. */
+const maxAtOnce = 2;
 
 /** How long a problem must last. A lower value also reports short hiccups. */
 const lastsMs = 10_000;
@@ -43,14 +56,46 @@ const unordered: ReadonlySet<string> = new Set([
 export function causesOf(
   process: DaemonProcess,
   conditions: readonly Condition[],
+  fleet: readonly FleetSite[] = [],
 ): readonly Cause[] {
   const isDown = process.state === 'failed' || unordered.has(process.reason);
   const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
-  for (const [key, same] of Map.groupBy(conditions, causeKey)) {
-    const category = same[0] && categoryOf(same[0]);
-    if (category !== undefined) causes.push({ key, category, conditions: same });
+  const reported = reportedConditions(fleet, 'last').filter((one) => !isOverruled(one, fleet));
+  const [isRepeated, own] = [repeatsAny(reported), fleet.find(({ isOwn }) => isOwn)?.name ?? ''];
+  const here = Map.groupBy(
+    conditions.filter((one) => !isRepeated(one, own)),
+    causeKey,
+  );
+  const anywhere = Map.groupBy(reported, ({ condition }) => causeKey(condition));
+  for (const key of new Set([...here.keys(), ...anywhere.keys()])) {
+    const [ours = [], all = []] = [here.get(key), anywhere.get(key)];
+    const first = ours[0] ?? all[0]?.condition;
+    const category = first && categoryOf(first);
+    if (category === undefined) continue;
+    // Our own words say more, unless another site has something to add.
+    const known = [own, ...ours.filter(isAbsence).map(({ subject }) => subject)];
+    const isOurs =
+      ours.length > 0 && all.filter(isPresent).every((one) => known.includes(siteToVisit(one)));
+    causes.push({ key, category, conditions: ours, ...(!isOurs && { reported: all }) });
   }
   return causes;
+}
+
+export function isPresent({ site }: Reported): boolean {
+  return site.managed?.connected === true;
+}
+
+/** A site that has fallen silent needs a person, not those that say so. */
+export function siteToVisit({ site, condition }: Reported): string {
+  return site.problems.includes(condition) || !isAbsence(condition) ? site.name : condition.subject;
+}
+
+/** Whether an old report misses a site that reports now. It would hide the next outage of that site. */
+function isOverruled(one: Reported, fleet: readonly FleetSite[]): boolean {
+  if (isPresent(one) || !isAbsence(one.condition)) return false;
+  return fleet.some(
+    ({ name, managed }) => name === one.condition.subject && managed?.connected === true,
+  );
 }
 
 /** What to do with notifications. */
@@ -83,6 +128,8 @@ interface Followed {
 
 export function createNoticePolicy(): NoticePolicy {
   const followed = new Map<string, Followed>();
+  let burst = { startMs: -Infinity, count: 0 };
+  let showsMore = false;
   return {
     update(causes, wanted, quiet, nowMs) {
       const close: string[] = [];
@@ -91,11 +138,16 @@ export function createNoticePolicy(): NoticePolicy {
         followed.delete(key);
         if (notified !== undefined) close.push(key);
       }
+      if (showsMore && causes.every(({ reported }) => reported === undefined)) {
+        showsMore = false;
+        close.push(moreKey);
+      }
       const show: Cause[] = [];
       let retryIntervalMs: number | undefined;
       for (const cause of causes) {
-        const { key, category, conditions } = cause;
-        const subjects = JSON.stringify(conditions.map(({ subject }) => subject).sort());
+        const { key, category, reported } = cause;
+        if (reported?.some(isPresent) === false) continue;
+        const subjects = JSON.stringify(subjectsOf(cause).sort());
         const known = followed.get(key) ?? { startMs: nowMs, subjects, changedMs: nowMs };
         followed.set(key, known);
         if (known.subjects !== subjects) Object.assign(known, { subjects, changedMs: nowMs });
@@ -108,11 +160,26 @@ export function createNoticePolicy(): NoticePolicy {
         if (known.notified !== undefined) close.push(key);
         known.notified = subjects;
         // The person has already seen it in the window.
-        if (!quiet) show.push(cause);
+        if (quiet) continue;
+        if (nowMs - burst.startMs > replacesMs) burst = { startMs: nowMs, count: 0 };
+        if (reported === undefined || ++burst.count <= maxAtOnce) show.push(cause);
+        else if (burst.count === maxAtOnce + 1) {
+          if (showsMore) close.push(moreKey);
+          showsMore = true;
+          show.push({ key: moreKey, category, conditions: [], reported: [] });
+        }
       }
       return { show, close, retryIntervalMs };
     },
   };
+}
+
+function subjectsOf({ conditions, reported }: Cause): string[] {
+  if (reported === undefined) return conditions.map(({ subject }) => subject);
+  const subjects = reported.map(({ site, condition }) =>
+    isAbsence(condition) ? condition.subject : `${site.name} ${condition.subject}`,
+  );
+  return [...new Set(subjects)];
 }
 
 function dueMsOf({ startMs, changedMs, notified }: Followed): number {

@@ -16,8 +16,9 @@ import {
 } from '../../proto/status/verdict.ts';
 import { chooseAction, routeOfAction } from '../../proto/status/actions.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
+import { remedyOf, routeAt, type Reported } from '../../proto/status/fleet-incidents.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
-import type { Cause } from './notice-policy.ts';
+import { isPresent, siteToVisit, type Cause } from './notice-policy.ts';
 
 interface Known {
   readonly process: DaemonProcess;
@@ -33,13 +34,15 @@ interface Words {
 const maxNamed = 4;
 /** They cut the title after one line. */
 const maxTitle = 60;
+const maxBody = 300;
 
 export function chooseWords(
-  { key, conditions }: Cause,
+  { key, conditions, reported }: Cause,
   known: Known,
   t: Translate,
   nowMs: number,
 ): Words {
+  if (reported !== undefined) return reportedWords(reported.filter(isPresent), t, nowMs);
   const [first] = conditions;
   if (first?.text === undefined) {
     return { title: wholeSentence(known, t, nowMs), body: t('desktop.notice.process-body') };
@@ -103,6 +106,23 @@ export function chooseWords(
   };
 }
 
+function reportedWords(reported: readonly Reported[], t: Translate, nowMs: number): Words {
+  const [first] = reported;
+  if (first === undefined)
+    return { title: t('desktop.notice.more'), body: t('desktop.notice.more-body') };
+  const names = [...new Set(reported.map(siteToVisit))];
+  const { text = headlineOf(first.condition) } = first.condition;
+  // Linux desktops read markup in a body, with links and pictures, and this text comes from another machine.
+  const said = renderText(text, t, nowMs).replaceAll('<', '‹').slice(0, maxBody);
+  return {
+    title: t('desktop.notice.sites', { count: names.length, site: siteToVisit(first) }),
+    body:
+      names.length === 1
+        ? said
+        : t('health.group.example', { names: nameSites(names, t, maxNamed), text: said }),
+  };
+}
+
 function headlineOf(condition: Condition): Text {
   const { severity, subject } = condition;
   if (severity === 'error') return faultHeadline(condition);
@@ -115,7 +135,11 @@ function subjectsOf(conditions: readonly Condition[], t: Translate): string {
 }
 
 /** Returns the page that explains the problem and offers a solution. */
-export function routeOf({ category, conditions: [first, ...others] }: Cause): string {
+export function routeOf({ category, conditions: [first, ...others], reported }: Cause): string {
+  if (reported !== undefined) {
+    const [only, second] = reported.filter(isPresent);
+    return only && !second ? routeAt(only.site, remedyOf(only.condition)) : 'all-sites';
+  }
   const area = first && factsOf(first).area;
   switch (category) {
     case 'held':

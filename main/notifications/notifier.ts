@@ -1,9 +1,10 @@
 // The policy's notifications on the system's desktop.
 
 import { dialog, Notification } from 'electron';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
+import { fleetSites } from '../../proto/status/fleet.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { routeOf, chooseWords } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
@@ -11,6 +12,7 @@ import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 export interface NotifierPorts {
   readonly process: () => DaemonProcess;
   readonly state: () => State | undefined;
+  readonly managed: () => readonly ManagedSite[];
   readonly wanted: () => Settings['notifications'];
   readonly isLookedAt: () => boolean;
   readonly t: () => Translate;
@@ -57,7 +59,9 @@ export function createNotifier(ports: NotifierPorts): Notifier {
 
   const update = (): void => {
     clearTimeout(timer);
-    const causes = causesOf(ports.process(), ports.state()?.summary?.conditions ?? []);
+    const [state, managed] = [ports.state(), ports.managed()];
+    const fleet = managed.length === 0 ? [] : fleetSites(managed, state);
+    const causes = causesOf(ports.process(), state?.summary?.conditions ?? [], fleet);
     // Neither a night of sleep nor a corrected clock makes a problem last.
     const awakeMs = performance.now();
     const notices = policy.update(causes, ports.wanted(), ports.isLookedAt(), awakeMs);

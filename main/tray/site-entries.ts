@@ -25,20 +25,32 @@ export function siteEntries(
     icon: `sign-${site.tone}`,
     isMeasured: site.kind === 'in-sync',
   });
-  const listed = (some: readonly SiteState[], limit: number): readonly TrayEntry[] => {
+  return foldedEntries(worstFirst(sites), entryOf, 'clusters', t);
+}
+
+/** `page` lists all of the sites. */
+export function foldedEntries<Site extends Pick<SiteState, 'tone'>>(
+  sites: readonly Site[],
+  entryOf: (site: Site) => TrayEntry,
+  page: string,
+  t: Translate,
+): readonly TrayEntry[] {
+  const listed = (some: readonly Site[], limit: number): readonly TrayEntry[] => {
     const count = some.length - limit;
-    const more = item(t('desktop.tray.more', { count }), { do: 'open', page: 'clusters' });
+    const more = item(t('desktop.tray.more', { count }), { do: 'open', page });
     return [...some.slice(0, limit).map(entryOf), ...(count > 0 ? [more] : [])];
   };
-  const ordered = worstFirst(sites);
-  if (sites.length <= maxLines) return ordered.map(entryOf);
-  const good = ordered.filter(({ kind }) => kind === 'in-sync');
+  if (sites.length <= maxLines) return sites.map(entryOf);
+  const good = sites.filter(({ tone }) => tone === 'good');
   const folded = submenu(
     t('desktop.tray.in-sync', { count: good.length }),
     listed(good, maxFolded),
   );
   return [
-    ...listed(ordered.slice(0, sites.length - good.length), maxLines),
+    ...listed(
+      sites.filter(({ tone }) => tone !== 'good'),
+      maxLines,
+    ),
     ...(good.length === 0 ? [] : [{ ...folded, icon: 'sign-good' as const }]),
   ];
 }

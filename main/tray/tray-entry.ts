@@ -1,6 +1,7 @@
 // The entries of the tray's menu, as plain data.
 
 import type { PauseDirection } from '../../proto/control/pause-choices.ts';
+import type { Target } from '../../proto/control/transport.ts';
 import type { UpdateStep } from '../../proto/ipc/update.ts';
 import type { SiteTone } from '../../proto/status/site-kinds.ts';
 
@@ -24,9 +25,11 @@ export type TrayAction =
       readonly do: 'pause';
       readonly direction: PauseDirection;
       readonly untilMs: () => number | undefined;
+      readonly at?: Target | undefined;
     }
   /** An empty site stands for all. */
-  | { readonly do: 'resume'; readonly site: string }
+  | { readonly do: 'resume'; readonly site: string; readonly at?: Target }
+  | { readonly do: 'restart-site'; readonly at: Target }
   | { readonly do: 'start' | 'stop' | 'restart' }
   | { readonly do: 'copy' | 'help' | 'about' | 'quit' };
 

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { holding, managedOf } from '../../proto/status/fleet.fixture.ts';
+import { asAway } from '../../proto/status/site-report.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from '../../proto/status/state.fixture.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { withoutMeasurements, type TrayEntry } from './tray-entry.ts';
@@ -115,4 +117,46 @@ it('says how many calls a stop ends, without a new menu for each call', () => {
   };
   expect(JSON.stringify(menuWith(3))).toContain('3 open calls end');
   expect(withoutMeasurements(menuWith(3))).toEqual(withoutMeasurements(menuWith(4)));
+});
+
+it('shows the managed sites of a workstation, each with what its grant allows', () => {
+  const state = State.fromPartial({
+    identity: { cluster: 'ops' },
+    registry: { kind: 'none' },
+    summary: { overall: 'alone' },
+  });
+  const paused = managedOf('lab-3', { conditions: [conditionOf('paused-all')] });
+  const managed = [
+    managedOf('lab-1', holding),
+    asAway(managedOf('lab-2')),
+    { ...paused, role: 'operator' },
+  ];
+  const { icon, tooltip, menu } = trayView(
+    { process: { ...process, state: 'running' }, state, managed },
+    t,
+    nowMs,
+  );
+  expect([icon, tooltip]).toEqual(['holding', '1 of 3 sites needs you']);
+  const submenus = menu.filter((entry) => entry.kind === 'submenu');
+  expect(submenus.slice(0, 3).map(({ label, entries }) => [label, ...labelsOf(entries)])).toEqual([
+    ['lab-1, 33 removals from hub wait for you', 'Open', 'Pause', 'Restart …'],
+    ['lab-2, unknown; was in sync', 'Open'],
+    ['lab-3, import is paused', 'Open', 'Resume'],
+  ]);
+  expect(submenus[2]?.entries[1]).toMatchObject({ action: { site: '', at: { site: 'lab-3' } } });
+  expect(labelsOf(menu)).not.toContain('Pause');
+});
+
+it('is not green at a site that is in sync with one that reports a problem', () => {
+  const known = {
+    state: stateOf({ peers: [peerOf('lab-1')] }),
+    managed: [managedOf('lab-1', holding)],
+  };
+  const { icon, menu } = trayView(
+    { ...known, process: { ...process, state: 'running' } },
+    t,
+    nowMs,
+  );
+  expect(icon).toBe('holding');
+  expect(labelsOf(menu)).not.toContain('lab-1, 84 ms');
 });

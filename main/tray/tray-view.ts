@@ -1,15 +1,18 @@
 // Derives the tray's icon, tooltip and menu from the state, as plain data.
 
-import { pauseChoices } from '../../proto/control/pause-choices.ts';
-import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderSentence, timeOfDay } from '../../proto/status/health.ts';
+import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { fleetSites, judgeFleet } from '../../proto/status/fleet.ts';
+import { renderSentence, renderText, timeOfDay } from '../../proto/status/health.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
-import { siteStates } from '../../proto/status/site-state.ts';
+import { hasProblem, siteStates } from '../../proto/status/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { judgeStatus } from '../../proto/status/verdict.ts';
 import { routeOfAction, type Action } from '../../proto/status/actions.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
+import { managedEntries } from './managed-entries.ts';
+import { pauseMenu } from './pause-menu.ts';
 import { midSentence, siteEntries } from './site-entries.ts';
 import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 
@@ -28,6 +31,7 @@ export interface Known {
   readonly state: State | undefined;
   /** The last state that the daemon has sent, also after it has stopped. */
   readonly lastState?: State | undefined;
+  readonly managed?: readonly ManagedSite[];
   /** The syncer runs on when this program is quit. */
   readonly goesOn?: boolean;
   readonly update?: UpdateState;
@@ -36,10 +40,6 @@ export interface Known {
 
 /** The page with the desktop program's own settings, its update and the policy. */
 export const desktopPage = 'settings?section=desktop';
-
-export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
-  return { icon: iconOf(known), ...buildMenu(known, t, nowMs) };
-}
 
 /** Returns the daemon's own sentence if it answers, otherwise the state of its process. */
 export function wholeSentence({ process, state }: Known, t: Translate, nowMs: number): string {
@@ -97,10 +97,13 @@ function verdictIcon(state: State | undefined): TrayIcon {
   return state === undefined ? 'unknown' : iconsByTone[judgeStatus(state).tone];
 }
 
-function buildMenu(known: Known, t: Translate, nowMs: number) {
-  const { process } = known;
+export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
+  const { process, managed = [] } = known;
   const state = answers(process) ? known.state : undefined;
   const sites = state === undefined ? [] : siteStates(state);
+  const fleet = state === undefined || managed.length === 0 ? [] : fleetSites(managed, state);
+  const unmanaged = sites.filter(({ name }) => !managed.some((one) => one.name === name));
+  const isSite = !isWorkstation(state);
   const verdict = state?.summary === undefined ? undefined : judgeStatus(state, sites);
   const title =
     state === undefined || verdict === undefined
@@ -110,16 +113,25 @@ function buildMenu(known: Known, t: Translate, nowMs: number) {
           verdict: midSentence(verdict.headline, t, nowMs),
         });
   const action = verdict?.action;
+  const own = { ...item(title, { do: 'open', page: '' }), icon: iconOf(known) };
+  const whole = judgeFleet(fleet);
+  const ofAll = {
+    ...item(renderText(whole.headline, t, nowMs), { do: 'open', page: 'all-sites' }),
+    icon: iconsByTone[whole.tone],
+  };
+  const isFineHere = verdict !== undefined && !hasProblem(verdict) && process.state !== 'starting';
+  const leading = fleet.length > 0 && isFineHere && (!isSite || hasProblem(whole)) ? ofAll : own;
   const groups: readonly (readonly TrayEntry[])[] = [
     [
-      { ...item(title, { do: 'open', page: '' }), icon: iconOf(known) },
+      ...(isSite || leading === own ? [own] : []),
       ...(action === undefined ? [] : [actionEntry(action, t)]),
       ...(isUp(process) ? [] : [item(t('desktop.tray.start'), { do: 'start' })]),
-      item(t('desktop.tray.overview'), { do: 'open', page: 'overview' }),
+      ...(isSite ? [item(t('desktop.tray.overview'), { do: 'open', page: 'overview' })] : []),
     ],
-    state === undefined ? lastKnownEntries(known, t) : siteEntries(sites, t, nowMs),
+    fleet.length === 0 ? [] : [ofAll, ...managedEntries(fleet, t, nowMs)],
+    state === undefined ? lastKnownEntries(known, t) : siteEntries(unmanaged, t, nowMs),
     [
-      ...(state === undefined ? [] : pauseEntries(state, action, t)),
+      ...(state === undefined || !isSite ? [] : pauseEntries(state, action, t)),
       ...(isUp(process) ? [stopMenu(known, t)] : []),
     ],
     programEntries(known, t),
@@ -127,7 +139,7 @@ function buildMenu(known: Known, t: Translate, nowMs: number) {
   const menu = groups
     .filter((group) => group.length > 0)
     .flatMap((group, index) => (index === 0 ? group : [separator, ...group]));
-  return { tooltip: title, menu };
+  return { icon: leading.icon, tooltip: leading.label, menu };
 }
 
 function processLine(known: Known, t: Translate, nowMs: number): string {
@@ -154,12 +166,7 @@ function pauseEntries(state: State, first: Action | undefined, t: Translate): re
   if (state.figures?.pausedAll === true) {
     return first?.do === 'resume' ? [] : [actionEntry({ do: 'resume', site: '' }, t)];
   }
-  const choices = pauseChoices.flatMap(({ direction, end, untilMs }, index) => [
-    ...(end === 'hour' && index > 0 ? [separator] : []),
-    ...(end === 'hour' ? [line(t('health.pause.hint', { direction }))] : []),
-    item(t('health.pause.choice', { direction, end }), { do: 'pause', direction, untilMs }),
-  ]);
-  return [submenu(t('desktop.tray.pause-menu'), choices)];
+  return [pauseMenu(t)];
 }
 
 /** The submenu states the consequence before the click that causes it. */
@@ -176,6 +183,7 @@ function stopMenu({ process, state, lastState }: Known, t: Translate): TrayEntry
 }
 
 function consequencesOfStop(state: State | undefined, t: Translate): readonly TrayEntry[] {
+  if (isWorkstation(state)) return [line(t('desktop.tray.sites-go-on'))];
   if (state?.identity?.oneMayFail === true) return [line(t('desktop.tray.replicas-go-on'))];
   const count = state?.figures?.foreignInstances ?? 0;
   return [
@@ -185,8 +193,11 @@ function consequencesOfStop(state: State | undefined, t: Translate): readonly Tr
 }
 
 /** What remains of the last state while no daemon answers. */
-function lastKnownEntries({ process, lastState }: Known, t: Translate): readonly TrayEntry[] {
-  const count = lastState?.peers?.peers.length ?? 0;
+function lastKnownEntries(
+  { process, lastState, managed = [] }: Known,
+  t: Translate,
+): readonly TrayEntry[] {
+  const count = Math.max(managed.length, lastState?.peers?.peers.length ?? 0);
   if (count === 0) return [];
   return [
     ...(isUp(process) ? [] : consequencesOfStop(lastState, t)),
