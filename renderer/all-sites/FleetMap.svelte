@@ -11,7 +11,7 @@
   import SiteGroup from '../topology/SiteGroup.svelte';
   import MapBox from './MapBox.svelte';
   import { lineBetween, placesAround } from './reported-map.ts';
-  import { hrefOf, shownTone } from './site-facts.ts';
+  import { hrefOf } from './site-facts.ts';
 
   const { sites, hub }: { sites: readonly FleetSite[]; hub: FleetSite } = $props();
   const { t } = language;
@@ -55,7 +55,7 @@
           table="#/all-sites?view=table"
           sites={sitesOf(group.names).map((site) => ({
             ...site,
-            tone: shownTone(site),
+            isQuiet: site.standing === 'affected' || site.standing === 'unmanaged',
             href: hrefOf(site),
           }))}
         />

@@ -1,19 +1,21 @@
 <!-- All sites, one per row. The ticked ones are those of the next decision. -->
 <script lang="ts">
   import type { SvelteSet } from 'svelte/reactivity';
+  import { reportedConditions } from '../../proto/status/fleet-incidents.ts';
   import type { FleetSite } from '../../proto/status/fleet.ts';
   import Button from '../components/Button.svelte';
   import KindMark from '../components/KindMark.svelte';
-  import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { rank } from '../overview/open-incidents.ts';
   import { stateText } from '../topology/site-words.ts';
+  import { fleet } from './fleet.svelte.ts';
   import RemedyButton from './RemedyButton.svelte';
   import Seen from './Seen.svelte';
-  import { hrefOf, registryKindOf, seenOf, shownTone, syncersAt } from './site-facts.ts';
+  import { hrefOf, registryKindOf, seenOf, syncersAt } from './site-facts.ts';
+  import SiteSign from './SiteSign.svelte';
   import Version from './Version.svelte';
 
   interface Props {
@@ -24,6 +26,7 @@
   }
   const { sites, chosen, onexplain }: Props = $props();
   const { t } = language;
+  const reported = $derived(reportedConditions(fleet.sites));
   const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
 
   function choose(some: readonly string[], isChosen: boolean): void {
@@ -63,8 +66,8 @@
   </thead>
   <tbody>
     {#each sites as site (site.name)}
-      {@const { name, managed, standing, needsYou, version, isBehind } = site}
-      {@const [href, kind, tone] = [hrefOf(site), registryKindOf(site), shownTone(site)] as const}
+      {@const { name, managed, standing, tone, needsYou, version, isBehind } = site}
+      {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
       {@const address = managed?.report?.registryAddress ?? ''}
       <tr class:chosen={chosen.has(name)}>
         <th scope="row">
@@ -79,7 +82,7 @@
         </th>
         <td class="words">
           <span class="row tight" data-tone={tone}>
-            <Sign {tone} />
+            <SiteSign {site} />
             <span class={needsYou ? 'toned medium' : 'second'}>{stateText(site)}</span>
           </span>
         </td>
@@ -89,7 +92,7 @@
             {address.replace(/^http:\/\//, '')}
           </div>
         </td>
-        <td class="ample"><SyncerDots syncers={syncersAt(site)} /></td>
+        <td class="ample"><span class="row"><SyncerDots syncers={syncersAt(site)} /></span></td>
         <td class="wide second"><Version {version} {isBehind} level={managed?.report?.level} /></td>
         <td class="wide"><Seen at={seenOf(site)} /></td>
         <td class="roomy numeric">
@@ -98,6 +101,9 @@
               {site}
               condition={site.problems.toSorted((a, b) => rank(a) - rank(b))[0]}
             />
+          {:else if standing === 'missed'}
+            {@const witness = reported.find(({ condition }) => condition.subject === name)}
+            {#if witness !== undefined}<RemedyButton {...witness} />{/if}
           {:else if managed === undefined}
             <Button size="low" kind="quiet" onclick={onexplain}>
               {t('ui.fleet.manage')}<span class="spoken">: {name}</span>

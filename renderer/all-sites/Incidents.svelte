@@ -43,7 +43,7 @@
 
 {#snippet atOneSite(reported: Reported)}
   {@const { site, condition } = reported}
-  <b class="first"><SiteName name={site.name} /></b>
+  <b class="first"><SiteName name={t('ui.fleet.at', { count: 1, site: site.name })} /></b>
   <details>
     <summary>{say(site, condition.text)}<ChevronDown size={12} /></summary>
     <p class="second">{say(site, condition.remedy)}</p>
@@ -72,7 +72,7 @@
           {:else}
             {@const items = offersFor(condition, propose)}
             <b class="first">
-              <SiteName name={count === 1 ? site.name : t('health.group.sites', { count })} />
+              <SiteName name={t('ui.fleet.at', { count, site: site.name })} />
             </b>
             <details bind:open={unfolded[cause]}>
               <summary>

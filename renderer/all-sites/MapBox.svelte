@@ -1,7 +1,6 @@
 <!-- One site in the picture of all sites. -->
 <script lang="ts">
   import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
-  import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import Box from '../topology/Box.svelte';
@@ -9,16 +8,20 @@
   import type { Rect } from '../topology/geometry.ts';
   import { registryText, stateText } from '../topology/site-words.ts';
   import SiteName from '../topology/SiteName.svelte';
-  import { hrefOf, registryKindOf, shownTone, syncersAt } from './site-facts.ts';
+  import { hrefOf, registryKindOf, syncersAt } from './site-facts.ts';
+  import SiteSign from './SiteSign.svelte';
 
   const { site, at, size }: { site: FleetSite; at: Rect; size: 'low' | 'large' | 'hub' } = $props();
   const { t } = language;
-  const [tone, text, kind, syncers] = $derived([
-    shownTone(site),
-    stateText(site),
-    registryKindOf(site),
-    syncersAt(site),
-  ] as const);
+  const tone = $derived(site.standing === 'affected' ? 'off' : site.tone);
+  const [kind, syncers] = $derived([registryKindOf(site), syncersAt(site)] as const);
+  const text = $derived.by(() => {
+    const count = site.managed?.report?.held ?? 0;
+    // The verdict on removals is too long for a box.
+    return tone === 'held' && count > 0
+      ? t('health.site.text', { kind: 'held', count })
+      : stateText(site);
+  });
   const peers = $derived(presentReport(site.managed)?.peers);
   const tag = $derived.by(() => {
     if (site.isOwn) return t('ui.topology.here');
@@ -28,7 +31,7 @@
 
 <Box {at} {tone} kind={size === 'low' ? 'low' : 'large'} href={hrefOf(site)}>
   {#if size === 'low'}
-    <Sign {tone} size={14} />
+    <SiteSign {site} />
     <div class="words">
       <div class="row tight medium"><SiteName name={site.name} /><SyncerDots {syncers} /></div>
       <div class="small truncate {site.needsYou ? 'toned medium' : 'quiet'}" title={text}>
@@ -50,7 +53,7 @@
       </div>
     {/if}
     <div class="part row tight small" class:hub={size === 'hub'}>
-      <Sign {tone} />
+      <SiteSign {site} />
       <span class="words toned medium truncate" title={text}>{text}</span>
     </div>
   {/if}

@@ -3,7 +3,6 @@
 import { routeAt } from '../../proto/status/fleet-incidents.ts';
 import type { FleetSite } from '../../proto/status/fleet.ts';
 import { syncersOf, type Syncer } from '../../proto/status/site-state.ts';
-import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { siteHref } from '../topology/site-words.ts';
 
@@ -19,11 +18,6 @@ function membersOf(name: string) {
 export function hrefOf(site: FleetSite): string | undefined {
   if (site.managed !== undefined) return `#/${routeAt(site)}`;
   return peerOf(site.name) && siteHref(site.name);
-}
-
-/** Only the site with the cause is coloured, so that it can be found among those that repeat it. */
-export function shownTone({ standing, tone }: FleetSite): Tone {
-  return standing === 'affected' ? 'off' : tone;
 }
 
 export function registryKindOf({ name, managed }: FleetSite): string {

@@ -13,7 +13,11 @@
   import SiteName from './SiteName.svelte';
 
   type Square = Pick<SiteState, 'name' | 'tone' | 'text'> &
-    Partial<Pick<SiteState, 'route' | 'inward'>> & { readonly href: string | undefined };
+    Partial<Pick<SiteState, 'route' | 'inward'>> & {
+      readonly href: string | undefined;
+      /** Grey: not known to be in sync, but nothing is to be done there. */
+      readonly isQuiet?: boolean;
+    };
 
   interface Props {
     group: PlacedGroup;
@@ -30,6 +34,8 @@
       : t('ui.topology.through', { relay: group.relay }),
   );
   const summary = $derived.by(() => {
+    if (sites.some(({ isQuiet }) => isQuiet))
+      return t('health.group.sites', { count: sites.length });
     const good = sites.filter(({ tone }) => tone === 'good').length;
     const counts = t('ui.topology.group', {
       good,
@@ -61,7 +67,8 @@
   >
     {#each sites as site (site.name)}
       <a href={site.href} tabindex="-1" title={titleOf(site)}>
-        {#if site.tone === 'good'}<span></span>{:else}<Sign tone={site.tone} size={14} />{/if}
+        {#if site.tone === 'good' || site.isQuiet === true}<span class:grey={site.isQuiet}
+          ></span>{:else}<Sign tone={site.tone} size={14} />{/if}
       </a>
     {/each}
   </div>
@@ -107,7 +114,10 @@
     border: 6px solid var(--state-good-line);
     border-radius: 3px;
   }
-  .squares a:hover span {
+  .squares .grey {
+    border-color: var(--line-box);
+  }
+  .squares a:hover span:not(.grey) {
     border-color: var(--state-good);
   }
   .named,

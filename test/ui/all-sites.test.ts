@@ -1,5 +1,6 @@
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
+import { seriousFindings } from './flows/accessibility.ts';
 import { eventually, it } from './support/open-page.ts';
 
 const asManager = { isManager: true };
@@ -22,6 +23,7 @@ it('shows trouble first, agrees with the other pages, and knows nothing without 
   ]);
   expect(await rowOf(page, 'singapore').innerText()).toMatch(/Unknown.*min ago/s);
   expect(await rowOf(page, 'nanjing').innerText()).toContain('behind');
+  expect(await seriousFindings(page, ['all-sites'])).toEqual([]);
   for (const width of [390, 700, 1_000]) {
     await page.setViewportSize({ width, height: 700 });
     await eventually(() =>
