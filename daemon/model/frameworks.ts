@@ -22,6 +22,10 @@ export interface Framework {
   /** Outside `development`, it does not start if the registry has its service with other contracts. */
   readonly hasFixedContracts?: true;
   readonly callsHighestVersion?: true;
+  /** While it runs, it keeps the first address of an instance id that stays UP. */
+  readonly cachesAddresses?: true;
+  /** While it runs, it never asks again for a service that the registry once did not have. */
+  readonly forgetsDeleted?: true;
   /** It tries the addresses by itself, and avoids the dead ones. */
   readonly pings?: true;
   /** One instance with this status makes it fail on the whole list. */
@@ -48,6 +52,7 @@ const frameworks: readonly Framework[] = [
     contractFrom: 'instance',
     instanceProperty: 'scb-endpoint',
     pings: true,
+    forgetsDeleted: true,
     unreadableStatus: 'OUTOFSERVICE',
     ignored: { statuses: ['DOWN', 'STARTING', 'TESTING'], fixedIn: '3.2.5' },
     keyProperty: 'publickey',
@@ -58,6 +63,7 @@ const frameworks: readonly Framework[] = [
     schemes: ['rest', 'grpc', 'highway'],
     ignoresSchemes: true,
     callsHighestVersion: true,
+    cachesAddresses: true,
   },
   {
     title: 'Spring Cloud Huawei',

@@ -45,9 +45,13 @@ it('changes the lease of the only copy of a service while consumers always find 
   expect(instances.map(({ instance }) => instance.healthCheck.interval)).toEqual([21_600]);
 });
 
-it.each([false, true])(
-  'removes a service that a consumer has asked for, unless an application is in it (%s)',
-  async (hasNative) => {
+it.each([
+  ['Go-Chassis', false, false],
+  ['Go-Chassis', true, true],
+  ['ServiceComb', false, true],
+])(
+  'removes a service that %s has asked for (has an application: %s, stays: %s)',
+  async (name, hasNative, stays) => {
     const lab = await startLabRegistry({ port: 0 });
     onTestFinished(() => lab.close());
     const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
@@ -59,7 +63,12 @@ it.each([false, true])(
     onTestFinished(() => applications.stop());
     const service = sampleService({ environment: '' });
     const { serviceId } = value(await driver.ensureService(service, 'west', signal));
-    const consumer = await applications.service({ appId: service.app, serviceName: 'cart' });
+    const consumer = await applications.service({
+      appId: service.app,
+      serviceName: 'cart',
+      framework: { name, version: '' },
+    });
+    await applications.instance(consumer, {});
     const base = `${lab.url}/v4/default/registry`;
     await fetch(`${base}/instances?appId=${service.app}&serviceName=${service.name}&version=0%2B`, {
       headers: { 'x-consumerid': consumer },
@@ -68,7 +77,7 @@ it.each([false, true])(
       .poll(async () => (await fetch(`${base}/microservices/${serviceId}/consumers`)).text())
       .toContain('cart');
     if (hasNative) await applications.instance(serviceId, {});
-    expect((await driver.removeService({ ...service, serviceId }, signal)).ok).toBe(!hasNative);
-    expect((await fetch(`${base}/microservices/${serviceId}`)).ok).toBe(hasNative);
+    expect((await driver.removeService({ ...service, serviceId }, signal)).ok).toBe(!stays);
+    expect((await fetch(`${base}/microservices/${serviceId}`)).ok).toBe(stays);
   },
 );

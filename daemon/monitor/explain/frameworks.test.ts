@@ -18,10 +18,11 @@ interface Copy extends Partial<Pick<Service, 'version' | 'schemas' | 'framework'
   readonly status?: InstanceStatus;
   readonly endpoint?: string;
   readonly hasKey?: boolean;
+  readonly isReaddressed?: boolean;
 }
 
 function findings(framework: Service['framework'], copy: Copy, askedBy = ['cart']) {
-  const { version = '1.0.0', hasKey = false } = copy;
+  const { version = '1.0.0', hasKey = false, isReaddressed = false } = copy;
   const native = { ...blankService, serviceId: '1.0.0', version: '1.0.0', framework, schemas };
   const offered = { ...native, ...copy, serviceId: version };
   const rows = [found('beijing', 'native'), found('lab', 'in-sync', { ...copy, key: { version } })];
@@ -34,7 +35,7 @@ function findings(framework: Service['framework'], copy: Copy, askedBy = ['cart'
   const versions = (version === native.version ? [native] : [native, offered]).map((service) => ({
     service,
     isNative: service === native,
-    offers: [{ site: 'lab', kind: 'servicecenter', service: offered }],
+    offers: [{ site: 'lab', kind: 'servicecenter', service: offered, isReaddressed }],
     copyIds: new Set(['i']),
   }));
   const applications = [{ service: { ...native, serviceId: 'cart', name: 'cart' }, hasKey }];
@@ -65,6 +66,7 @@ it.each<[Service['framework'], Copy, string]>([
   [go, { version: '1.1.0', endpoint: behindNat, status: 'DOWN' }, ''],
   [go, { version: '0.9.0', endpoint: behindNat }, ''],
   [go, { version: '0.9.0', endpoint: 'dubbo://10.0.0.1:20880' }, ''],
+  [go, { isReaddressed: true }, 'cached-address'],
   [spring, foreign, ''],
   [spring, { status: 'DOWN' }, ''],
   [spring, { status: 'STARTING' }, 'ignored-status!'],

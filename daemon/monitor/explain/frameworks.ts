@@ -121,6 +121,14 @@ const checks = {
     };
   },
 
+  'cached-address'(listed, { framework }) {
+    if (!framework.cachesAddresses) return undefined;
+    return {
+      copy: calledBy(framework, listed).find(({ offer }) => offer?.isReaddressed),
+      isCertain: false,
+    };
+  },
+
   'instance-id'(listed, { hasKey }) {
     const copy = listed.find(({ isCopy, row }) => hasKey && isCopy && hasPublicKey(row.instance));
     return { copy, isCertain: false };

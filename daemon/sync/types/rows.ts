@@ -156,6 +156,8 @@ export interface FrameworkFacts {
     readonly offers: readonly {
       readonly site: string;
       readonly kind: string | undefined;
+      /** A rule here gives its copies other addresses. */
+      readonly isReaddressed: boolean;
       readonly service: Service;
     }[];
     readonly copyIds: ReadonlySet<string>;

@@ -14,9 +14,10 @@ export function frameworkFacts(
   const versions = Array.from(view.versionsOf(serviceKeyText(key)), (local) => ({
     service: local.service,
     isNative: local.madeBy === undefined,
-    offers: Array.from(desired.withAliases(local.keyText), ({ peer, service }) => ({
+    offers: Array.from(desired.withAliases(local.keyText), ({ peer, service, verdict }) => ({
       site: peer.cluster,
       kind: peer.registryKind,
+      isReaddressed: verdict.via !== undefined || verdict.endpoints.length > 0,
       service,
     })),
     copyIds: new Set(local.copies.keys()),

@@ -1,5 +1,6 @@
 // The requests that find, create, change and delete services (servicecenter.md §4).
 
+import { frameworkOf } from '../../../model/frameworks.ts';
 import {
   isSameKey,
   serviceKeyText,
@@ -172,6 +173,25 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     return done;
   };
 
+  /** Whether a running consumer has a framework that forgets a deleted service. */
+  const isNeededEmpty = async (
+    service: ListedService,
+    signal: AbortSignal,
+  ): Promise<Result<boolean>> => {
+    const consumers = await api.consumers(service, service.serviceId, signal);
+    if (!consumers.ok) return consumers;
+    for (const id of consumers.value.flatMap(({ serviceId }) => serviceId ?? [])) {
+      const consumer = await api.service(service, id, false, signal);
+      if (!consumer.ok) return consumer;
+      if (consumer.value === undefined || !frameworkOf(consumer.value)?.forgetsDeleted) continue;
+      const list = await api.instances(service, id, signal);
+      if (!list.ok) return list;
+      if (list.value?.some(({ properties }) => readInstanceStamp(properties) === undefined))
+        return { ok: true, value: true };
+    }
+    return { ok: true, value: false };
+  };
+
   return {
     kind: 'stored',
     find: (key, signal) => find(fitKey(key), signal),
@@ -205,6 +225,9 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       const path = `/registry/microservices/${encodeURIComponent(existing.serviceId)}`;
       let answer = await api.raw(existing, 'DELETE', path, undefined, signal);
       if (isRefusal(answer, codes.hasConsumers) && mayBlockBuild(existing)) {
+        const needed = await isNeededEmpty(existing, signal);
+        if (!needed.ok) return failedBy(needed.error, what);
+        if (needed.value) return conflict(`${what}: a running consumer would never find it again`);
         // The server looks at consumers before instances, and `force` would delete those too.
         const list = await api.instances(existing, existing.serviceId, signal);
         if (!list.ok) return failedBy(list.error, what);
