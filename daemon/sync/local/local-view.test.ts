@@ -54,3 +54,15 @@ it('passes a key on to the service that still has copies', () => {
   view.removeInstance('first', copy.instanceId);
   expect(view.byKey(serviceKeyText(canaryService))?.service.serviceId).toBe('second');
 });
+
+it('remembers that a copy had another address, until it is removed', () => {
+  const view = new LocalView();
+  view.putService({ ...canaryService, serviceId: 'first' });
+  const put = (port: number) => {
+    view.putInstance({ ...copy, endpoints: [`rest://10.0.0.1:${port}`] });
+    return view.copy(copy)?.isReaddressed;
+  };
+  expect([21_000, 21_000, 8080, 8080].map(put)).toEqual([undefined, undefined, true, true]);
+  view.removeInstance('first', copy.instanceId);
+  expect(put(21_000)).toBeUndefined();
+});

@@ -24,6 +24,8 @@ export interface LocalCopy {
   readonly stamp: InstanceStamp;
   /** `copyHash` of the content. */
   readonly hash: number;
+  /** It had other endpoints under the same id, which some callers still use. */
+  readonly isReaddressed?: true;
 }
 
 export interface CopyName {
@@ -210,6 +212,7 @@ export class LocalView {
   putInstance(instance: Instance, hash?: number): string | undefined {
     const entry = this.#byId.get(instance.serviceId);
     if (entry === undefined) return undefined;
+    const before = entry.copies.get(instance.instanceId);
     this.#drop(entry, instance.instanceId);
     const stamp = readInstanceStamp(instance.properties);
     if (stamp === undefined) {
@@ -217,11 +220,11 @@ export class LocalView {
       this.#natives++;
       this.#nativeChanges++;
     } else {
-      entry.copies.set(instance.instanceId, {
-        instance,
-        stamp,
-        hash: hash ?? copyHash(instance),
-      });
+      const copy = { instance, stamp, hash: hash ?? copyHash(instance) };
+      const isReaddressed =
+        before !== undefined &&
+        (before.isReaddressed ?? before.instance.endpoints.join() !== instance.endpoints.join());
+      entry.copies.set(instance.instanceId, isReaddressed ? { ...copy, isReaddressed } : copy);
       if (isAdopted(instance)) {
         this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), {
           instance,

@@ -156,7 +156,7 @@ export interface FrameworkFacts {
     readonly offers: readonly {
       readonly site: string;
       readonly kind: string | undefined;
-      /** A rule here gives its copies other addresses. */
+      /** A rule here gives its copies other addresses, or one has had another. */
       readonly isReaddressed: boolean;
       readonly service: Service;
     }[];

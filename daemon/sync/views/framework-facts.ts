@@ -17,7 +17,12 @@ export function frameworkFacts(
     offers: Array.from(desired.withAliases(local.keyText), ({ peer, service, verdict }) => ({
       site: peer.cluster,
       kind: peer.registryKind,
-      isReaddressed: verdict.via !== undefined || verdict.endpoints.length > 0,
+      isReaddressed:
+        verdict.via !== undefined ||
+        verdict.endpoints.length > 0 ||
+        [...local.copies.values()].some(
+          ({ isReaddressed, stamp }) => isReaddressed && stamp.originCluster === peer.cluster,
+        ),
       service,
     })),
     copyIds: new Set(local.copies.keys()),
