@@ -2,8 +2,9 @@
 // `Main.java` defines its own. A program is compiled once per test file. Maven provides its libraries.
 
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { mkdtemp, readFile } from 'node:fs/promises';
+import { hash } from 'node:crypto';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -36,7 +37,32 @@ const mavenLimitMs = 300_000;
 const startLimitMs = 300_000;
 const answerLimitMs = 30_000;
 
-const classPaths = new Map<string, Promise<string>>();
+/** These save processor time in a JVM that does little more than start. */
+const shortLived = [
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:CompileThresholdScaling=10',
+  '-XX:MetaspaceSize=128m',
+  '-Xverify:none',
+];
+
+const heap = '-Xmx160m';
+
+/** A program that starts this often gets an archive of its classes, from which later starts load them faster. */
+const archivedStart = 6;
+const archives = fileURLToPath(new URL('../../node_modules/.cache/java', import.meta.url));
+
+interface Program {
+  /** The class path of its libraries. */
+  readonly jars: string;
+  /** Has its own classes, and is removed after the tests. */
+  readonly directory: string;
+  starts: number;
+  /** It is kept for later runs. The JVM ignores one that no longer fits. */
+  readonly archive: string;
+}
+
+const programs = new Map<string, Promise<Program>>();
 
 /**
  * Starts `src/main/java/Main.java` of the Maven project in `folder`. Rejects with its output if it does not
@@ -48,22 +74,73 @@ export async function startJavaProcess(
   profile = '',
   host?: Host,
 ): Promise<JavaProcess> {
-  const [java, ...words] = commandOn(host, await javaCommand(folder, profile));
-  const orders = new Orders(spawn(java, [...words, ...args], { stdio: ['pipe', 'pipe', 'pipe'] }));
+  const program = await programOf(folder, profile);
+  const classList =
+    ++program.starts === archivedStart && !existsSync(program.archive)
+      ? join(program.directory, 'classes.txt')
+      : undefined;
+  const options = classList === undefined ? [] : [`-XX:DumpLoadedClassList=${classList}`];
+  const [java, ...words] = commandOn(host, commandOf(program, options));
+  const started = await takingOrders(spawn(java, [...words, ...args]));
+  if (classList !== undefined) await archiveClasses(program, classList);
+  return started;
+}
+
+/** Waits until a program is ready for orders. It may be in any language. */
+export async function takingOrders(child: ChildProcess): Promise<JavaProcess> {
+  const orders = new Orders(child);
   await orders.ready();
   return orders;
 }
 
 /** Builds the Maven project in `folder`, and returns the command that runs it. */
 export async function javaCommand(folder: string, profile: string): Promise<[string, ...string[]]> {
+  return commandOf(await programOf(folder, profile), []);
+}
+
+function programOf(folder: string, profile: string): Promise<Program> {
   if (javaMissing !== undefined) throw new Error(javaMissing);
   const key = `${folder} ${profile}`;
-  const classPath = classPaths.get(key) ?? build(folder, profile);
-  classPaths.set(key, classPath);
-  const options = ['-Xmx160m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+  const program = programs.get(key) ?? build(folder, profile);
+  programs.set(key, program);
+  return program;
+}
+
+function commandOf(
+  { jars, directory, archive }: Program,
+  more: readonly string[],
+): [string, ...string[]] {
+  // The JVM's own warnings would get between the answers.
+  const options = [heap, ...shortLived, '-Xlog:disable', ...more];
+  // Dubbo and Nacos keep caches in the home directory.
+  options.push(`-Duser.home=${mkdtempSync(join(directory, 'home'))}`);
+  // Spring Boot would load libraries in advance that these programs never use.
+  options.push('-Dspring.backgroundpreinitializer.ignore=true');
   // Older libraries generate classes at run time.
   options.push('--add-opens', 'java.base/java.lang=ALL-UNNAMED');
-  return [tools.java, ...options, '-cp', await classPath, 'Main'];
+  if (existsSync(archive)) options.push(`-XX:SharedArchiveFile=${archive}`);
+  // An archive is used only if its jars come first.
+  return [tools.java, ...options, '-cp', [jars, directory].join(delimiter), 'Main'];
+}
+
+async function archiveClasses(program: Program, classList: string): Promise<void> {
+  const archive = `${program.archive}.${process.pid}`;
+  await mkdir(archives, { recursive: true });
+  const files = [`-XX:SharedClassListFile=${classList}`, `-XX:SharedArchiveFile=${archive}`];
+  const words = [
+    heap,
+    ...shortLived,
+    '-Xshare:dump',
+    '-Xlog:disable',
+    ...files,
+    '-cp',
+    program.jars,
+  ];
+  // Without an archive, the program only starts more slowly.
+  await run(tools.java, words).then(
+    () => rename(archive, program.archive),
+    () => undefined,
+  );
 }
 
 interface Line {
@@ -143,18 +220,19 @@ class Orders implements JavaProcess {
   }
 }
 
-/** Compiles `Main.java` and returns its class path, including the libraries that Maven downloads. */
-async function build(folder: string, profile: string): Promise<string> {
+/** Compiles `Main.java` with the libraries that Maven downloads. */
+async function build(folder: string, profile: string): Promise<Program> {
   const directory = await mkdtemp(join(tmpdir(), 'java-client-'));
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
   const file = join(directory, 'classpath');
   const goals = ['-q', '-B', 'dependency:build-classpath', `-Dmdep.outputFile=${file}`];
   if (profile !== '') goals.push(`-P${profile}`);
-  await run(tools.maven, goals, { cwd: folder, timeout: mavenLimitMs });
+  const env = { MAVEN_OPTS: shortLived.join(' '), ...process.env };
+  await run(tools.maven, goals, { cwd: folder, env, timeout: mavenLimitMs });
   const jars = (await readFile(file, 'utf8')).trim();
   const compiler = ['--module', 'jdk.compiler/com.sun.tools.javac.Main', '-nowarn', '-parameters'];
   const main = join(folder, 'src/main/java/Main.java');
   const orders = fileURLToPath(new URL('java/Orders.java', import.meta.url));
-  await run(tools.java, [...compiler, '-d', directory, '-cp', jars, orders, main]);
-  return [directory, jars].join(delimiter);
+  await run(tools.java, [...shortLived, ...compiler, '-d', directory, '-cp', jars, orders, main]);
+  return { jars, directory, starts: 0, archive: join(archives, `${hash('sha1', jars)}.jsa`) };
 }

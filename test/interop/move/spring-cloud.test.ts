@@ -1,7 +1,7 @@
 // A Spring Cloud provider and consumer move from a real Eureka into a group of a real Nacos while calls go on. The
 // provider's name is in capitals, and its caller at Eureka asks in lower case.
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { javaMissing } from '../../support/java-process.ts';
 import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
@@ -10,7 +10,7 @@ import { startNacos } from '../nacos/nacos-server.ts';
 import { eurekaMissing, nacosMissing } from '../servers/servers.ts';
 import { keepCalling } from './keep-calling.ts';
 import { blocksOf, fromManual, limitMs, openShell, speed } from './manual.ts';
-import { closing, newFolder } from './resources.ts';
+import { closing } from './resources.ts';
 import { startApplication, type SpringSettings } from './spring-application.ts';
 
 const skipped = skipNote(eurekaMissing ?? nacosMissing ?? javaMissing);
@@ -26,10 +26,6 @@ it.skipIf(skipped !== '')(
   `moves without one failed call${skipped}`,
   { timeout: 1_800_000 },
   async () => {
-    // The client of Nacos would write to the home directory.
-    const folder = newFolder();
-    vi.stubEnv('JAVA_TOOL_OPTIONS', `-DJM.LOG.PATH=${folder} -DJM.SNAPSHOT.PATH=${folder}`);
-    onTestFinished(() => void vi.unstubAllEnvs());
     const [eureka, nacos] = await Promise.all([
       startEureka([`--eureka.server.responseCacheUpdateIntervalMs=${30_000 / speed}`]).then(
         closing,

@@ -47,6 +47,8 @@ export interface DubboOptions {
   readonly qosPort?: number;
   /** It runs there, and registers that address. By default, it stays on loopback. */
   readonly host?: Host;
+  /** Another address of this machine, instead of loopback. Not for Dubbo 2.6. */
+  readonly address?: string;
   readonly port?: number;
   readonly provides?: readonly Provided[];
 }
@@ -95,7 +97,7 @@ export async function startDubbo(options: DubboOptions): Promise<DubboApplicatio
   const answers = async (api: Api | string): Promise<readonly string[]> =>
     [...new Set((await ask('call', api)) as readonly string[])].sort();
   return {
-    address: `${host?.address ?? '127.0.0.1'}:${port}`,
+    address: `${host?.address ?? options.address ?? '127.0.0.1'}:${port}`,
     call: async (api) => String(await ask('call', api, 1)),
     answers,
     async untilAnswers(api, texts) {

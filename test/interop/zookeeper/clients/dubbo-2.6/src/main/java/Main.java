@@ -13,11 +13,8 @@ import com.alibaba.dubbo.rpc.service.GenericService;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.io.File;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -31,9 +28,6 @@ public class Main {
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
     JsonNode options = JSON.readTree(arguments[0]);
-    // Dubbo keeps a cache in the home directory. The folder of this class is removed after the test.
-    Path classes = Path.of(System.getProperty("java.class.path").split(File.pathSeparator)[0]);
-    System.setProperty("user.home", Files.createTempDirectory(classes, "home").toString());
     options.path("properties").fields().forEachRemaining(each -> System.setProperty(each.getKey(), each.getValue().asText()));
     // Dubbo replaces a loopback address in its settings by another one, and then listens on all addresses.
     Field local = NetUtils.class.getDeclaredField("LOCAL_ADDRESS");

@@ -2,11 +2,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.File;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.dubbo.common.URL;
@@ -37,11 +34,8 @@ public class Main {
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
     JsonNode options = JSON.readTree(arguments[0]);
-    // Dubbo and Nacos keep caches in the home directory. The folder of this class is removed after the test.
-    Path classes = Path.of(System.getProperty("java.class.path").split(File.pathSeparator)[0]);
-    System.setProperty("user.home", Files.createTempDirectory(classes, "home").toString());
     texts(options.path("properties")).forEach(System::setProperty);
-    if (!options.has("host")) stayOnLoopback();
+    if (!options.has("host")) stayAt(options.path("address").asText("127.0.0.1"));
 
     ApplicationConfig application = new ApplicationConfig(options.path("name").asText());
     application.setQosEnable(options.has("qosPort"));
@@ -126,17 +120,17 @@ public class Main {
   }
 
   /** Dubbo replaces a loopback address in its settings by another one, and then listens on all addresses. */
-  private static void stayOnLoopback() throws Exception {
+  private static void stayAt(String address) throws Exception {
     Field local = NetUtils.class.getDeclaredField("LOCAL_ADDRESS");
     local.setAccessible(true);
-    local.set(null, InetAddress.getByName("127.0.0.1"));
+    local.set(null, InetAddress.getByName(address));
     for (String protocol : new String[] {"dubbo", "tri"}) {
-      ExtensionLoader.getExtensionLoader(ConfiguratorFactory.class).addExtension(protocol, Loopback.class);
+      ExtensionLoader.getExtensionLoader(ConfiguratorFactory.class).addExtension(protocol, OneAddress.class);
     }
   }
 
   /** Dubbo applies the extension with the name of a protocol to each URL that it exports. */
-  public static class Loopback implements ConfiguratorFactory, Configurator {
+  public static class OneAddress implements ConfiguratorFactory, Configurator {
     public Configurator getConfigurator(URL url) {
       return this;
     }
@@ -146,7 +140,8 @@ public class Main {
     }
 
     public URL configure(URL url) {
-      return url.addParameter("anyhost", false).addParameter("bind.ip", "::ffff:127.0.0.1");
+      String address = "::ffff:" + NetUtils.getLocalAddress().getHostAddress();
+      return url.addParameter("anyhost", false).addParameter("bind.ip", address);
     }
   }
 }
