@@ -70,6 +70,7 @@ need_peers() {
   else
     without consul 'Consul: it needs Go or CONSUL_BIN'
   fi
+  command -v go >/dev/null || without go 'go-chassis and the packaged desktop program: they need Go'
   if [ -n "${KUBE_APISERVER_BIN:-}" ] || command -v micromamba >/dev/null; then
     "$servers/kubernetes.sh" --install >/dev/null
   else
@@ -100,6 +101,7 @@ need_suites() {
   debian nsis mariadb-server
   [ -n "${SERVICECENTER_2_BIN:-}" ] || without servicecenter-2 'ServiceCenter 2.2.0: it needs SERVICECENTER_2_BIN'
   [ -n "${NACOS_RELEASES:-}" ] || without nacos-releases 'Nacos 1.4, 2.0, 2.1 and 2.5: they need NACOS_RELEASES'
+  [ -n "${JAVA_CHASSIS_3_REGISTRY_JAR:-}" ] || without java-chassis-3 'java-chassis 3: it needs JAVA_CHASSIS_3_REGISTRY_JAR'
   [ -n "${GO_SYNCER_BIN:-}" ] && [ -n "${GO_SYNCER_13_BIN:-}" ] ||
     without go-syncer 'the Go syncer: it needs GO_SYNCER_BIN and GO_SYNCER_13_BIN'
 }

@@ -7,6 +7,7 @@ import { configReference, optionReference } from '../../daemon/config/reference.
 import { fieldsPage } from '../../daemon/registry/catalog/fields.ts';
 import { createTranslator, locales, type Locale } from '../../proto/text/translate.ts';
 import { formatMarkdown } from '../format-markdown.ts';
+import { callersReference } from './callers.ts';
 import { commandReference } from './commands.ts';
 import { compatibilityReference } from './compatibility.ts';
 import { dataFileReference } from './data-files.ts';
@@ -26,6 +27,11 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
   const folder = locale === 'en' ? 'docs' : `docs/${locale}`;
   const say = createTranslator(locale);
   return [
+    {
+      path: `${folder}/reference/callers.md`,
+      mark: 'results',
+      generate: () => callersReference(locale),
+    },
     {
       path: `${folder}/reference/commands.md`,
       mark: 'commands',

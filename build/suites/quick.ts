@@ -6,6 +6,7 @@ import { find } from './select.ts';
 export const quickSets = [
   'test/interop/*/contract.test.ts',
   'test/interop/{monitoring,nacos/version-2,zookeeper/access,serf/membership,serf/keys,serf/events-and-queries}.test.ts',
+  'test/interop/frameworks/quick.test.ts',
   'test/ui/{catalogue,daemon-away,move,overview,pages,removals,replicas,settings,stop-waiting}.test.ts',
   'test/desktop/{first-run,lifecycle,samples,sandbox,secrets,security,tray}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',

@@ -42,6 +42,15 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/interop/kinds/**'],
     paths: ['daemon/{registry,model}', 'daemon/sync/{plan,rules,export}'],
   },
+  frameworks: {
+    tests: ['test/interop/frameworks/**'],
+    paths: [
+      `${drivers}/servicecenter`,
+      'daemon/model/frameworks.ts',
+      'daemon/monitor/explain',
+      'daemon/sync/{apply,plan,rules}',
+    ],
+  },
   move: {
     tests: ['test/interop/{move,import}/**'],
     paths: [

@@ -46,7 +46,7 @@ export interface JavaClient {
 }
 
 /** The Maven project of the client. */
-export const javaClientFolder = fileURLToPath(new URL('../interop/java-client/', import.meta.url));
+const javaClientFolder = fileURLToPath(new URL('../interop/java-client/', import.meta.url));
 
 /** Starts the client for a registry. Rejects with its output if it does not start. */
 export async function startJavaClient(url: string): Promise<JavaClient> {

@@ -17,11 +17,15 @@ export interface CutLine {
 }
 
 /** Starts a proxy for `targetPort` on this machine. */
-export async function layLine(targetPort: number, host = '127.0.0.1'): Promise<CutLine> {
+export async function layLine(
+  targetPort: number,
+  host = '127.0.0.1',
+  targetHost = '127.0.0.1',
+): Promise<CutLine> {
   const sockets = new Set<Socket>();
   let held = false;
   const server = createServer((near) => {
-    const far = connect(targetPort, '127.0.0.1');
+    const far = connect(targetPort, targetHost);
     for (const [socket, other] of [
       [near, far],
       [far, near],

@@ -1,5 +1,5 @@
 // An application at each of six kinds of registry calls one at every other, with the client library of its own
-// registry. It prefers its own site. The results are written to dist/callers.md, the next version of docs/reference/callers.md.
+// registry. It prefers its own site.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
-import { callersPage, type Outcome, type Run } from './callers-page.ts';
 import { answerWith, type Application } from './clients/applications.ts';
 import { applicationsMissing, places, type Place } from './places.ts';
 
@@ -22,7 +21,6 @@ const reason = nightly
   : 'six registries and five Javas: TEST_NIGHTLY=1';
 const skipped = reason === '' ? '' : ` (skipped: ${reason})`;
 
-const page = new URL('../../../dist/callers.md', import.meta.url);
 /** The names of the applications. */
 const names: Readonly<Record<Title, string>> = {
   ServiceCenter: 'orders',
@@ -56,8 +54,6 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
   const started = new Map<Title, Place>();
   const daemons = new Map<Title, TestDaemon>();
   const applications = new Map<Title, Application>();
-  const outcomes: Outcome[] = [];
-  const nearFirst = new Set<Title>();
   let folder = '';
 
   beforeAll(async () => {
@@ -93,12 +89,7 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
   it.each(pairs)('one at %s can call one at %s', async (caller, called) => {
     const name = names[called];
     const call = poll(() => applications.get(caller)!.call(name), limitMs, 250);
-    const refusal = await call.then(
-      (answer) => (answer === name ? '' : answer),
-      (error: unknown) => String(error instanceof Error ? (error.cause ?? error) : error),
-    );
-    outcomes.push({ caller, called, refusal });
-    expect(refusal).toBe('');
+    expect(await call).toBe(name);
   });
 
   it.each(preferring)(
@@ -117,40 +108,15 @@ describe.skipIf(skipped !== '')(`applications of six kinds${skipped}`, () => {
         for (let n = 0; n < 10; n += 1) expect(await application.call(name)).toBe(name);
         await application.leave();
         await poll(async () => (await application.call(name)) === 'far' || undefined, limitMs);
-        nearFirst.add(title);
       } finally {
         await far.close();
       }
     },
   );
-
-  it('the results are written to docs/reference/callers.md', async () => {
-    expect(outcomes).toHaveLength(pairs.length);
-    const runs: Run[] = [];
-    for (const title of titles) {
-      const { missing } = places[title];
-      if (missing !== undefined) {
-        runs.push({ title, missing });
-        continue;
-      }
-      const { client } = applications.get(title)!;
-      const version = started.get(title)?.version ?? (await versionSaid(daemons.get(title)!));
-      const isShown = nearFirst.has(title) || !preferring.includes(title);
-      runs.push({ title, version, client, near: isShown ? nearness[title] : 'no' });
-    }
-    await writeFile(page, await callersPage(runs, outcomes));
-  });
 });
 
 /** Returns whether a daemon knows an instance at this address, even if it holds it in reserve. */
 async function hasHeardOf({ dataDir }: TestDaemon, address: string): Promise<boolean> {
   const { out } = await askSyncer(dataDir, ['why', address, '--json']);
   return (JSON.parse(out) as { readonly total: number }).total > 0;
-}
-
-/** Returns the version of the registry according to the daemon. */
-async function versionSaid({ dataDir }: TestDaemon): Promise<string> {
-  const { out } = await askSyncer(dataDir, ['status', '--json']);
-  const { registry } = JSON.parse(out) as { readonly registry: { readonly version: string } };
-  return registry.version;
 }

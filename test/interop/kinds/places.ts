@@ -2,10 +2,9 @@
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { javaMissing } from '../../support/java-process.ts';
-import { pathFrom } from '../../support/missing.ts';
 import { serviceCenterBinary } from '../../support/servicecenter.ts';
 import { startApiServer } from '../kubernetes/api-server.ts';
 import { kubeconfigOf } from '../kubernetes/fixture.ts';
@@ -24,7 +23,6 @@ import {
   atNacos,
   atServiceCenter,
   atZooKeeper,
-  springCloudOf,
   type Application,
 } from './clients/applications.ts';
 import { consulSite } from './consul-site.ts';
@@ -39,8 +37,6 @@ export interface Place {
   readonly address: string;
   readonly flags: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The version of the server, if it does not report one itself. */
-  readonly version?: string;
   /** Starts an application at this registry. */
   application(name: string): Promise<Application>;
   /** Registers an application that runs elsewhere. Missing for Kubernetes. */
@@ -61,31 +57,14 @@ interface KindOfPlace {
 export const places = {
   ServiceCenter: {
     missing: 'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined,
-    start: async () => ({
-      ...(await placeAt(serviceCenterSite, atServiceCenter)),
-      version: basename('path' in serviceCenterBinary ? serviceCenterBinary.path : ''),
-    }),
+    start: () => placeAt(serviceCenterSite, atServiceCenter),
   },
-  Eureka: {
-    missing: eurekaMissing,
-    start: async () => ({
-      ...(await placeAt(eurekaSite, atEureka)),
-      version: await eurekaVersion(),
-    }),
-  },
+  Eureka: { missing: eurekaMissing, start: () => placeAt(eurekaSite, atEureka) },
   Consul: { missing: consulMissing, start: () => placeAt(consulSite, atConsul) },
   Nacos: { missing: nacosMissing, start: () => placeAt(nacosSite, atNacos) },
   ZooKeeper: { missing: zookeeperMissing, start: () => placeAt(zookeeperSite, atZooKeeper) },
   Kubernetes: { missing: kubernetesMissing, start: kubernetesPlace },
 } as const satisfies Readonly<Record<string, KindOfPlace>>;
-
-/** A Eureka server does not report its version. */
-async function eurekaVersion(): Promise<string> {
-  const jar = pathFrom('EUREKA_JAR');
-  return jar === undefined
-    ? springCloudOf(join(import.meta.dirname, '../servers/eureka'))
-    : basename(jar);
-}
 
 async function placeAt(
   start: () => Promise<KindOfSite>,

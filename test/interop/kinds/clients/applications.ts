@@ -2,23 +2,18 @@
 // the usual client library of its registry.
 
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../../../support/free-port.ts';
-import { javaClientFolder, startJavaClient } from '../../../support/java-client.ts';
+import { startJavaClient } from '../../../support/java-client.ts';
 import { startJavaProcess } from '../../../support/java-process.ts';
 import type { ApiServer } from '../../kubernetes/api-server.ts';
 import { consulClient } from './consul.ts';
-import { springCloudFolder, startSpringCloud } from './spring-cloud.ts';
+import { startSpringCloud } from './spring-cloud.ts';
 
 export interface Application {
-  /** The client library, with its version. */
-  readonly client: string;
   /** Calls the application of this name and returns its answer. Rejects while the library finds none. */
   call(name: string): Promise<string>;
   /** Deregisters it, as before a shutdown. It can still call others. */
@@ -60,7 +55,6 @@ export async function atServiceCenter(url: string, name: string): Promise<Applic
     void client.heartbeat(serviceId, instanceId).catch(() => undefined);
   }, renewMs);
   return {
-    client: await versionOf(javaClientFolder, 'service-center-client'),
     async call(serviceName) {
       const { instances } = await client.find({ consumerId: serviceId, appId, serviceName });
       const endpoint = instances?.[0]?.endpoints?.find((text) => text.startsWith('rest://'));
@@ -79,11 +73,11 @@ export async function atServiceCenter(url: string, name: string): Promise<Applic
 }
 
 export async function atEureka(url: string, name: string): Promise<Application> {
-  return balancing('eureka', url, name, 'spring-cloud-starter-netflix-eureka-client');
+  return balancing('eureka', url, name);
 }
 
 export async function atZooKeeper(address: string, name: string): Promise<Application> {
-  return balancing('zookeeper', address, name, 'spring-cloud-starter-zookeeper-discovery');
+  return balancing('zookeeper', address, name);
 }
 
 export async function atConsul(url: string, name: string): Promise<Application> {
@@ -91,9 +85,7 @@ export async function atConsul(url: string, name: string): Promise<Application> 
   const { hostname, port } = new URL(url);
   const client = consulClient({ host: hostname, port: Number(port) });
   await client.agent.service.register({ name, address: host ?? '', port: server.port });
-  const { version } = createRequire(import.meta.url)('consul/package.json') as { version: string };
   return {
-    client: `consul (npm) ${version}`,
     async call(service) {
       const [found] = await client.health.service({ service, passing: true });
       return get(found && `http://${found.Service.Address}:${found.Service.Port}`);
@@ -112,7 +104,6 @@ export async function atNacos(url: string, name: string): Promise<Application> {
   const own = { service: name, ip: host, port: server.port };
   await client.ask('register', own);
   return {
-    client: await versionOf(nacosFolder, 'nacos-client'),
     async call(service) {
       const [found] = (await client.ask('select', { service })) as readonly {
         readonly ip: string;
@@ -137,8 +128,7 @@ export async function atNacos(url: string, name: string): Promise<Application> {
 export async function atKubernetes(server: ApiServer, name: string): Promise<Application> {
   const port = await freePort();
   const url = `https://127.0.0.1:${server.port}`;
-  const artifact = 'spring-cloud-starter-kubernetes-fabric8';
-  const application = await balancing('kubernetes', url, name, artifact, port);
+  const application = await balancing('kubernetes', url, name, port);
   const core = '/api/v1/namespaces/default';
   const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
   const ports = [{ name: 'http', port }];
@@ -166,12 +156,10 @@ async function balancing(
   kind: Parameters<typeof startSpringCloud>[0],
   address: string,
   name: string,
-  artifact: string,
   port = 0,
 ): Promise<Application> {
   const application = await startSpringCloud(kind, address, { name, port });
   return {
-    client: `${artifact} of ${await springCloudOf(springCloudFolder)}`,
     call: async (service) => String(await application.ask('call', { service })),
     async leave() {
       await application.ask('leave', {});
@@ -199,26 +187,4 @@ async function get(url: string | undefined): Promise<string> {
   const answer = await fetch(url, { signal: AbortSignal.timeout(5_000) });
   if (!answer.ok) throw new Error(`${url}: ${answer.status}`);
   return answer.text();
-}
-
-/** Returns the version of Spring Cloud that the Maven project in `folder` uses. */
-export async function springCloudOf(folder: string): Promise<string> {
-  const version = await versionOf(folder, 'spring-cloud-dependencies');
-  return version.replace('spring-cloud-dependencies', 'Spring Cloud');
-}
-
-/** Returns the name of a Maven artifact, and its version in the project in `folder`. */
-async function versionOf(folder: string, artifact: string): Promise<string> {
-  const pom = await readFile(join(folder, 'pom.xml'), 'utf8');
-  const versions = pom.matchAll(new RegExp(`>${artifact}<[^>]*>\\s*<version>([^<]+)<`, 'g'));
-  // The last match, because the project can have the name of its library, and its own version comes first.
-  const version = [...versions].at(-1)?.[1];
-  if (version === undefined)
-    throw new Error(`${join(folder, 'pom.xml')} names no version of ${artifact}`);
-  // The first value of a property, because later ones are those of profiles.
-  const resolved = version.replace(
-    /\$\{(.+)\}/,
-    (text, name: string) => new RegExp(`<${name}>([^<]+)`).exec(pom)?.[1] ?? text,
-  );
-  return `${artifact} ${resolved}`;
 }

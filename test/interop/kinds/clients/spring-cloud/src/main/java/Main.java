@@ -31,6 +31,9 @@ public class Main {
   @Value("${spring.application.name}")
   private String name;
 
+  @Value("${server.port:0}")
+  private String port;
+
   public static void main(String[] arguments) throws Exception {
     Orders orders = new Orders();
     ConfigurableApplicationContext context =
@@ -50,6 +53,12 @@ public class Main {
     return name;
   }
 
+  /** Tells instances apart. */
+  @GetMapping({"/who", "/more"})
+  public String who() {
+    return port;
+  }
+
   @Bean
   @LoadBalanced
   public RestTemplate calls() {
@@ -60,11 +69,14 @@ public class Main {
     String service = order.path("service").asText();
     switch (order.path("command").asText()) {
       case "call":
-        String said =
-            context.getBean(RestTemplate.class).getForObject("http://" + service, String.class);
+        String url = "http://" + service + order.path("path").asText();
+        String said = context.getBean(RestTemplate.class).getForObject(url, String.class);
         return JSON.getNodeFactory().textNode(said);
       case "leave":
         leave(context);
+        return JSON.getNodeFactory().booleanNode(true);
+      case "set-status":
+        setStatus(context, order.path("status").asText());
         return JSON.getNodeFactory().booleanNode(true);
       case "shut-down":
         context.close();
@@ -90,6 +102,12 @@ public class Main {
     context
         .getBean(ServiceRegistry.class)
         .deregister(context.getBean(Registration.class));
+  }
+
+  /** What Actuator's endpoint `serviceregistry` does. */
+  @SuppressWarnings("unchecked")
+  private static void setStatus(ConfigurableApplicationContext context, String status) {
+    context.getBean(ServiceRegistry.class).setStatus(context.getBean(Registration.class), status);
   }
 
   private static ObjectNode read(ServiceInstance instance) {
