@@ -18,8 +18,11 @@
   import { unsaved } from './lib/unsaved.svelte.ts';
   import { updates } from './lib/update-state.svelte.ts';
   import { stateLabel } from './lib/labels.ts';
+  import { target } from './lib/target.ts';
+  import DiscardDialog from './manage/DiscardDialog.svelte';
   import PageView from './PageView.svelte';
   import SamplesBar from './samples/SamplesBar.svelte';
+  import { isOffered, workstationHome } from './shell/navigation.ts';
   import Sidebar from './shell/Sidebar.svelte';
   import TopBar from './shell/TopBar.svelte';
   import WhyBox from './why/WhyBox.svelte';
@@ -66,11 +69,16 @@
     );
   });
 
-  // Our role may be different after a restart or with another daemon.
+  // Our role may be different after a restart, with another daemon, or with another grant.
+  const grant = $derived(target && managedSites.get(target.site)?.role);
   $effect(() => {
-    if (host.desktop !== undefined || daemonState.connection.state === 'connected') {
+    dependOn(grant);
+    if (host.desktop !== undefined || daemonState.connection.state === 'connected')
       void access.ask(host);
-    }
+  });
+
+  $effect(() => {
+    if (!isOffered(router.route.page)) router.replace({ page: workstationHome, query: {} });
   });
 
   // A new page starts at the top, also for screen readers.
@@ -128,6 +136,7 @@
       {/key}
     </main>
     <CallDialogs />
+    {#if router.blocked !== undefined}<DiscardDialog address={router.blocked} />{/if}
     <Toasts />
   </div>
 </div>

@@ -7,9 +7,14 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
-  import { applyChange } from '../settings/apply-change.ts';
+  import { applyChange, isApplied } from '../settings/apply-change.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import type { CallsAction } from './view.ts';
+  import Switch from '../components/Switch.svelte';
+  import { daemonAt } from '../lib/host.ts';
+  import { managedSites } from '../lib/managed-sites.svelte.ts';
+  import { ownSite, shownSite } from '../manage/names.ts';
+  import PlanDetails from './PlanDetails.svelte';
 
   interface Props {
     action: CallsAction;
@@ -24,30 +29,57 @@
   const plan = new Resource(() => daemon.planCalls(change));
   void plan.refresh();
 
+  // Whoever also manages the called site gives its consent in the same step.
+  const caller = $derived(shownSite());
+  const called = $derived(daemonAt(site === ownSite() ? undefined : { site }));
+  const services = $derived([...new Set(plan.value?.services.map(({ name }) => name))]);
+  const managesBoth = $derived(
+    action === 'request' &&
+      services.length > 0 &&
+      (site === ownSite() || managedSites.get(site)?.role === 'administrator'),
+  );
+  let alsoAllows = $state(true);
+  const isOneStep = $derived(managesBoth && alsoAllows);
+  const consent = new Resource(async () => {
+    const allowing = { action: 'allow' as const, site: caller, services, serve: [] };
+    return { change: allowing, plan: await called.planCalls(allowing) };
+  });
+  $effect(() => {
+    if (isOneStep) void consent.refresh();
+  });
+
+  /** It comes before the request, so that the copies are not out of service in between. */
+  async function allow(): Promise<boolean> {
+    if (consent.value === undefined) return false;
+    const request = { change: consent.value.change, expectedVersion: consent.value.plan.version };
+    const isDone = await isApplied(called.changeCalls(request));
+    if (isDone) toasts.done(t('ui.manage.calls-allowed', { site, caller }));
+    return isDone;
+  }
+
   async function apply(): Promise<void> {
     busy = true;
-    const request = daemon.changeCalls({ change, expectedVersion: plan.value?.version ?? '' });
-    const isDone = await applyChange(request);
+    const request = { change, expectedVersion: plan.value?.version ?? '' };
+    const isDone =
+      (!isOneStep || (await allow())) && (await applyChange(daemon.changeCalls(request)));
     if (isDone && action === 'request') {
       // The watch would report the wait for consent as damage.
       changeWatch.end();
-      toasts.done(t('ui.calls.sent', { site }));
+      if (!isOneStep) toasts.done(t('ui.calls.sent', { site }));
     }
     if (isDone) onclose();
-    else await plan.refresh();
+    else await Promise.all([plan.refresh(), isOneStep && consent.refresh()]);
     busy = false;
   }
 </script>
-
-{#snippet codes(entries: readonly string[])}
-  {#each entries as entry, index (index)}<code>{entry}</code>{/each}
-{/snippet}
 
 <Dialog
   title={t('ui.calls.change', { action, site })}
   verb={t('ui.calls.verb', { action })}
   danger={action === 'cancel' || action === 'revoke'}
-  blocked={plan.error !== undefined || plan.value?.changes !== true}
+  blocked={plan.error !== undefined ||
+    plan.value?.changes !== true ||
+    (isOneStep && (consent.value === undefined || consent.error !== undefined))}
   {busy}
   onconfirm={() => void apply()}
   oncancel={onclose}
@@ -62,55 +94,32 @@
   {:else if plan.value === undefined}
     <Loading text={t('ui.rules.planning')} brief />
   {:else}
-    {@const { changes, services, serveAdded, serveRemoved, endedCalls, skipped, namesSites } =
-      plan.value}
-    <p>{changes ? t('ui.calls.about', { action, site }) : t('cli.calls.unchanged', { site })}</p>
-    {#if endedCalls > 0}
-      <p class="note" data-tone="warn">{t('cli.calls.ends', { count: endedCalls })}</p>
+    {#if !plan.value.changes}
+      <p>{t('cli.calls.unchanged', { site })}</p>
+    {:else}
+      <p>
+        {isOneStep
+          ? t('ui.manage.calls-about', { site, caller })
+          : t('ui.calls.about', { action, site })}
+      </p>
     {/if}
-    {#if namesSites}<p class="note">{t('cli.calls.names-sites')}</p>{/if}
-    {#if skipped.length > 0}<p class="note" data-tone="warn">
-        {t('cli.calls.skipped', { list: skipped.join(', ') })}
-      </p>{/if}
-    {#if services.length > 0}
-      <h3>{t('ui.page.services')}</h3>
-      <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard has to scroll a long list) -->
-      <dl class="pairs" tabindex="0">
-        {#each services as { title, instances, addresses, refusedAddresses }, index (index)}
-          <dt>{title}</dt>
-          <dd>
-            {#if addresses.length + refusedAddresses.length === 0}
-              {t('impact.instances', { count: instances })}
-            {/if}
-            <p class="codes">{@render codes(addresses)}</p>
-            {#if refusedAddresses.length > 0}
-              <p class="codes toned" data-tone="warn">
-                {t('ui.calls.not-dialled')}
-                {@render codes(refusedAddresses)}
-              </p>
-            {/if}
-          </dd>
-        {/each}
-      </dl>
+    <PlanDetails plan={isOneStep ? { ...plan.value, services: [] } : plan.value} />
+    {#if managesBoth}
+      <label class="row medium">
+        <Switch checked={alsoAllows} onchange={(checked: boolean) => (alsoAllows = checked)} />
+        {t('ui.manage.allow-calls', { site })}
+      </label>
     {/if}
-    {#each [serveAdded, serveRemoved] as entries, index (index)}
-      {#if entries.length > 0}
-        <h3>{t('ui.calls.serve', { added: index === 0 })}</h3>
-        <p class="codes">{@render codes(entries)}</p>
-      {/if}
-    {/each}
+    {#if isOneStep && consent.error !== undefined}
+      <Failed
+        inDialog
+        what={t('ui.rules.what-plan')}
+        error={consent.error}
+        onretry={() => void consent.refresh()}
+      />
+    {:else if isOneStep && consent.value !== undefined}
+      <p>{t('ui.calls.about', { action: 'allow', site: caller })}</p>
+      <PlanDetails plan={consent.value.plan} />
+    {/if}
   {/if}
 </Dialog>
-
-<style>
-  dl.pairs dt {
-    color: var(--text);
-    overflow-wrap: anywhere;
-  }
-  .codes {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: baseline;
-    column-gap: var(--space-4);
-  }
-</style>

@@ -4,6 +4,7 @@
   import { language } from '../lib/language.svelte.ts';
   import Button from './Button.svelte';
   import TypedConfirmation from './TypedConfirmation.svelte';
+  import { isManaging, shownPlace } from '../manage/names.ts';
 
   interface Props {
     title: string;
@@ -19,6 +20,8 @@
     running?: boolean;
     /** Disables the button for another reason. */
     blocked?: boolean;
+    /** It lists the sites at which it acts. Any other names the site that is shown, if there is a choice. */
+    ofSeveralSites?: boolean;
     onconfirm?: () => void;
     oncancel: () => void;
     children: Snippet;
@@ -32,6 +35,7 @@
     busy = false,
     running = false,
     blocked = false,
+    ofSeveralSites = false,
     onconfirm,
     oncancel,
     children,
@@ -40,6 +44,7 @@
   let dialog = $state<HTMLDialogElement>();
   let isConfirmed = $state(false);
   const id = $props.id();
+  const namesSite = $derived(isManaging() && !ofSeveralSites);
   const ready = $derived(!busy && !running && !blocked && (typed === '' || isConfirmed));
 
   $effect(() => {
@@ -74,7 +79,12 @@
       else if (ready) onconfirm?.();
     }}
   >
-    <h2 {id}>{title}</h2>
+    <h2 {id}>
+      {#if namesSite}<span class="place small medium">
+          {t('ui.manage.at', { site: shownPlace() })}
+        </span>{/if}
+      {title}
+    </h2>
     <div class="content">{@render children()}</div>
     {#if typed !== ''}
       <TypedConfirmation
@@ -112,6 +122,10 @@
   }
   h2 {
     font: var(--type-title);
+  }
+  .place {
+    display: block;
+    color: var(--accent);
   }
   .content {
     display: flex;

@@ -1,7 +1,7 @@
 <!-- A failed request, with its remedy and a button to try again. -->
 <script lang="ts">
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { describeFailure, isOfConnection } from '../lib/failure.ts';
+  import { describeFailure, isOfConnection, isOfManagement } from '../lib/failure.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
@@ -24,7 +24,7 @@
   const isSaid = $derived(
     !inDialog &&
       (daemonState.connection.state === 'lost' || processState.process?.state === 'stopping') &&
-      isOfConnection(error),
+      (isOfConnection(error) || isOfManagement(error)),
   );
   const failure = $derived(describeFailure(error, t));
   const text = $derived(

@@ -8,6 +8,7 @@ import { RemoteError } from '../../proto/ipc/verbs.ts';
 import { isSessionOver } from './failure.ts';
 import { differs, keepEqual } from './keep-equal.ts';
 import { slowness } from './slowness.svelte.ts';
+import { target } from './target.ts';
 import { whileVisible } from './visibility.ts';
 
 export type Connection =
@@ -97,7 +98,9 @@ class DaemonState {
       clearTimeout(timer);
       timer = setTimeout(() => {
         stop();
-        lose(new RemoteError({ code: 'unreachable', parameters: {}, message: 'silent' }));
+        const code = target === undefined ? 'unreachable' : 'manage.timeout';
+        const parameters = { site: target?.site ?? '', seconds: ms / 1_000 };
+        lose(new RemoteError({ code, parameters, message: 'silent' }));
       }, ms);
     };
     expectMore(timeoutMs);

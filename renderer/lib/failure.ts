@@ -21,8 +21,20 @@ export function isSessionOver(error: unknown): boolean {
 
 /** True where every page says already that there is no connection, and why (shell/DaemonNotice.svelte). */
 export function isOfConnection(error: unknown): boolean {
-  const codes = ['unreachable', 'control.not-running', 'control.no-answer'];
+  const codes = [
+    'unreachable',
+    'control.not-running',
+    'control.no-answer',
+    'manage.away',
+    'manage.interrupted',
+    'manage.timeout',
+  ];
   return isSessionOver(error) || (error instanceof RemoteError && codes.includes(error.code));
+}
+
+/** True for an error on the way to a managed site. Its text says whether something may have been done there. */
+export function isOfManagement(error: unknown): boolean {
+  return error instanceof RemoteError && error.code.startsWith('manage.');
 }
 
 /** Returns what went wrong and what to do, in the translator's language. */

@@ -10,6 +10,7 @@ import {
 } from '../../proto/ipc/contract.ts';
 import { bridgeClient, type HostBridge } from '../../proto/ipc/bridge.ts';
 import type { Target } from '../../proto/control/transport.ts';
+import { commandForManager } from '../../proto/status/why-command.ts';
 import { daemonState } from './daemon-state.svelte.ts';
 import { slowness } from './slowness.svelte.ts';
 import { target } from './target.ts';
@@ -49,7 +50,7 @@ export function findHost(): Host {
   const bridge = window.syncerHost;
   const shell = bridge && bridgeClient('desktop', desktopContract, bridge);
   return {
-    daemon: slowness.watch({ ...clientFor(shownMachine), watchState: daemonAt(target).watchState }),
+    daemon: slowness.watch(target === undefined ? daemonAt(undefined) : managedDaemon(target)),
     desktop: target === undefined ? shell : undefined,
     shell,
     signOut: bridge === undefined ? signOut : undefined,
@@ -64,6 +65,20 @@ export function daemonAt(at: Target | undefined): DaemonClient {
 /** The syncer whose state is shown. A change and its restart must reach that one, even if another leads by then. */
 export function shownMachine(): Target | undefined {
   return target && { node: untrack(() => daemonState.state?.identity?.node), ...target };
+}
+
+function managedDaemon(at: Target): DaemonClient {
+  const machine = clientFor(shownMachine);
+  return {
+    ...machine,
+    watchState: daemonAt(at).watchState,
+    async why(request) {
+      const answer = await machine.why(request);
+      if (answer.action === undefined) return answer;
+      const command = commandForManager(answer.action, request.subject, at.site);
+      return { ...answer, action: { ...answer.action, command } };
+    },
+  };
 }
 
 function clientFor(at: () => Target | undefined): DaemonClient {

@@ -4,7 +4,7 @@ import type { ManagedSite } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { asAway } from '../../proto/status/site-report.ts';
 import { daemonState } from './daemon-state.svelte.ts';
-import { isOfConnection } from './failure.ts';
+import { isOfConnection, isOfManagement } from './failure.ts';
 import { keepEqual } from './keep-equal.ts';
 import { whileVisible } from './visibility.ts';
 
@@ -26,7 +26,9 @@ class ManagedSites {
   /** Only the stream of the state notices a daemon that hangs. */
   readonly #isLost = $derived(
     this.#hasEnded ||
-      (daemonState.connection.state === 'lost' && isOfConnection(daemonState.connection.error)),
+      (daemonState.connection.state === 'lost' &&
+        isOfConnection(daemonState.connection.error) &&
+        !isOfManagement(daemonState.connection.error)),
   );
   /** By name. All are away while our own daemon does not answer. */
   readonly sites = $derived(this.#isLost ? this.#heard.map(lost) : this.#heard);

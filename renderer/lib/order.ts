@@ -2,7 +2,13 @@
 
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { describeFailure, isOfConnection, isSessionOver, type Failure } from './failure.ts';
+import {
+  describeFailure,
+  isOfConnection,
+  isOfManagement,
+  isSessionOver,
+  type Failure,
+} from './failure.ts';
 import { toasts } from './toasts.svelte.ts';
 
 /** Awaits `order` and returns whether it succeeded. `said` returns the text of the success note. */
@@ -29,7 +35,8 @@ export function noteFailure(error: unknown, translate: Translate): void {
 }
 
 export function describeOrderFailure(error: unknown, translate: Translate): Failure {
-  if (!isOfConnection(error) || isSessionOver(error)) return describeFailure(error, translate);
+  if (!isOfConnection(error) || isSessionOver(error) || isOfManagement(error))
+    return describeFailure(error, translate);
   // The daemon may have carried it out, and only its answer was lost.
   return {
     text: translate('ui.failure.unconfirmed'),

@@ -19,6 +19,7 @@
   import PlanBar from './PlanBar.svelte';
   import PlanEffects from './PlanEffects.svelte';
   import { isIncomplete } from './sentence.ts';
+  import { isManaging, shownSite } from '../manage/names.ts';
 
   interface Props {
     preview: LivePreview;
@@ -115,7 +116,11 @@
   }
 </script>
 
-<Card title={t('ui.rules.plan.title')} hint={t('ui.rules.plan.hint')} divided>
+<Card
+  title={t('ui.rules.plan.title')}
+  hint={isManaging() ? t('ui.manage.at', { site: shownSite() }) : t('ui.rules.plan.hint')}
+  divided
+>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls) -->
   <div
     bind:this={list}

@@ -35,6 +35,8 @@
   import SectionList from './SectionList.svelte';
   import Tokens from './Tokens.svelte';
   import WebhookTest from './WebhookTest.svelte';
+  import Managers from '../manage/Managers.svelte';
+  import { target } from '../lib/target.ts';
 
   const { t } = language;
   const { daemon, desktop } = getHost();
@@ -148,9 +150,11 @@
     </p>
   {/snippet}
   {#snippet actions()}
-    <Button does="applyConfig" onclick={() => router.go('wizard')}>
-      {t('ui.settings.wizard')}
-    </Button>
+    {#if target === undefined}
+      <Button does="applyConfig" onclick={() => router.go('wizard')}>
+        {t('ui.settings.wizard')}
+      </Button>
+    {/if}
   {/snippet}
 
   {#if config.error !== undefined && (isDown || daemonState.connection.state === 'connected')}
@@ -184,6 +188,8 @@
         <InForce config={config.value} />
       {:else if section === 'people' && !isDown && access.may('listTokens')}
         <Tokens />
+      {:else if section === 'managers'}
+        <Managers />
       {/if}
       {#each inGroups(shown) as group (group.group)}
         <Card

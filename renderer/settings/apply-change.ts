@@ -15,14 +15,18 @@ export async function applyChange(
   request: Promise<ApplyConfigResponse>,
   effects?: RuleEffects,
 ): Promise<boolean> {
+  if (!(await isApplied(request))) return false;
+  changeWatch.begin(effects);
+  // The note with Undo is at the top of the page.
+  document.querySelector('main')?.scrollTo(0, 0);
+  return true;
+}
+
+/** The same without Undo, for a change at a site that is not shown. */
+export async function isApplied(request: Promise<ApplyConfigResponse>): Promise<boolean> {
   try {
     const [problem] = (await request).problems;
-    if (problem === undefined) {
-      changeWatch.begin(effects);
-      // The note with Undo is at the top of the page.
-      document.querySelector('main')?.scrollTo(0, 0);
-      return true;
-    }
+    if (problem === undefined) return true;
     const { text, remedy } = describeProblem(problem, t);
     toasts.failed(text, remedy);
   } catch (error) {

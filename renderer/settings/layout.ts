@@ -57,6 +57,7 @@ const layout = {
     accounts: under('ui.signIn', 'domains', 'trustEmail'),
     roles: under('ui.signIn', 'claim', 'administrators', 'operators', 'viewers'),
   },
+  managers: {},
   alerts: {
     webhooks: under('notify', 'urls', 'form', 'secret', 'receivers'),
     messages: under('notify', 'language', 'afterSeconds', 'strict'),

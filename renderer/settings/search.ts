@@ -4,6 +4,7 @@ import { flagsByKey, flagsOf, goSyncerFlags } from '../../proto/flags.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { englishCatalogue, translatorOf } from '../../proto/text/translator.ts';
 import { helpOf, labelOf, placeOf, places, type Section } from './layout.ts';
+import { target } from '../lib/target.ts';
 
 /** Commands and keys are English, so English words are found in every language. */
 export const english = translatorOf('en', englishCatalogue);
@@ -19,7 +20,8 @@ export interface FoundSetting {
 
 /** Settings that are no keys of the daemon's configuration. */
 const others: readonly (readonly [Section, MessageKey])[] = [
-  ['people', 'ui.tokens.title'],
+  ...(target === undefined ? [['people', 'ui.tokens.title'] as const] : []),
+  ['managers', 'ui.section.managers'],
   ['alerts', 'ui.settings.test.send'],
   ['appearance', 'ui.settings.language'],
   ['appearance', 'ui.settings.theme'],

@@ -19,6 +19,8 @@
   import NotSetUp from './NotSetUp.svelte';
   import { slowness } from '../lib/slowness.svelte.ts';
   import ServiceNotice from './ServiceNotice.svelte';
+  import { target } from '../lib/target.ts';
+  import SilenceNotice from '../manage/SilenceNotice.svelte';
 
   /** A daemon that restarts is away for two to four seconds, which is no reason for an alarm. */
   const briefMs = 5_000;
@@ -114,6 +116,8 @@
 {:else if connection.state === 'lost' && process?.state === 'starting'}
   <!-- Nothing is wrong yet, and the program that starts it is this one. -->
   <Notice tone="busy" word={stateLabel('starting')} text={t('ui.process.started')} />
+{:else if connection.state === 'lost' && target !== undefined && !isOrdered}
+  <SilenceNotice at={target} error={connection.error} />
 {:else if connection.state === 'lost' && process?.state !== 'stopped' && !isOrdered}
   {@const failure =
     connection.error === undefined ? undefined : describeFailure(connection.error, t)}

@@ -1,16 +1,19 @@
-<!-- The navigation, with this site below it. Narrow windows show only the icons. -->
+<!-- The navigation, with this site below it, or above it if there is a choice. Narrow windows show only the icons. -->
 <script lang="ts">
+  import LayoutGrid from '@lucide/svelte/icons/layout-grid';
   import mark from '../icon.svg';
   import type { Tone } from '../components/tone.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { formatRoute, pages, router, type MainPage } from '../lib/router.svelte.ts';
+  import { formatRoute, router, type MainPage } from '../lib/router.svelte.ts';
   import { keyOf } from '../lib/shortcuts.ts';
   import { unsaved } from '../lib/unsaved.svelte.ts';
   import { breadcrumb } from './breadcrumb.svelte.ts';
-  import { firstMaintenancePage, pageIcons } from './navigation.ts';
+  import { firstMaintenancePage, hasAllSites, offeredPages, pageIcons } from './navigation.ts';
   import SidebarFooter from './SidebarFooter.svelte';
+  import { isManaging } from '../manage/names.ts';
+  import SiteSwitcher from '../manage/SiteSwitcher.svelte';
 
   const { t } = language;
   const figures = $derived(
@@ -41,8 +44,22 @@
       <span class="quiet">{t('ui.app.family')}</span>
     </div>
   </div>
+  {#if isManaging()}<SiteSwitcher />{/if}
   <ul>
-    {#each pages as page (page)}
+    {#if hasAllSites()}
+      <li class="all">
+        <a
+          class="row"
+          href="#/all-sites"
+          aria-current={current === 'all-sites' ? 'page' : undefined}
+          title={t('ui.page.all-sites')}
+        >
+          <LayoutGrid size={16} strokeWidth={1.8} />
+          <span class="label truncate">{t('ui.page.all-sites')}</span>
+        </a>
+      </li>
+    {/if}
+    {#each offeredPages() as page (page)}
       {@const Icon = pageIcons[page]}
       {@const tag = tags[page]}
       {@const name = t(`ui.page.${page}`)}
@@ -99,6 +116,11 @@
     flex: 1;
     padding: 0 0 var(--space-2);
     list-style: none;
+  }
+  .all {
+    margin-bottom: var(--space-2);
+    padding-bottom: var(--space-2);
+    border-bottom: 1px solid var(--line);
   }
   .group {
     padding: 20px var(--space-2) 6px;

@@ -13,6 +13,7 @@
   import { noteFailure } from '../lib/order.ts';
   import { preferences, themes } from '../lib/preferences.svelte.ts';
   import { briefVerdict } from './overall-state.ts';
+  import { isManaging } from '../manage/names.ts';
 
   const { t } = language;
   const { signOut } = getHost();
@@ -32,12 +33,14 @@
 </script>
 
 <div class="footer">
-  <div class="row">
-    <b class="label truncate">{identity?.cluster ?? ''}</b>
-    <span class="state row tight end small medium toned" data-tone={tone} title={word}>
-      <Sign {tone} /><span class="label">{word}</span>
-    </span>
-  </div>
+  {#if !isManaging()}
+    <div class="row">
+      <b class="label truncate">{identity?.cluster ?? ''}</b>
+      <span class="state row tight end small medium toned" data-tone={tone} title={word}>
+        <Sign {tone} /><span class="label">{word}</span>
+      </span>
+    </div>
+  {/if}
   {#if signOut !== undefined && access.person !== undefined}
     {@const role = t(`ui.role.${access.person.role as Role}`)}
     {@const person = [access.person.name, role].filter(Boolean).join(' · ')}

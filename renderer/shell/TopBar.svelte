@@ -12,6 +12,10 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import { whyBox } from '../why/why-box.svelte.ts';
   import { breadcrumb } from './breadcrumb.svelte.ts';
+  import { target } from '../lib/target.ts';
+  import ManagedLabel from '../manage/ManagedLabel.svelte';
+  import { shownSite } from '../manage/names.ts';
+  import RestartButton from '../manage/RestartButton.svelte';
 
   const { t } = language;
   const { shell } = getHost();
@@ -20,12 +24,13 @@
 
   // The name of the site tells the tabs of two sites apart.
   $effect(() => {
-    const site = known?.identity?.cluster ?? t('ui.app.name');
+    const site = shownSite() || t('ui.app.name');
     document.title = t('ui.app.title', { page: title, site });
   });
 </script>
 
-<header class="row">
+<header class="row" class:tinted={target !== undefined}>
+  {#if target !== undefined}<ManagedLabel />{/if}
   {#if parent !== undefined}
     <a href={formatRoute({ page: parent, query: {} })}>{t(`ui.page.${parent}` as MessageKey)}</a>
     <ChevronRight size={12} />
@@ -46,6 +51,7 @@
     <span class="truncate">{t('ui.why.ask')}</span>
     <kbd class="end wide" aria-hidden="true">{t('ui.why.key')}</kbd>
   </button>
+  {#if target !== undefined}<RestartButton />{/if}
   {#if shell !== undefined}
     <Button
       kind="quiet"
@@ -64,6 +70,17 @@
     border-bottom: 1px solid var(--line);
     color: var(--text-quiet);
     white-space: nowrap;
+  }
+  .tinted {
+    border-color: var(--accent-line);
+    background: var(--accent-soft);
+    color: var(--text-second);
+  }
+  .tinted button {
+    flex-shrink: 100;
+    min-width: 32px;
+    overflow: hidden;
+    background: var(--surface);
   }
   a {
     color: inherit;

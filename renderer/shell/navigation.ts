@@ -12,7 +12,10 @@ import Settings from '@lucide/svelte/icons/settings-2';
 import Table from '@lucide/svelte/icons/table-2';
 import Lines from '@lucide/svelte/icons/text-align-start';
 import type { Icon } from '../components/icon.ts';
-import type { MainPage, Page } from '../lib/router.svelte.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
+import { pages, type MainPage, type Page } from '../lib/router.svelte.ts';
+import { target } from '../lib/target.ts';
+import { isManaging } from '../manage/names.ts';
 
 export const pageIcons: Readonly<Record<MainPage, Icon>> = {
   overview: Network,
@@ -30,3 +33,34 @@ export const pageIcons: Readonly<Record<MainPage, Icon>> = {
 
 /** The heading “Maintain” stands before this page. */
 export const firstMaintenancePage: Page = 'activity';
+
+const needRegistry: ReadonlySet<Page> = new Set([
+  'overview',
+  'services',
+  'service',
+  'instances',
+  'rules',
+  'held',
+  'move',
+  'replicas',
+]);
+
+function isWorkstation(): boolean {
+  return daemonState.state?.registry?.kind === 'none';
+}
+
+/** Whether the page makes sense at the site that is shown. Reads reactive state, like the functions below. */
+export function isOffered(page: Page): boolean {
+  return !isWorkstation() || !needRegistry.has(page);
+}
+
+export function offeredPages(): readonly MainPage[] {
+  return pages.filter(isOffered);
+}
+
+export function hasAllSites(): boolean {
+  return isManaging() || isWorkstation();
+}
+
+/** Shown in place of a page that is not offered. */
+export const workstationHome: Page = target === undefined ? 'all-sites' : 'clusters';

@@ -11,6 +11,8 @@ import { formatTime } from '../lib/format.ts';
 import { stateLabel, toneOf } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { processState } from '../lib/process-state.svelte.ts';
+import { target } from '../lib/target.ts';
+import { describeSilence } from '../manage/silence.ts';
 
 /** A state of the whole, or of the daemon's process where that says more. */
 export type OverallState =
@@ -69,6 +71,7 @@ export function silenceNow(t: Translate): Failure | undefined {
   if (whole === 'stopping') return { text: t('ui.process.stopping'), remedy: '' };
   if (whole === 'starting') return { text: t('ui.process.started'), remedy: '' };
   if (connection.state === 'connecting') return undefined;
+  if (target !== undefined) return describeSilence(connection.error, target.node ?? target.site, t);
   const failure = describeFailure(connection.error, t);
   if (whole === 'session-ended') return failure;
   const sinceMs = heardMs === 0 ? connection.sinceMs : heardMs;

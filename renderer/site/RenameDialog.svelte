@@ -5,8 +5,9 @@
   import type { Failure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { describeOrderFailure } from '../lib/order.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRouteAt, router } from '../lib/router.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
+  import { target } from '../lib/target.ts';
 
   const { site, onclose }: { site: string; onclose: () => void } = $props();
   const { t } = language;
@@ -23,7 +24,7 @@
       toasts.done(t('cli.say.renamed', { from, to }));
       onclose();
       // The address of this page has the old name.
-      router.go('clusters');
+      router.visit(formatRouteAt(target && { site: name }, { page: 'clusters', query: {} }));
     } catch (error) {
       failure = describeOrderFailure(error, t);
       busy = false;

@@ -40,7 +40,9 @@
     <Button does={methodOf(action)} kind="main" onclick={() => onact(action)}>
       {action.label === undefined ? action.verb : renderText(action.label, t, 0)}
     </Button>
-    <span class="quiet">{t('ui.why.command')} <code>{action.command}</code></span>
+    {#if action.command !== ''}
+      <span class="quiet">{t('ui.why.command')} <code>{action.command}</code></span>
+    {/if}
   </div>
 {/if}
 

@@ -15,6 +15,7 @@ import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
 import { english } from '../settings/search.ts';
 import type { Result } from './ranking.ts';
+import { isOffered } from '../shell/navigation.ts';
 
 /** Actions that begin on a page, each with the request that it needs. */
 const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Route['query']?])[] = [
@@ -30,7 +31,7 @@ const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Rout
 
 export function actionsOf(host: Host, state: State | undefined): readonly Result[] {
   const opening = onPages
-    .filter(([, method]) => method === undefined || isPossible(method))
+    .filter(([, method, page]) => isOffered(page) && (method === undefined || isPossible(method)))
     .filter(([name]) => name !== 'invite' || state?.pool?.standing !== 'own')
     .map(([name, , page, query]) =>
       action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
@@ -42,8 +43,7 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     ...opening,
     ...(help ? [help] : []),
     ...appearance(),
-    ...pauses(host, state),
-    ...calls(state),
+    ...(isOffered('services') ? [...pauses(host, state), ...calls(state)] : []),
   ];
 }
 

@@ -2,6 +2,7 @@
 
 export interface Result {
   readonly kind:
+    | 'managed'
     | 'site'
     | 'page'
     | 'service'

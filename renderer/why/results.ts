@@ -1,4 +1,4 @@
-// Everything that the search offers for a text: sites, pages, services, actions, settings, and the question about it.
+// Everything that the search offers for a text: sites, services, actions, settings, and the question about it.
 
 import { flagsOf } from '../../proto/flags.ts';
 import type { State, Subject } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -8,6 +8,9 @@ import { pages, router } from '../lib/router.svelte.ts';
 import { english, findSettings } from '../settings/search.ts';
 import { actionsOf } from './actions.ts';
 import { bestFirst, ranks, type Result } from './ranking.ts';
+import { isShown } from '../lib/target.ts';
+import { siteChoices, switchTo } from '../manage/choices.ts';
+import { hasAllSites, offeredPages } from '../shell/navigation.ts';
 
 interface Known {
   readonly host: Host;
@@ -22,14 +25,27 @@ export function findResults(
   { host, state, subjects, ask }: Known,
 ): readonly Result[] {
   const { t } = language;
-  const ofPages = pages.map((page): Result => ({
+  const ofPages = offeredPages().map((page): Result => ({
     kind: 'page',
     label: t(`ui.page.${page}`),
     names: [english(`ui.page.${page}`)],
     choose: () => router.go(page),
   }));
+  if (hasAllSites()) {
+    const [label, names] = [t('ui.page.all-sites'), [english('ui.page.all-sites')]];
+    ofPages.unshift({ kind: 'page', label, names, choose: () => router.visit('#/all-sites') });
+  }
   if (text === '') return ofPages;
 
+  const managed = siteChoices()
+    .filter(({ at }) => !isShown(at))
+    .map(({ at, name, hint }): Result => ({
+      kind: 'managed',
+      label: t('ui.manage.switch-to', { site: name }),
+      hint,
+      names: [name],
+      choose: () => switchTo(at),
+    }));
   const sites = [state?.identity, ...(state?.peers?.peers ?? [])]
     .flatMap((site) => site?.cluster ?? [])
     .map((name): Result => ({
@@ -61,6 +77,7 @@ export function findResults(
     choose: () => ask(text),
   };
   const found = bestFirst(text, [
+    ...managed,
     ...sites,
     ...ofPages,
     ...suggested,

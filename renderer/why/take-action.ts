@@ -52,6 +52,7 @@ export function takeAction(
     resume(daemon, target);
     return true;
   }
+  if (command === '') return false;
   const { t } = language;
   const site = verb.endsWith('-there') ? target : 'none';
   void copyText(command, t, t('ui.why.copied', { command, place: site }));

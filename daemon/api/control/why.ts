@@ -3,8 +3,9 @@
 
 import type { FrameworkFinding, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
+import { commandOf } from '../../../proto/status/why-command.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
-import { commandOf, isReachable } from '../../monitor/explain/answer.ts';
+import { isReachable } from '../../monitor/explain/answer.ts';
 import { tryChains } from '../../monitor/explain/calls.ts';
 import { chooseProbe, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';

@@ -3,13 +3,11 @@
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
-import { shellWord } from '../../../proto/text/typed-text.ts';
+import type { Verb } from '../../../proto/status/why-command.ts';
 
 /** Stable words: scripts rely on them. */
 export type AnswerCode =
   Extract<MessageKey, `why.text.${string}`> extends `why.text.${infer Code}` ? Code : never;
-
-type Verb = Extract<MessageKey, `why.do.${string}`> extends `why.do.${infer Word}` ? Word : never;
 
 /** What to do next; `target` is the site, service, address or rule concerned. */
 export interface Action {
@@ -44,32 +42,3 @@ export function isReachable(code: string): boolean {
     'refused-there',
   ].includes(code);
 }
-
-/** Returns the command for it; for `…-there`, one to run at the other site. `own` is the name of this one. */
-export function commandOf({ verb, target }: Action, asked: string, own: string): string {
-  const words = commands[verb](target, asked, own).filter((word) => word !== '');
-  return ['syncer', ...words.map(shellWord)].join(' ');
-}
-
-const commands: Readonly<
-  Record<Verb, (target: string, asked: string, own: string) => readonly string[]>
-> = {
-  resume: (site) => ['resume', site],
-  'resume-there': (_site, _asked, own) => ['resume', own],
-  'allow-there': (_site, _asked, own) => ['calls', 'allow', own],
-  'show-calls': () => ['calls'],
-  'edit-rule': () => ['config', 'show'],
-  'show-rules': () => ['config', 'show'],
-  'add-rule': () => ['status', '--strict'],
-  decide: (site) => ['held', 'list', '--cluster', site],
-  ask: (subject) => ['why', subject],
-  'ask-there': (_site, asked) => ['why', asked],
-  'show-instances': (text) => ['instances', text],
-  'show-services': (text) => ['services', text],
-  'show-activity': (service) => ['activity', '--service', service],
-  'show-differences': (site) => ['diff', site],
-  'show-site': () => ['status'],
-  check: () => ['doctor'],
-  watch: () => ['status', '--watch'],
-  reopen: (site) => (site === '' ? ['withdraw', '--undo'] : ['retire', site, '--undo']),
-};

@@ -1,7 +1,7 @@
 // A question to `why` and its answer, as the tables of the tests have them.
 
 import { renderText } from '../../../proto/status/health.ts';
-import { commandOf } from './answer.ts';
+import { commandOf } from '../../../proto/status/why-command.ts';
 import { factsOf, nowMs, say } from './facts.fixture.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerWhy } from './why.ts';

@@ -1,0 +1,32 @@
+<!-- Says in the top bar which managed site is shown, from where, and with which role. -->
+<script lang="ts">
+  import { isRole } from '../../proto/control/roles.ts';
+  import { access } from '../lib/access.svelte.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { dependOn } from '../lib/depend-on.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { manager, ownSite, shownPlace } from './names.ts';
+
+  const { t } = language;
+  const role = $derived(access.person?.role ?? '');
+
+  $effect(() => {
+    dependOn(daemonState.connection);
+    if (manager.value === undefined) void manager.refresh();
+  });
+</script>
+
+<span class="managed truncate">
+  <b>{shownPlace()}</b>
+  {#if ownSite() !== ''}· {t('ui.manage.from', { manager: ownSite() })}{/if}
+  {#if isRole(role)}· {t(`ui.role.${role}`)}{/if}
+</span>
+
+<style>
+  .managed {
+    margin-inline-end: var(--space-1);
+    padding-inline-end: var(--space-3);
+    border-inline-end: 1px solid var(--accent-line);
+    color: var(--accent);
+  }
+</style>

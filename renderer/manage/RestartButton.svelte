@@ -1,0 +1,36 @@
+<!-- Restarts the syncer of a managed site. There is no Stop, because nobody could undo it from here. -->
+<script lang="ts">
+  import RotateCw from '@lucide/svelte/icons/rotate-cw';
+  import Button from '../components/Button.svelte';
+  import Dialog from '../components/Dialog.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { carryOut } from '../lib/order.ts';
+
+  const { t } = language;
+  const { daemon } = getHost();
+  let isAsking = $state(false);
+
+  function restart(): void {
+    void carryOut(daemon.restart({}), t, () => t('ui.watch.restarting'));
+    isAsking = false;
+  }
+</script>
+
+<Button
+  does="restart"
+  kind="quiet"
+  icon={RotateCw}
+  label="{t('ui.manage.restart')} …"
+  onclick={() => (isAsking = true)}
+/>
+
+{#if isAsking}<Dialog
+    title={t('ui.manage.restart-title', { node: daemonState.state?.identity?.node ?? '' })}
+    verb={t('ui.manage.restart')}
+    onconfirm={restart}
+    oncancel={() => (isAsking = false)}
+  >
+    <p>{t('ui.manage.restart-about')}</p>
+  </Dialog>{/if}
