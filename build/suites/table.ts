@@ -121,6 +121,10 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/ui/**'],
     paths: ['renderer', 'proto', 'daemon/{api,monitor}', 'build/manual'],
   },
+  fleet: {
+    tests: ['test/desktop/managed-edges.test.ts'],
+    paths: ['daemon/api/control/fleet', 'daemon/config/live', 'renderer/{manage,all-sites}'],
+  },
   desktop: {
     tests: ['test/desktop/**'],
     paths: ['main', 'proto/ipc', 'build/{main.ts,manual,package}'],

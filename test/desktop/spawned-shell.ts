@@ -2,9 +2,12 @@
 // its page reached over Chromium's own protocol.
 
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chown, readdir, readFile, rm } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { chromium, type Browser, type Page } from 'playwright';
+import { commandOn, type Host } from '../support/netns.ts';
 import { poll } from '../support/poll.ts';
 import type { Screen } from './screen.ts';
 import {
@@ -22,10 +25,12 @@ export interface SpawnOptions extends ShellOptions {
   readonly command: readonly [string, ...string[]];
   /** Whom it runs as, by number; absent: as this process, without the sandbox for root. */
   readonly user?: number;
+  /** The network namespace in which it runs. */
+  readonly host?: Host;
 }
 
 export async function spawnShell(screen: Screen, options: SpawnOptions): Promise<DrivenShell> {
-  const [program, ...words] = options.command;
+  const [program, ...words] = commandOn(options.host, options.command);
   const folder = await furnish(options);
   // Written by Chromium once the port is open; one of an earlier start would mislead.
   const portFile = path.join(folder, 'DevToolsActivePort');
@@ -56,7 +61,8 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
       async () => /^(\d+)\r?\n/.exec(await readFile(portFile, 'utf8'))?.[1],
       timeoutMs,
     );
-    return chromium.connectOverCDP(`http://127.0.0.1:${port}`, { timeout: timeoutMs });
+    const near = options.host === undefined ? port : await forwardPort(options.host, port);
+    return chromium.connectOverCDP(`http://127.0.0.1:${near}`, { timeout: timeoutMs });
   };
   const firstWindow = async (): Promise<Page> => {
     browser ??= connect();
@@ -77,4 +83,15 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
       await shell.close(how);
     },
   };
+}
+
+/** Chromium only listens on the loopback of its own namespace. Returns a port here that leads there. */
+async function forwardPort(host: Host, port: string): Promise<number> {
+  const script = `process.stdin.pipe(net.connect(${port}, '127.0.0.1')).on('close', () => process.exit()).pipe(process.stdout)`;
+  const [file, ...words] = commandOn(host, [process.execPath, '-e', script]);
+  const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+    spawn(file, words, { stdio: [socket, socket, 'ignore'] }).once('exit', () => socket.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  return (server.address() as AddressInfo).port;
 }

@@ -68,6 +68,8 @@ export interface MachineOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The content of its configuration file. */
   readonly settings?: object;
+  /** In place of a lab. No flag names it, so its address belongs into `settings`, where it can be changed. */
+  readonly registry?: Pick<Machine, 'url' | 'register'>;
   /** The program to run, if it is not the version under test. */
   readonly program?: string;
   /** The default is real time. */
@@ -106,11 +108,12 @@ export async function createMachine(
   name: string,
   host: Host,
   bridge: string,
-  { env, settings, program, replicaOf, clock = realTime }: MachineOptions = {},
+  { env, settings, registry, program, replicaOf, clock = realTime }: MachineOptions = {},
 ): Promise<Machine> {
   const home = await mkdtemp(join(tmpdir(), 'syncer-'));
   const cluster = replicaOf?.cluster ?? name;
-  const { url, register } = replicaOf ?? (await createRegistry(context, cluster, bridge, clock));
+  const { url, register } =
+    replicaOf ?? registry ?? (await createRegistry(context, cluster, bridge, clock));
   let daemon: TestDaemon | undefined;
   let { address } = host;
   context.onTestFinished(async () => {
@@ -118,7 +121,8 @@ export async function createMachine(
     await rm(home, { recursive: true, force: true, maxRetries: 5 });
   });
   const typed = ['--log-format', 'json'];
-  if (replicaOf === undefined) typed.push('--sc-addr', url, '--cluster-name', cluster);
+  if (replicaOf === undefined)
+    typed.push(...(registry ? [] : ['--sc-addr', url]), '--cluster-name', cluster);
   if (settings !== undefined) {
     typed.push('--config', join(home, 'syncer.yaml'));
     await writeFile(join(home, 'syncer.yaml'), JSON.stringify(settings));
