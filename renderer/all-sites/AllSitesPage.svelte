@@ -160,5 +160,7 @@
 
 {#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
 {#if isExplaining}
-  <Dialog title={t('ui.fleet.add')} oncancel={() => (isExplaining = false)}><GrantSteps /></Dialog>
+  <Dialog ofSeveralSites title={t('ui.fleet.add')} oncancel={() => (isExplaining = false)}>
+    <GrantSteps />
+  </Dialog>
 {/if}

@@ -41,6 +41,7 @@
 
 <!-- It stays open while requests are under way, because only here are their results shown. -->
 <Dialog
+  ofSeveralSites
   title={isOver ? result : decision.title}
   {...isOver
     ? {}

@@ -44,6 +44,7 @@
 </script>
 
 <Dialog
+  ofSeveralSites
   title={t('ui.many.setting.choose', { count })}
   verb={t('ui.many.setting.next')}
   blocked={value === undefined}
