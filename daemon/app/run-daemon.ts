@@ -166,6 +166,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     demo: run.demo,
   });
   const watch = watchTrial(trial, config, (witness) => syncer.reaches(witness), clock);
+  void watch.failed.then(() => syncer.requestRestart());
   const starting = syncer.start();
   starting.catch(() => watch.stop());
   const addresses = await Promise.race([starting, aborted(interrupt), watch.failed]);
@@ -196,12 +197,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   const unfollow = followConfig(configAccess, { clock, logger });
   const directory = dataDirGone(config.dataDir, clock);
   restartAtOtherLevel(syncer, inForce, config, logger);
-  const reason = await Promise.race([
-    syncer.exitRequested,
-    aborted(interrupt),
-    directory.gone,
-    watch.failed,
-  ]);
+  const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   const isRefused = reason === 'evicted' || reason === 'refused';
   const isUndone = isRefused && trial.keys.length > 0 && trial.fail(because('trial-refused'));
   watch.stop();

@@ -356,7 +356,9 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       // After a failed start, the file still has the change that was recorded last.
       if (options.failure === undefined) {
         const reason = trial?.takeReport();
-        given.changed({ ...event, loaded: atStart, ...(reason && { source: 'syncer', reason }) });
+        // In an entry of its own, because the history shows the values of a change in place of its reason.
+        if (reason !== undefined) given.changed({ ...event, reason });
+        given.changed({ ...event, loaded: atStart, ...(reason && { source: 'syncer' }) });
       }
       rules.onExportTaken((step) => given.changed({ ...event, rules: step }));
     },
