@@ -12,7 +12,6 @@ import { SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/status/health.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
-import { verbatim } from '../../model/reason.ts';
 import { systemClock } from '../../support/clock.ts';
 import { openSqlite } from '../../support/sqlite/open.ts';
 import type { CheckContext, CheckResult } from './check.ts';

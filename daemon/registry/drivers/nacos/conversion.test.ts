@@ -3,6 +3,7 @@ import { systemClock } from '../../../support/clock.ts';
 import { fenced } from '../../background-writes.fixture.ts';
 import { encodeInstance } from './codec.ts';
 import { Converter } from './conversion.ts';
+import { currentGeneration } from './negotiation.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
 import { decodeIsConfigured, type NacosInstance } from './wire.ts';
