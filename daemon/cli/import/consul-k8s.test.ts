@@ -132,3 +132,12 @@ describe('the import of Helm values', () => {
     expect(importOf(`toK8S: false, ${keys}`).notes).toEqual([note]);
   });
 });
+
+it.for([
+  ['10.4.0.20', 'http://10.4.0.20:8500'],
+  ['"consul.test:8301", "provider=aws secret_access_key=x"', 'http://consul.test:8500'],
+  ['"[fd00::1]:8301", "fd00::1"', 'http://[fd00::1]:8500'],
+])('finds the servers that the agents join: %s', ([join, address]) => {
+  const { registry } = importOf('', `server: { enabled: false }\nclient: { join: [${join}] }`);
+  expect(registry('consul').addresses).toEqual([address]);
+});

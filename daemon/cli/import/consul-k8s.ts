@@ -187,27 +187,11 @@ function exportOptions(
 }
 
 function consulSite(values: Values, release: Release, notes: Note[]): Site {
-  const { text, flag, list } = values;
+  const { text, flag } = values;
   const name = 'consul';
   const hasTls = flag('global.tls.enabled', false);
-  const scheme = hasTls ? 'https' : 'http';
   const isExternal = flag('externalServers.enabled', false);
-  const external = isExternal ? list('externalServers.hosts', []) : [];
-  // A host may also be a command (`exec=…`) with secrets of a cloud provider.
-  const hosts = external.filter((host) => /^[\w.-]+$|^[\da-f:]+$/i.test(host));
-  if (hosts.length < external.length) notes.push(differs('bad-address', 'externalServers.hosts'));
-  const addresses = hosts.map(
-    (host) => `${scheme}://${bracketed(host)}:${text('externalServers.httpsPort') || '8501'}`,
-  );
-  if (addresses.length === 0) {
-    const chart = text('nameOverride') || usualName;
-    const prefix =
-      text('fullnameOverride') || text('global.name') || `${release.name ?? usualName}-${chart}`;
-    const host = `${prefix}-server.${release.namespace ?? usualName}.svc`;
-    const address = `${scheme}://${host}:${hasTls ? 8501 : 8500}`;
-    addresses.push(address);
-    notes.push(todo('consul-address', name, { address }));
-  }
+  const addresses = consulAddresses(values, release, name, notes);
   if (hasTls && !flag('externalServers.useSystemRoots', false)) notes.push(todo('consul-ca', name));
   const hasAcls = flag('global.acls.manageSystemACLs', false);
   if (hasAcls || text('syncCatalog.aclSyncToken.secretName') !== '')
@@ -225,6 +209,47 @@ function consulSite(values: Values, release: Release, notes: Note[]): Site {
   }
   const serverName = hasTls && isExternal ? serverNameOf(values, notes) : undefined;
   return { name, kind: 'consul', addresses, credentials: {}, options, serverName };
+}
+
+/** The servers are those that the values name, or those that the agents join, or else the chart's own. */
+function consulAddresses(
+  { text, flag, list }: Values,
+  release: Release,
+  site: string,
+  notes: Note[],
+): string[] {
+  const [scheme, usualPort] = flag('global.tls.enabled', false)
+    ? ['https', '8501']
+    : ['http', '8500'];
+  const addressesIn = (key: string, port: string): string[] => {
+    // An entry may have the port for gossip. It may also be a command (`exec=…`, `provider=…`) with secrets.
+    const all = list(key, []).map((each) =>
+      each.replace(/^(?:\[(.+)\]|([^:]+))(?::\d+)?$/, '$1$2'),
+    );
+    const hosts = all.filter((host) => /^[\w.-]+$|^[\da-f:]+$/i.test(host));
+    if (hosts.length < all.length) notes.push(differs('bad-address', key));
+    return [...new Set(hosts)].map((host) => `${scheme}://${bracketed(host)}:${port}`);
+  };
+  const isExternal = flag('externalServers.enabled', false);
+  const external = isExternal
+    ? addressesIn('externalServers.hosts', text('externalServers.httpsPort') || '8501')
+    : [];
+  if (external.length > 0) return external;
+  const joined = addressesIn('client.join', usualPort);
+  if (joined.length > 0) {
+    notes.push(todo('consul-joined', site, { port: usualPort }));
+    return joined;
+  }
+  const chart = text('nameOverride') || usualName;
+  const prefix =
+    text('fullnameOverride') || text('global.name') || `${release.name ?? usualName}-${chart}`;
+  const address = `${scheme}://${prefix}-server.${release.namespace ?? usualName}.svc:${usualPort}`;
+  const enabledBy = ['', '-'].includes(text('server.enabled'))
+    ? 'global.enabled'
+    : 'server.enabled';
+  const hasServers = !isExternal && flag(enabledBy, true);
+  notes.push(todo(hasServers ? 'consul-address' : 'consul-elsewhere', site, { address }));
+  return [address];
 }
 
 function serverNameOf({ text }: Values, notes: Note[]): string | undefined {
