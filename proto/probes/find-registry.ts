@@ -44,7 +44,7 @@ export async function findRegistry(typed: string, given: ProbeHints = {}): Promi
 
   const isSilent = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UNREACH|time/i.test(String(detail.reason));
   const others = only !== undefined || isSilent ? atPorts : await registriesAt(near(address), {});
-  const instead = others.map((other) => other.detail.address).join(', ');
+  const instead = others.map((other) => other.detail.address).join(', ') || (detail.redirect ?? '');
   const isRefused =
     withPorts.some((other) => other !== address) && String(detail.reason).includes('ECONNREFUSED');
   const more = {

@@ -22,6 +22,7 @@ interface Answer {
   readonly status: number;
   readonly isTrusted: boolean;
   readonly json: unknown;
+  readonly location: string | undefined;
 }
 
 /** A product, with a request that only this one answers in this way. */
@@ -100,6 +101,13 @@ export async function probeRegistry(typed: string, hints: ProbeHints = {}): Prom
   }
 }
 
+/** If a driver's error `detail` is a redirect, returns the address to use instead. Drivers follow none, as they send credentials. */
+export async function findRedirect(address: string, detail: string): Promise<string | undefined> {
+  const [isRedirect, target] = /\bredirects to (\S+)|\bHTTP 30\d$/.exec(detail) ?? [];
+  if (isRedirect === undefined) return undefined;
+  return (await probeRegistry(address)).detail.redirect?.toString() ?? target;
+}
+
 async function probeHttp(base: string, { login }: ProbeHints): Promise<ProbeResult> {
   const startMs = performance.now();
   const first = await get(base);
@@ -121,7 +129,10 @@ async function probeHttp(base: string, { login }: ProbeHints): Promise<ProbeResu
   }
   // Only the Eureka driver has a Basic login. One attempt does not lock an account.
   const locked = asked.find(({ product, status }) => product.kind === 'eureka' && status === 401);
-  if (locked === undefined) return failure({ status: first.status });
+  if (locked === undefined) {
+    const { status = first.status, redirect } = asked.find((each) => each.redirect) ?? {};
+    return failure({ status, ...(redirect !== undefined && { redirect }) });
+  }
   if (login === undefined) return failure({ status: 401, login: 'needed' });
   if (!first.isTrusted) return failure({ status: 401, login: 'withheld' });
   const authorization = `Basic ${Buffer.from(`${login.account}:${login.password}`).toString('base64')}`;
@@ -139,7 +150,24 @@ async function ask(base: string, product: Product, headers?: HeaderValues) {
   // Netflix's own Eureka has its API at /eureka/v2.
   const at = base.replace(/\/v2$/, '').endsWith(prefix) ? base : base + prefix;
   const answer = await get(at + path, headers).catch(() => undefined);
-  return { product, at, status: answer?.status, facts: answer && facts(answer) };
+  const redirect = answer && redirectedBase(base, new URL(at + path), answer);
+  return { product, at, status: answer?.status, facts: answer && facts(answer), redirect };
+}
+
+/** Returns the address that takes the place of `base`. A page of the same server, such as its login, is none. */
+function redirectedBase(
+  base: string,
+  asked: URL,
+  { status, location }: Answer,
+): string | undefined {
+  if (status < 300 || status > 399 || location === undefined) return undefined;
+  const target = URL.parse(location, asked.href);
+  if (target === null || !/^https?:$/.test(target.protocol)) return undefined;
+  const rest = asked.pathname.slice(new URL(`${base}/`).pathname.length - 1);
+  const whole = target.origin + target.pathname;
+  if (whole === asked.origin + asked.pathname) return undefined;
+  if (target.pathname.endsWith(rest)) return whole.slice(0, -rest.length);
+  return target.origin === asked.origin ? undefined : whole.replace(/\/$/, '');
 }
 
 /** Of a ServiceCenter. Its statistics leave out its own service, and every count that is zero. */
@@ -177,7 +205,12 @@ function getAnyway(url: string): Promise<Answer> {
         });
         response.on('error', reject);
         response.on('end', () => {
-          resolve({ status: response.statusCode ?? 0, isTrusted: false, json: parsed(text) });
+          resolve({
+            status: response.statusCode ?? 0,
+            isTrusted: false,
+            json: parsed(text),
+            location: response.headers.location,
+          });
         });
       },
     );
@@ -198,7 +231,8 @@ async function getTrusted(url: string, headers?: HeaderValues): Promise<Answer> 
     text += decoder.decode(chunk as Uint8Array, { stream: true });
     if (text.length > largestAnswerBytes) break;
   }
-  return { status: response.status, isTrusted: true, json: parsed(text) };
+  const location = response.headers.get('location') ?? undefined;
+  return { status: response.status, isTrusted: true, json: parsed(text), location };
 }
 
 function parsed(text: string): unknown {

@@ -4,6 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { SyncerError } from '../../../proto/errors.ts';
 import { findRegistry } from '../../../proto/probes/find-registry.ts';
+import { findRedirect } from '../../../proto/probes/registry-probe.ts';
 import type { ProbeResult } from '../../../proto/probes/result.ts';
 import {
   accountKey,
@@ -122,14 +123,18 @@ function errorOf(address: string, probes: readonly ProbeResult[]): SyncerError {
 export async function readRegistry(config: Config, clock: Clock): Promise<string> {
   let instances: readonly Instance[] = [];
   const signal = AbortSignal.timeout(readTimeoutMs);
-  const { error } = await probeRegistryOnce(config, clock, signal, (change) => {
+  const { error, address } = await probeRegistryOnce(config, clock, signal, (change) => {
     instances = instances.concat(change.instances);
   }).catch((thrown: unknown) => {
     if (!signal.aborted) throw thrown;
-    return { error: { reason: 'unreachable', detail: 'ETIMEDOUT' } };
+    return { address: '', error: { reason: 'unreachable', detail: 'ETIMEDOUT' } };
   });
   if (error === undefined) {
     return sampleOf(instances.filter(({ properties }) => !readInstanceStamp(properties)));
+  }
+  const instead = await findRedirect(address, error.detail);
+  if (instead !== undefined) {
+    throw new SyncerError('move.other-address', { address, detail: error.detail, instead });
   }
   throw new SyncerError('move.registry-unusable', {
     address: config.registry.addresses.join(', '),

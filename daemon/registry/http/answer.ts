@@ -31,6 +31,11 @@ export async function readAnswer(
   { errorOf, parse = parseJson }: AnswerFormat = {},
 ): Promise<Answer> {
   const { status, headers } = response;
+  if (status >= 300 && status < 400 && headers.location !== undefined) {
+    // The body is a page for browsers. The user and the query of the target may be secret.
+    const target = headers.location.replace(/[?#;].*/, '').replace(/\/\/[^/]*@/, '//');
+    return { kind: 'refused', status, code: '', message: `redirects to ${target.slice(0, 200)}` };
+  }
   const text = await readBodyText(response);
   if (status < 200 || status > 299) {
     const error = errorOf?.(text, status, headers) ?? { message: text.trim().slice(0, 200) };

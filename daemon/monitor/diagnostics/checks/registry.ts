@@ -1,5 +1,6 @@
 // Checks that the registry answers, reports its version, and accepts our credentials.
 
+import { findRedirect } from '../../../../proto/probes/registry-probe.ts';
 import { because, inOneReason, type Reason } from '../../../model/reason.ts';
 import { testedInsteadOf } from '../../../registry/catalog/tested-versions.ts';
 import {
@@ -74,13 +75,15 @@ function answering(
     : { ...found, text: because('both', { first: found.text, rest: note }) };
 }
 
-function findingOf(kind: string, probed: RegistryProbe): CheckFinding {
+async function findingOf(kind: string, probed: RegistryProbe): Promise<CheckFinding> {
   const { address, error } = probed;
   if (error === undefined) return answering(kind, probed);
   const { reason, detail } = error;
   if (reason === 'replaced') {
     return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', { detail });
   }
+  const redirect = await redirectOf(address, detail);
+  if (redirect !== undefined) return redirect;
   return reason === 'refused-rights'
     ? fail('doctor.text.registry-refuses', 'doctor.remedy.registry-rights', { address, detail })
     : fail('doctor.text.registry-silent', 'doctor.remedy.registry-silent', { address, detail });
@@ -105,6 +108,8 @@ async function probe(
       status: answer.status,
     });
   }
+  const redirect = await redirectOf(address, `HTTP ${answer.status}`);
+  if (redirect !== undefined) return redirect;
   if (answer.status >= 400 || answer.version === '') {
     return warn('doctor.text.registry-strange', 'doctor.remedy.registry-strange', {
       address,
@@ -112,6 +117,15 @@ async function probe(
     });
   }
   return answering(kind, { address, version: answer.version, tookMs: answer.roundTripMs });
+}
+
+async function redirectOf(address: string, detail: string): Promise<CheckFinding | undefined> {
+  const instead = await findRedirect(address, detail);
+  if (instead === undefined) return undefined;
+  return fail('doctor.text.registry-redirects', 'doctor.remedy.registry-redirects', {
+    address,
+    instead,
+  });
 }
 
 function noAddress(): CheckFinding {
