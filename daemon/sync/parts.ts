@@ -133,6 +133,7 @@ function keepRecords({
   if (state.viewed && state.isAnswering && dirty.isEmpty) downWatch.record();
   // No event tells which natives go missing or return while the driver waits for proof.
   if (state.moves.hasLostNatives) dirty.markAll();
+  if (state.moves.active.length > 0) void state.hostNames.refresh();
   decisions.save();
 }
 
@@ -188,6 +189,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     (copy) => reachability.findingOf(copy) !== undefined,
   );
   const dirty = new DirtySet(state, plans, clock);
+  state.hostNames.onChange = () => dirty.markAll();
   const merges = new Merges(state, plans, driver);
   const visibility = new Visibility(state, driver, clock);
   const mark = (keyText: string): void => dirty.mark(keyText);

@@ -12,6 +12,7 @@ import type { LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { isConfirmed, type DesiredInstance, type Contribution } from './desired.ts';
+import type { HostNames } from './host-names.ts';
 import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
 import { providerOf, matchTwins } from './twins.ts';
@@ -23,6 +24,7 @@ type Candidate = Provider & { readonly wanted: DesiredInstance };
 interface MovesInput {
   readonly cluster: string;
   readonly condition: RegistryCondition;
+  readonly hostNames: HostNames;
   readonly view: LocalView;
   readonly peers: PeerRegistry;
   readonly desired: { contributions(keyText: string): Iterable<Contribution> };
@@ -122,7 +124,7 @@ export class Moves {
       .filter((each) => partners.includes(siteOf(each)) && !each.quarantined)
       .map(candidateOf)
       .filter(({ isUp }) => isUp);
-    return Array.from(matchTwins(down, living).keys(), ({ native }) => native);
+    return Array.from(this.#match(down, living).keys(), ({ native }) => native);
   }
 
   /**
@@ -168,7 +170,7 @@ export class Moves {
     if (natives.length === 0) return [];
     const mayStandIn = ({ isUp, wanted: copy }: Candidate): boolean =>
       isUp && !copy.quarantined && kindsWithIds.has(this.#driver.kind);
-    return [...matchTwins(wanted.map(candidateOf), natives)]
+    return [...this.#match(wanted.map(candidateOf), natives)]
       .filter(([one, twins]) => !mayStandIn(one) || twins.some(({ isUp }) => isUp))
       .map(([one]) => one);
   }
@@ -179,7 +181,7 @@ export class Moves {
     others: readonly DesiredInstance[],
   ): Iterable<Candidate> {
     if (others.length === 0) return [];
-    return [...matchTwins(wanted.map(candidateOf), others.map(candidateOf))]
+    return [...this.#match(wanted.map(candidateOf), others.map(candidateOf))]
       .filter(([one, twins]) => twins.some((twin) => this.#beats(twin, one)))
       .map(([one]) => one);
   }
@@ -202,6 +204,17 @@ export class Moves {
     const [ours, theirs] = [ranksOf(one), ranksOf(other)];
     const at = ours.findIndex((rank, index) => rank !== theirs[index]);
     return at === -1 ? siteOf(one.wanted) < siteOf(other.wanted) : ours[at] === true;
+  }
+
+  #match<One extends Provider, Other extends Provider>(
+    some: readonly One[],
+    others: readonly Other[],
+  ): ReadonlyMap<One, readonly Other[]> {
+    const { hostNames } = this.#state;
+    return matchTwins(
+      some.map((one) => hostNames.complete(one)),
+      others.map((other) => hostNames.complete(other)),
+    );
   }
 
   #partnersOf(site: string): readonly string[] {

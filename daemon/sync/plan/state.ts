@@ -9,6 +9,7 @@ import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts
 import type { Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired-state.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
+import { HostNames } from './host-names.ts';
 import { lowersCase } from './lookup-names.ts';
 import { Moves } from './moves.ts';
 import { LocalView } from '../local/local-view.ts';
@@ -37,6 +38,7 @@ export class SyncState {
   readonly lost = new LostCopies();
   readonly peers: PeerRegistry;
   readonly moves: Moves;
+  readonly hostNames: HostNames;
   /** The registry has been read completely once. */
   viewed = false;
   /** Whether this syncer writes: among replicas, only the leader does. */
@@ -57,6 +59,7 @@ export class SyncState {
     this.#options = options;
     this.cluster = options.cluster;
     this.peers = options.peers;
+    this.hostNames = new HostNames(options.clock);
     this.moves = new Moves(this, options.driver);
     this.#limits = options.limits;
     this.#conditionSinceMs = options.clock.nowMs();
