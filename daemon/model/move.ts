@@ -58,6 +58,8 @@ export interface SiteService {
   readonly isRestricted?: boolean;
   /** Whether export rules certainly let another site know of it. */
   isVisibleTo?(site: string): boolean;
+  /** Of our own site: for each instance that another site does not get, the name of the export rule. */
+  withheldBy?(site: string): readonly string[];
   /** What consumers here ask for; `undefined` if they cannot find it. */
   consumerName?(): string | undefined;
   /** Of our own site: the services of the old registry that it may be, and whose callers do not find it. */

@@ -77,6 +77,29 @@ export function obstacleText(
   });
 }
 
+/** The obstacles whose names an operator can accept, each with its `MovePlace.kind`. */
+export const placeObstacles = {
+  'blind-spots': 'blind-spot',
+  'other-instances': 'instances',
+  'other-configuration': 'configuration',
+  'other-unreadable': 'unreadable',
+} as const;
+
+/** Returns a sentence for each rule that keeps copies out. */
+export function exclusionTexts({ from, to }: MoveReport, t: Translate): string[] {
+  return [from, to].flatMap((side) =>
+    (side?.exclusions ?? []).map(({ rule, instances: count, services }) =>
+      t('move.copies.excluded', {
+        site: side?.site?.name ?? '',
+        rule,
+        count,
+        named: services.length,
+        names: listOf(services, t),
+      }),
+    ),
+  );
+}
+
 /** Another site may tell only that there is something. */
 function listOf(names: readonly string[], t: Translate): string {
   return names.join(t('ui.app.list-separator')) || '…';
@@ -107,7 +130,8 @@ function copiesCheck(report: MoveReport, t: Translate): MoveCheck {
   if ((atOld ?? 0) + (atNew ?? 0) > 0) {
     const title = t('move.copies.missing', { ...names, atOld: atOld ?? 0, atNew: atNew ?? 0 });
     const site = report[(atNew ?? 0) > 0 ? 'to' : 'from']?.site?.name ?? '';
-    return { state: 'warn', title, detail: t('move.copies.missing-detail', { site }) };
+    const detail = [t('move.copies.missing-detail', { site }), ...exclusionTexts(report, t)];
+    return { state: 'warn', title, detail: detail.join(' ') };
   }
   const unfound = callerObstacles(report);
   if (unfound.length > 0) {

@@ -16,6 +16,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { acceptedPlaces } from './accepted.ts';
   import { ending } from './ending.svelte.ts';
   import { namesOf, type End } from './heading.ts';
   import Outcome from './Outcome.svelte';
@@ -28,9 +29,12 @@
   const names = namesOf(report, t);
   const site = report[end === 'finish' ? 'from' : 'to']?.site?.name ?? '';
   const step = new Step();
+  const except = acceptedPlaces();
+  const ask = (how: { dryRun: boolean; force: boolean }) =>
+    end === 'finish' ? daemon.finishMove({ ...how, except }) : daemon.cancelMove(how);
 
   const plan = new Resource<FinishMoveResponse | CancelMoveResponse>(() =>
-    daemon[`${end}Move`]({ dryRun: true, force: false }),
+    ask({ dryRun: true, force: false }),
   );
   void plan.refresh();
   const refusal = $derived(plan.value?.refusal);
@@ -44,7 +48,7 @@
     t(key as MessageKey, { ...texts, ...numbers });
 
   async function confirm(): Promise<void> {
-    const request = daemon[`${end}Move`]({ dryRun: false, force });
+    const request = ask({ dryRun: false, force });
     if (await step.run(ending.follow(end, report, request))) ondone();
     else void plan.refresh();
   }

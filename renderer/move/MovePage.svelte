@@ -53,7 +53,7 @@
   function showRecorded(): void {
     isStarting = false;
     asked = undefined;
-    if (router.route.page === 'move') router.refine({ view: '', from: '', to: '' });
+    if (router.route.page === 'move') router.refine({ view: '', from: '', to: '', except: '' });
   }
 </script>
 

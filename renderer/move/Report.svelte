@@ -8,6 +8,7 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
+  import Places from './Places.svelte';
   import ServiceTable from './ServiceTable.svelte';
   import SummaryCard from './SummaryCard.svelte';
   import { endsOf } from './view.ts';
@@ -64,6 +65,7 @@
     {/each}
   </ul>
 {/if}
+<Places {report} />
 <ServiceTable {report} {onmore} />
 {#if report.otherCallers.length > 0}
   <p class="second">

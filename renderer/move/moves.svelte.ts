@@ -5,6 +5,7 @@ import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { Resource } from '../lib/resource.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
+import { acceptedPlaces } from './accepted.ts';
 import { ending } from './ending.svelte.ts';
 import { pairOf, type Pair } from './view.ts';
 
@@ -47,7 +48,7 @@ export class Moves {
       to,
       text: router.get('text'),
       states,
-      except: [],
+      except: acceptedPlaces(),
       offset,
       limit,
     });

@@ -5,6 +5,7 @@ import type { Move } from '../../daemon/model/move.ts';
 import { encodeService } from '../../daemon/model/record-codec.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
 import { stampKeys } from '../../daemon/model/stamp.ts';
+import { useDns } from '../../daemon/support/dns.fixture.ts';
 import { Application } from './application.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
@@ -79,7 +80,21 @@ const quiet = { conflicts: 0, differences: ['twin'] };
 const allCopied = { conflicts: 0, differences: [] };
 const conflict = { conflicts: 1, differences: ['conflict'] };
 
+let addresses = ['10.0.0.1'];
+useDns((host) => (host === 'orders.test' ? addresses : []));
+
 describe('at a site of the move', () => {
+  it('is recognised by its host name, while that stands for this machine alone', async () => {
+    const { engine, clock, offer, register, found } = await site();
+    await register();
+    engine.setMove({ from: 'a', to: 'b' });
+    await offer('b', { endpoints: ['rest://orders.test:80'] });
+    expect(found()).toEqual(['a']);
+    addresses = ['10.0.0.1', '10.0.0.2'];
+    await clock.advanceAsync(70_000);
+    expect(found()).toEqual(['a', 'b']);
+  });
+
   it('is a conflict only while no move is recorded', async () => {
     const { engine, clock, offer, register, noise } = await site();
     await register();

@@ -66,3 +66,27 @@ it('shows a viewer the verdict, and no way to end the move', async ({ open }) =>
   await page.getByRole('button', { name: 'More actions' }).click();
   expect(await page.getByRole('menuitem').allInnerTexts()).toEqual(['Choose other sites']);
 });
+
+it('finishes without force once what the old registry also holds is accepted', async ({ open }) => {
+  const { page } = await open('move-ready', 'move');
+  const place = 'other-configuration:config/';
+  await page.route('**/api/move', async (route) => {
+    const obstacles = [
+      { code: 'other-configuration', site: 'beijing', count: 1, names: ['config/'] },
+    ];
+    const isAccepted = route.request().postData()?.includes(place) === true;
+    const report = (await (await route.fetch()).json()) as object;
+    await route.fulfill({
+      json: isAccepted ? report : { ...report, verdict: 'unknown', obstacles },
+    });
+  });
+  const finish = (disabled: boolean) =>
+    page.getByRole('button', { name: 'Finish the move …', disabled });
+  await finish(true).waitFor();
+  await page.getByLabel('config/ (configuration or locks)').check();
+  expect(await axeFindings(page)).toEqual([]);
+  const sent = page.waitForRequest('**/api/finishMove');
+  await finish(false).click();
+  expect((await sent).postDataJSON()).toMatchObject({ force: false, except: [place] });
+  await page.unrouteAll({ behavior: 'wait' });
+});

@@ -11,7 +11,7 @@ import type {
   SecondDaemon,
   StartMoveRequest,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { obstacleText } from '../../../proto/text/move-text.ts';
+import { exclusionTexts, obstacleText, placeObstacles } from '../../../proto/text/move-text.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry } from '../../app/move/check-registry.ts';
 import type { OptionValues } from '../command.ts';
@@ -121,10 +121,8 @@ async function watch(
   if (!json) printPlan(session, steps);
   const report = isDry || !client || !move ? undefined : await waitForCopies(session, client, move);
   const isComplete = report !== undefined && missingIn(report) === 0;
-  const notes =
-    report?.obstacles.flatMap((obstacle) =>
-      obstacle.code.startsWith('other-') ? obstacleText(obstacle, report, t) : [],
-    ) ?? [];
+  const isSettled = report !== undefined && hasSettled(report);
+  const notes = report === undefined ? [] : notesOn(report, t);
   if (!json) for (const note of notes) session.paragraph(note, '  ', '! ');
   if (json) {
     session.printJson({
@@ -138,10 +136,17 @@ async function watch(
   } else if (isDry) session.line(t('cli.say.move-dry'));
   else
     session.paragraph(
-      t(isComplete ? 'cli.say.move-flows' : 'cli.say.move-incomplete', {
-        from: move?.from ?? '',
-        to: move?.to ?? '',
-      }),
+      t(
+        isComplete
+          ? 'cli.say.move-flows'
+          : isSettled
+            ? 'cli.say.move-excluded'
+            : 'cli.say.move-incomplete',
+        {
+          from: move?.from ?? '',
+          to: move?.to ?? '',
+        },
+      ),
     );
   return isDry || isComplete ? exitCodes.ok : exitCodes.failure;
 }
@@ -165,13 +170,26 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
     });
     const missing = missingIn(report);
     if (missing < least) [least, progressMs] = [missing, io.clock.monotonicMs()];
-    if (missing === 0) break;
+    if (hasSettled(report)) break;
     if (showsProgress && missing < Infinity)
       io.out(`\r\x1b[K${t('cli.say.move-copying', { count: missing })}`);
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
   }
   if (showsProgress) io.out('\r\x1b[K');
   return report;
+}
+
+function notesOn(report: MoveReport, t: Session['t']): string[] {
+  const places = report.obstacles.filter(({ code }) => code in placeObstacles);
+  return [...places.map((each) => obstacleText(each, report, t)), ...exclusionTexts(report, t)];
+}
+
+/** Whether no more copies will come, because rules exclude all that are missing. */
+function hasSettled(report: MoveReport): boolean {
+  const exclusions = [report.from, report.to].flatMap((side) => side?.exclusions ?? []);
+  return [0, exclusions.reduce((sum, { instances }) => sum + instances, 0)].includes(
+    missingIn(report),
+  );
 }
 
 /** Infinite if that is not known. */

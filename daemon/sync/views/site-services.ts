@@ -50,7 +50,8 @@ function* ownServices({ view, rules, driver }: SyncState): Iterable<SiteService>
   const known = own.map(({ service }) => former.known(service));
   const provided = new Set(known.flatMap((key) => [nameText(key), serviceKeyText(key)]));
   for (const [index, { service, natives }] of own.entries()) {
-    const { rename, endpoints, included, offeredTo } = rules.exportVerdict(service);
+    const verdict = rules.exportVerdict(service);
+    const { rename, endpoints, included, offeredTo } = verdict;
     const name = known[index] ?? service;
     const isMissing = (other: ServiceKey): boolean =>
       !provided.has(nameText(other) === nameText(name) ? serviceKeyText(other) : nameText(other));
@@ -61,6 +62,12 @@ function* ownServices({ view, rules, driver }: SyncState): Iterable<SiteService>
       instances: natives.size,
       isRestricted: !included || offeredTo !== undefined,
       isVisibleTo: (site) => included && isOfferedTo(site, offeredTo),
+      withheldBy: (site) =>
+        [...natives.values()].flatMap((native) => {
+          const choice = verdict.choose?.(native, service) ?? verdict;
+          if (!choice.included) return choice.ruleName;
+          return isOfferedTo(site, offeredTo) ? [] : verdict.ruleName;
+        }),
       // At a Kubernetes, the view of the driver has the namespace of the copies.
       consumerName: () =>
         lowersCase(driver.kind) ? undefined : consumerName(driver, service, natives.values()),

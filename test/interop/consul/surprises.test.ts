@@ -100,6 +100,12 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     await at('/kv/config/billing/data', {});
     expect(await foundWith(SecretID)).toEqual(named('unreadable', 'config/', 'kv'));
     expect(await foundWith(management)).toEqual(named('configuration', 'config/', 'myapp/'));
+    await at('/session/create', { Name: 'leader', NodeChecks: [] });
+    expect(await foundWith(SecretID)).toEqual(named('unreadable', 'config/', 'kv', 'sessions'));
+    expect(await foundWith(management)).toContainEqual({
+      kind: 'configuration',
+      name: 'sessions:leader',
+    });
   });
 
   it('a Consul with too many connections is reported as failing until it answers again', async () => {

@@ -314,3 +314,20 @@ describe('the verdict', () => {
     expect(report).toMatchObject({ verdict: 'yes', leftOut: ['admin', 'eureka'] });
   });
 });
+
+it.for([
+  ['shop/db', [], 'unknown'],
+  ['shop/db', ['shop/db'], 'yes'],
+  ['a,b', ['a', 'b'], 'yes'],
+  ['orders', ['blind-spots:orders'], 'yes'],
+  ['orders', ['other-instances:orders'], 'unknown'],
+  ['', ['', 'blind-spots:'], 'unknown'],
+] as const)('judges the blind spot %j, without %j, as %s', ([name, except, verdict]) => {
+  const content = { places: [{ kind: 'blind-spot', name }] };
+  const facts = MoveFacts.create({ answering: true, callers: 'never', blindSpots: 1, content });
+  const services = [registered('orders', '10.0.0.1:80')];
+  expect(reportOf({ facts }, { services }, { except: [...except] })).toMatchObject({
+    verdict,
+    leftOut: [],
+  });
+});

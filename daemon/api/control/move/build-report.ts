@@ -40,7 +40,10 @@ export function buildReport(
   const matches = matchServices(old, fresh);
   const leftOut = leftOutOf(matches, [old, fresh], request.except);
   const listed = matches.all.filter((match) => !leftOut.has(match));
-  const isLeftOut = (name: string): boolean => request.except.some((each) => isSame(each, name));
+  // The list was split at commas, which the name of a key may contain.
+  const except = `,${request.except.join(',')},`.toLowerCase();
+  const isLeftOut = (name: string): boolean =>
+    name !== '' && except.includes(`,${name.toLowerCase()},`);
   const clientsOf = clientFinder(matches, isLeftOut);
   const evidenceOf = (side: Side) => ({
     ...clientsOf(side),
@@ -88,7 +91,7 @@ export function buildReport(
       clients: atOld.names.size,
       rows,
       oldFacts: old.facts,
-      places: oldContent?.places.filter(({ name }) => !isLeftOut(name)) ?? [],
+      isLeftOut,
       gaps: oldContent && newContent && gapsBetween(oldContent, newContent, known, isLeftOut),
       knownAtOld: sum(old.services, ({ instances }) => instances),
     }),
@@ -134,6 +137,7 @@ function sideOf(side: ReportSide, instances: number, nowMs: number): MoveSide {
     hidden,
     callers: coverageOf(side),
     missingCopies: facts?.missingCopies,
+    exclusions: facts?.exclusions ?? [],
     provenEqualMs: facts?.provenAgoMs === undefined ? undefined : nowMs - facts.provenAgoMs,
   };
 }

@@ -3,15 +3,18 @@
 import type {
   MoveContent,
   MoveCopies,
+  MoveExclusion,
   MovePlace,
 } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { CopiedService } from '../../../model/move.ts';
+import { otherTools } from '../../../registry/codec/other-tools.ts';
 import { hash52 } from '../../../support/hash.ts';
-import type { DifferenceKind } from '../../../sync/types.ts';
+import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
 import type { FactSources } from './fact-sources.ts';
 
 /** Below the time that a peer waits for the answer. */
 const timeoutMs = 20_000;
+const maxExcludedNames = 5;
 const useless: readonly DifferenceKind[] = ['unusable', 'held', 'dead-copy'];
 const needless: readonly DifferenceKind[] = ['conflict', 'twin', 'other-tool'];
 
@@ -20,15 +23,50 @@ export function originDigest(site: string, serviceId: string): number {
   return hash52(`${site}\n${serviceId}`);
 }
 
+/** Returns what the registry holds besides the instances that are exported. An external driver cannot tell. */
 export async function readPlaces({
   engine,
   otherContent,
 }: FactSources): Promise<readonly MovePlace[]> {
-  const { condition, registry } = engine.status();
-  if (otherContent === undefined || condition.state !== 'answering') return [];
-  return otherContent(AbortSignal.timeout(timeoutMs)).catch(() => [
-    { kind: 'unreadable', name: registry.kind },
-  ]);
+  const { kind, findings } = engine.status().registry;
+  const found = await otherContent?.(AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+  const tools = otherTools.filter((tool) => Number(findings[`of-${tool}`] ?? 0) > 0);
+  return [
+    ...(found ?? [{ kind: 'unreadable', name: kind }]),
+    ...tools.map((name) => ({ kind: 'instances', name })),
+  ];
+}
+
+/** Returns the places that the driver knows of, and whose instances it cannot export. */
+export function blindSpotsOf({ blindSpots = {} }: SyncStatus): readonly MovePlace[] {
+  const { unreadable = [], unreachable = [], unexported = [] } = blindSpots;
+  const others = unexported.flatMap(({ name, isIntended }) => (isIntended === true ? [] : name));
+  const names = new Set([...unreadable, ...unreachable, ...others]);
+  return Array.from(names, (name) => ({ kind: 'blind-spot', name }));
+}
+
+/** Returns the rules of this site that keep instances from crossing to or from `other`. */
+export function exclusionsOf(
+  engine: FactSources['engine'],
+  own: string,
+  other: string,
+): MoveExclusion[] {
+  const excluded = [...engine.siteServices(own)].flatMap((service) =>
+    (service.withheldBy?.(other) ?? []).map((rule) => ({ rule, name: service.here.name })),
+  );
+  for (const { kind, reason, row } of engine.differences(other)) {
+    const rule = reason.arguments.find(({ name }) => name === 'rule')?.value;
+    if (kind === 'excluded' && rule?.$case === 'text')
+      excluded.push({ rule: rule.text, name: row.key.name });
+  }
+  return Array.from(
+    Map.groupBy(excluded, ({ rule }) => rule),
+    ([rule, all]) => ({
+      rule,
+      instances: all.length,
+      services: [...new Set(all.map(({ name }) => name))].sort().slice(0, maxExcludedNames),
+    }),
+  );
 }
 
 /** `other` is the other site of the move. */

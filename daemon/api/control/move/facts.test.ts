@@ -31,7 +31,11 @@ function siteOf(
       siteServices: (site) =>
         site === 'old'
           ? [
-              { ...registered('orders', '10.0.0.1:8761'), isRestricted },
+              {
+                ...registered('orders', '10.0.0.1:8761'),
+                isRestricted,
+                withheldBy: () => (isRestricted ? ['private'] : []),
+              },
               registered('server', '10.0.0.5:8761'),
             ]
           : [],
@@ -90,6 +94,23 @@ describe('the facts of a site', () => {
     site.clock.ms += 1_000;
     await site.ask();
     expect(consumersOf).toHaveBeenCalledTimes(4);
+  });
+
+  it('name an external driver, the copies of other tools, and blind spots', async () => {
+    const registry = { ...syncStatus().registry, kind: 'file', findings: { 'of-consul-k8s': '1' } };
+    const site = siteOf('file', undefined, { registry, blindSpots: { unreadable: ['/a'] } });
+    expect((await site.ask()).content?.places).toEqual([
+      { kind: 'unreadable', name: 'file' },
+      { kind: 'instances', name: 'consul-k8s' },
+      { kind: 'blind-spot', name: '/a' },
+    ]);
+  });
+
+  it('name the rule that withholds a service, and the service only here', async () => {
+    const site = siteOf('eureka', undefined, { move }, true);
+    const exclusion = { rule: 'private', instances: 1 };
+    expect((await site.ask()).exclusions).toEqual([{ ...exclusion, services: ['orders'] }]);
+    expect((await site.ask('peer')).exclusions).toEqual([{ ...exclusion, services: [] }]);
   });
 
   it('mark the server of Eureka', async () => {

@@ -15,7 +15,13 @@ import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
 import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
 import { CallerIndex, tellsCallers } from './caller-index.ts';
-import { originDigest, readPlaces, thirdSiteCopies } from './content.ts';
+import {
+  blindSpotsOf,
+  exclusionsOf,
+  originDigest,
+  readPlaces,
+  thirdSiteCopies,
+} from './content.ts';
 import type { FactSources } from './fact-sources.ts';
 import { resolveNames } from './new-names.ts';
 import { reused } from './reused.ts';
@@ -32,7 +38,8 @@ export function createMoveFacts(
   const callerIndex = new CallerIndex(sources);
   const askPlaces = reused(clock, () => readPlaces(sources));
   return async ({ other, wantsPlaces, site }, asker, provenSite) => {
-    const { cluster, registry, move, peers } = engine.status();
+    const { cluster, registry, move, peers, condition } = engine.status();
+    const wasAnswering = condition.state === 'answering';
     const isRecorded = move !== undefined && move.retired === undefined;
     const isPartner =
       isRecorded && isBetween(move, cluster, other) && (provenSite ?? other) === other;
@@ -43,11 +50,11 @@ export function createMoveFacts(
     const isTold = tellsCallers(registry.kind);
     const [answer, places] = await Promise.all([
       isTold && isAllowed ? callerIndex.read() : undefined,
-      wantsPlaces ? askPlaces() : [],
+      wantsPlaces && wasAnswering ? askPlaces() : [],
     ]);
     const copied = engine.copiedServices();
     const status = engine.status();
-    const { unreadable = [], unreachable = [], unexported = [] } = status.blindSpots ?? {};
+    const blindSpots = blindSpotsOf(status);
     const provenMs = status.peers.find((peer) => peer.cluster === other)?.provenEqualMs;
     const { services, callerNames, isCut } = collectServices(
       engine,
@@ -60,14 +67,12 @@ export function createMoveFacts(
     const isTarget =
       status.moves?.some(({ from, to }) => from === other && to === cluster) === true;
     return {
-      answering: status.condition.state === 'answering',
+      answering: wasAnswering && status.condition.state === 'answering',
       instances: status.nativeInstances,
-      blindSpots:
-        unreadable.length +
-        unreachable.length +
-        unexported.filter(
-          ({ name, isIntended }) => isIntended !== true && !unreachable.includes(name),
-        ).length,
+      blindSpots: blindSpots.length,
+      exclusions: (isAllowed ? exclusionsOf(engine, cluster, other) : []).map((each) =>
+        asker === 'here' ? each : { ...each, services: [] },
+      ),
       missingCopies: missingCopies(engine, status, other),
       provenAgoMs: provenMs === undefined ? undefined : Math.max(0, clock.nowMs() - provenMs),
       callers: isCut ? 'not-asked' : (answer?.coverage ?? (isTold ? 'not-asked' : 'never')),
@@ -81,7 +86,10 @@ export function createMoveFacts(
         sites: status.peers.flatMap(({ cluster: name, link }) =>
           link === 'connected' && name !== other ? originDigest(name, '') : [],
         ),
-        places: places.map(({ kind, name }) => ({ kind, name: isAllowed ? name : '' })),
+        places: [...places, ...(wantsPlaces ? blindSpots : [])].map(({ kind, name }) => ({
+          kind,
+          name: isAllowed ? name : '',
+        })),
       },
     };
   };

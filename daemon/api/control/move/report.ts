@@ -75,7 +75,7 @@ export async function moveReport(
         site,
         own,
         kind: sites.find(({ name }) => name === site)?.kind ?? '',
-        state: own ? ownState(status) : peerState(peer, facts, readable),
+        state: own ? ownState(status, facts) : peerState(peer, facts, readable),
         hidden: own ? 0 : peer?.withheld,
         services,
         facts,
@@ -124,8 +124,10 @@ function peerOf({ peers }: SyncStatus, site: string): PeerStatus | undefined {
   return peers.find(({ cluster }) => cluster === site);
 }
 
-function ownState({ condition }: SyncStatus): string {
-  return condition.state === 'answering' ? 'current' : 'registry-away';
+function ownState({ condition }: SyncStatus, facts: MoveFacts | undefined): string {
+  return condition.state === 'answering' && facts?.answering !== false
+    ? 'current'
+    : 'registry-away';
 }
 
 /** `readable` counts the instances whose service has arrived, too. */

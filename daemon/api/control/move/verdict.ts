@@ -7,10 +7,8 @@ import type {
   MoveService,
   MoveSide,
 } from '../../../../proto/gen/syncer/control/v1/move.ts';
-import type {
-  MoveFacts,
-  MovePlace,
-} from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import type { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
+import { placeObstacles } from '../../../../proto/text/move-text.ts';
 import type { Gaps } from './content.ts';
 
 export interface Findings {
@@ -20,8 +18,8 @@ export interface Findings {
   /** How many applications and addresses the old registry names as its clients. */
   readonly clients: number;
   readonly rows: readonly MoveService[];
-  /** Of the old registry, without those that are left out. */
-  readonly places: readonly MovePlace[];
+  /** Whether the operator has accepted the loss of what has this name. */
+  readonly isLeftOut: (name: string) => boolean;
   /** `undefined` if one of the sites has not told what it has. */
   readonly gaps: Gaps | undefined;
   readonly oldFacts: MoveFacts | undefined;
@@ -32,7 +30,7 @@ export interface Findings {
 const maxNames = 20;
 
 export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obstacles'> {
-  const { from, to, counts, clients, oldFacts, knownAtOld, places, gaps } = findings;
+  const { from, to, counts, clients, oldFacts, knownAtOld, gaps } = findings;
   const { copies = [], sites = [] } = oldFacts?.content ?? {};
   const hasThirdSites = copies.length + sites.length > 0;
 
@@ -55,14 +53,7 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...about(from, 'hidden', hiddenAtOld),
     ...when(from.hidden === undefined, from, 'hidden-unknown'),
     ...(mayBeTwins ? about(to, 'maybe-hidden', counts.onlyOld) : []),
-    ...about(from, 'blind-spots', oldFacts?.blindSpots ?? 0),
-    ...['instances', 'configuration', 'unreadable'].flatMap((kind) =>
-      listing(
-        from,
-        `other-${kind}`,
-        places.flatMap((place) => (place.kind === kind ? place.name : [])),
-      ),
-    ),
+    ...unseen(findings),
     ...when(gaps === undefined && hasThirdSites, to, 'uncompared'),
     ...when(oldFacts?.content === undefined && from.callers !== 'not-asked', from, 'no-facts'),
     ...when(from.callers === 'failed', from, 'callers-failed'),
@@ -79,6 +70,18 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...when(to.instances + (to.hidden ?? 0) === 0, to, 'empty'),
   ];
   return { verdict: last.length > 0 ? 'unknown' : 'yes', obstacles: last };
+}
+
+/** What the old registry holds, or may hold, besides the services of the report. */
+function unseen({ from, oldFacts, isLeftOut }: Findings): MoveObstacle[] {
+  const { places = [] } = oldFacts?.content ?? {};
+  return Object.entries(placeObstacles).flatMap(([code, kind]) => {
+    const all = places.flatMap((place) => (place.kind === kind ? place.name : []));
+    const names = all.filter((name) => name === '' || ![name, `${code}:${name}`].some(isLeftOut));
+    // Earlier versions only count their blind spots.
+    const unnamed = kind === 'blind-spot' && all.length === 0 ? (oldFacts?.blindSpots ?? 0) : 0;
+    return about(from, code, names.length + unnamed, names);
+  });
 }
 
 function obstacle(

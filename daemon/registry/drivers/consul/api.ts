@@ -49,6 +49,15 @@ export type Transacted =
   | { readonly done: true; readonly index?: number }
   | { readonly done: false; readonly errors: ReadonlyMap<number, string> };
 
+const listPaths = {
+  /** The agent's own comes first. */
+  datacenters: '/v1/catalog/datacenters',
+  partitions: '/v1/partitions',
+  namespaces: '/v1/namespaces',
+  sessions: '/v1/session/list',
+  queries: '/v1/query',
+};
+
 export interface ConsulApi {
   /** Returns the names of all services, each with its tags as one string. */
   names(blocking?: Blocking): Promise<Result<Indexed<ReadonlyMap<string, string>>>>;
@@ -94,8 +103,8 @@ export interface ConsulApi {
   nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
   /** Returns the keys of the key/value store with this prefix; without one, its top level. Needs no permission if there are none. */
   keys(prefix: string, signal: AbortSignal): Promise<Result<readonly string[]>>;
-  /** Returns the names of all namespaces. Only Consul Enterprise has any. */
-  namespaces(signal: AbortSignal): Promise<Result<readonly string[]>>;
+  /** Returns the name, or else the id, of each. Only Consul Enterprise has namespaces and partitions. */
+  listNames(what: keyof typeof listPaths, signal: AbortSignal): Promise<Result<readonly string[]>>;
   /** Returns an operation in the format for `transact`. */
   readonly encode: (operation: Operation) => EncodedOperation;
   /** Applies all of the operations, or none. */
@@ -266,9 +275,13 @@ export function createApi(
       return isNotFound(listed.error) ? { ok: true, value: [] } : listed;
     },
 
-    async namespaces(signal) {
-      const listed = await read({ path: url('/v1/namespaces'), signal }, (body) =>
-        listIn(body, 'namespaces').map((each) => stringAt(objectOf(each, 'namespace'), 'Name')),
+    async listNames(what, signal) {
+      const listed = await read({ path: url(listPaths[what]), signal }, (body) =>
+        listIn(body, what).map((each) => {
+          if (typeof each === 'string') return each;
+          const entry = objectOf(each, what);
+          return stringAt(entry, 'Name') || stringAt(entry, 'ID');
+        }),
       );
       if (listed.ok) return { ok: true, value: listed.value.value };
       return isNotFound(listed.error) ? { ok: true, value: [] } : listed;

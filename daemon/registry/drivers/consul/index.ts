@@ -83,7 +83,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         otherContent({
           apiIn: (namespace) =>
             createApi(client, namespace === undefined ? settings : { ...settings, namespace }),
-          namespace: settings.namespace,
+          settings,
           tools,
           signal,
         }),

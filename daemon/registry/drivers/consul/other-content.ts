@@ -1,11 +1,12 @@
-// Finds what a Consul holds beside the services that the syncer reads: keys and locks, and the other namespaces of
-// Consul Enterprise.
+// Finds what a Consul holds beside the services that the syncer reads: keys, locks and prepared queries, and other
+// datacenters, partitions and namespaces.
 
 import type { Tools } from '../../assemble.ts';
 import type { OtherContent } from '../../driver.ts';
 import { contentAt, unlessDenied } from '../../other-content.ts';
 import type { ConsulApi } from './api.ts';
 import { stampIn, toolIn } from './codec.ts';
+import type { ConsulSettings } from './options.ts';
 import { serversName } from './service-id.ts';
 import { isPlain, type ConsulInstance } from './wire.ts';
 
@@ -17,15 +18,36 @@ const wholeStore = 'kv';
 interface Sources {
   /** Without a namespace, returns the API for the driver's own. */
   readonly apiIn: (namespace: string | undefined) => ConsulApi;
-  readonly namespace: string | undefined;
+  readonly settings: Pick<ConsulSettings, 'datacenter' | 'partition' | 'namespace'>;
   readonly tools: Tools;
   readonly signal: AbortSignal;
 }
 
 export async function otherContent(sources: Sources): Promise<readonly OtherContent[]> {
-  const { apiIn, namespace, signal } = sources;
-  const found = await keysIn(apiIn(namespace), '', signal);
-  const namespaces = unlessDenied(await apiIn(undefined).namespaces(signal), 'namespaces');
+  const { apiIn, settings, signal } = sources;
+  const { datacenter, partition = 'default', namespace } = settings;
+  const api = apiIn(namespace);
+  const listed = async (
+    what: Parameters<ConsulApi['listNames']>[0],
+    kind: OtherContent['kind'],
+    isRead: (name: string, index: number) => boolean = () => false,
+  ): Promise<OtherContent[]> => {
+    const names = unlessDenied(await api.listNames(what, signal), what);
+    if (names === undefined) return [{ kind: 'unreadable', name: what }];
+    const others = new Set(names.filter((name, index) => !isRead(name, index)));
+    return Array.from(others, (name) => ({ kind, name: `${what}:${name}` }));
+  };
+  const found = [
+    ...(await keysIn(api, '', signal)),
+    // An application that waits for a lock has a session, and no key.
+    ...(await listed('sessions', 'configuration')),
+    ...(await listed('queries', 'configuration')),
+    ...(await listed('datacenters', 'unreadable', (name, index) =>
+      datacenter === undefined ? index === 0 : name === datacenter,
+    )),
+    ...(await listed('partitions', 'unreadable', (name) => name === partition)),
+  ];
+  const namespaces = unlessDenied(await api.listNames('namespaces', signal), 'namespaces');
   if (namespaces === undefined) return [...found, { kind: 'unreadable', name: 'namespaces' }];
   for (const other of namespaces.filter((each) => each !== (namespace ?? 'default'))) {
     found.push(

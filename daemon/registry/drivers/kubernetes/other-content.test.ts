@@ -13,7 +13,7 @@ it('names a namespace that is left out while it has ready pods', async () => {
   putPods('orders', { a: {} });
   expect(await otherContent(never)).toEqual([{ kind: 'instances', name: 'shop' }]);
   server.forbidden.add('list endpointslices');
-  expect(await otherContent(never)).toEqual([{ kind: 'unreadable', name: 'namespaces' }]);
+  expect(await otherContent(never)).toContainEqual({ kind: 'unreadable', name: 'namespaces' });
 });
 
 it.for([{}, { namespaces: ['shop'] }])('names no namespace that is read: %j', async (options) => {
@@ -33,6 +33,15 @@ it.for([{ labels: ['tier=shared'] }, { export: 'annotated' }])(
       .toEqual([{ kind: 'instances', name: 'shop/orders' }]);
   },
 );
+
+it('names a Service that its annotation leaves out', async () => {
+  putService('orders', {}, { annotations: { 'servicecenter-syncer/export': 'false' } });
+  putPods('orders', { a: {} });
+  const { otherContent } = start({}).driver.builtIn!;
+  await expect
+    .poll(() => otherContent(never))
+    .toEqual([{ kind: 'instances', name: 'shop/orders' }]);
+});
 
 it('starts a list again if its next page has expired, and does not take it for empty', async () => {
   const page = (name: string, next: string) => ({

@@ -1,10 +1,10 @@
-// Finds the namespaces and Services with ready endpoints that the options `namespaces`, `labels` and `export` leave out.
+// Finds the namespaces and Services with ready endpoints that options or annotations leave out.
 
 import type { OtherContent } from '../../driver.ts';
 import { unlessDenied } from '../../other-content.ts';
 import type { Client } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
-import { isHiddenByOptions } from './exporting/left-out.ts';
+import { isDeselected } from './exporting/left-out.ts';
 import { listAll } from './resource-watch.ts';
 import { isSystemService } from './service-id.ts';
 import type { Settings } from './settings.ts';
@@ -20,7 +20,7 @@ import {
 interface Sources {
   readonly client: Client;
   readonly watches: Pick<ClusterWatches, 'view' | 'hasExport'>;
-  readonly settings: Pick<Settings, 'selection'>;
+  readonly settings: Pick<Settings, 'selection' | 'scopes'>;
 }
 
 export async function otherContent(
@@ -29,10 +29,22 @@ export async function otherContent(
 ): Promise<readonly OtherContent[]> {
   const { selection } = settings;
   const { namespaces } = selection;
-  if (namespaces.length + selection.labels.length === 0 && selection.export === 'all') return [];
-  const path = '/apis/discovery.k8s.io/v1/endpointslices';
-  const slices = unlessDenied(await listAll(client, path, sliceShape, signal), 'namespaces');
-  if (slices === undefined) return [{ kind: 'unreadable', name: 'namespaces' }];
+  const unreadable: OtherContent[] = [];
+  const slicesIn = async (scope: string): Promise<SliceObject[] | undefined> => {
+    const [path, name] = [
+      `/apis/discovery.k8s.io/v1${scope}/endpointslices`,
+      scope.slice(1) || 'namespaces',
+    ];
+    const listed = unlessDenied(await listAll(client, path, sliceShape, signal), name);
+    if (listed === undefined) unreadable.push({ kind: 'unreadable', name });
+    return listed && [...listed.found.values()];
+  };
+  // An account that is confined to some namespaces still shows what is hidden in these.
+  const slices =
+    (await slicesIn('')) ??
+    (await Promise.all(settings.scopes.filter(Boolean).map(slicesIn))).flatMap(
+      (each) => each ?? [],
+    );
   const hiddenPlace = ({ metadata: { namespace, labels }, endpoints }: SliceObject): string[] => {
     const service = { namespace, name: labels[serviceLabel] ?? '' };
     const isOurs = labels[sliceManager]?.startsWith(owner) === true;
@@ -43,9 +55,9 @@ export async function otherContent(
     const isHidden =
       watched === undefined
         ? isElsewhere
-        : isHiddenByOptions(watched, selection, () => watches.hasExport(watched));
+        : isDeselected(watched, selection, () => watches.hasExport(watched));
     return isHidden ? [isElsewhere ? namespace : objectKey(service)] : [];
   };
-  const used = [...slices.found.values()].flatMap(hiddenPlace);
-  return Array.from(new Set(used), (name) => ({ kind: 'instances', name }));
+  const used = new Set(slices.flatMap(hiddenPlace));
+  return [...unreadable, ...Array.from(used, (name) => ({ kind: 'instances', name }) as const)];
 }

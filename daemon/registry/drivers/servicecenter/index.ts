@@ -92,7 +92,14 @@ export function createDriver(
         const read = await api.consumers(service, service.serviceId, signal);
         return read.ok ? read.value : undefined;
       },
-      otherContent: (signal) => otherContent(api, tenantsOf(settings), signal),
+      otherContent: (signal) =>
+        otherContent(
+          api,
+          tenantsOf(settings),
+          signal,
+          (ref) =>
+            informer.cacheOf(ref).service(ref.serviceId) !== undefined && !source.isUnreadable(ref),
+        ),
       close: () => client.close(),
     };
   });

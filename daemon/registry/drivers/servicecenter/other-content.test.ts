@@ -36,6 +36,15 @@ it('names the other tenants in which applications have instances', async () => {
   ]);
 });
 
+it('names a service of its own tenant that only the dump shows', async () => {
+  const value = { serviceId: 's', serviceName: 'salaries' };
+  const services = [{ key: '/cse-sr/ms/files/shop/test/s', value }];
+  const instances = [{ key: '/cse-sr/inst/files/shop/test/s/i', value }];
+  expect(await foundIn(ok({ cache: { services, instances } }))).toEqual([
+    { kind: 'instances', name: 'shop/test/salaries' },
+  ]);
+});
+
 it('tells an empty registry from a dump that is refused, useless or failing', async () => {
   const unreadable = [{ kind: 'unreadable', name: 'domains/projects' }];
   const orders = { serviceId: 's', appId: 'a', serviceName: 'orders', version: '1.0.0' };

@@ -1,7 +1,8 @@
-// Finds the tenants that the syncer does not read. Only the dump shows which exist (servicecenter.md §8).
+// Finds the tenants that the syncer does not read, and the services that its role hides.
+// Only the dump shows which exist (servicecenter.md §8).
 
 import { readInstanceStamp } from '../../../model/stamp.ts';
-import type { OtherContent } from '../../driver.ts';
+import type { OtherContent, ServiceRef } from '../../driver.ts';
 import { listIn, objectOf, stringMapIn, type Json } from '../../http/json.ts';
 import { contentAt, unlessDenied } from '../../other-content.ts';
 import type { ServiceCenterApi } from './api.ts';
@@ -15,22 +16,25 @@ export async function otherContent(
   api: Pick<ServiceCenterApi, 'dump' | 'listServices'>,
   own: readonly Tenant[],
   signal: AbortSignal,
+  isRead: (service: ServiceRef) => boolean,
 ): Promise<readonly OtherContent[]> {
   const dump = unlessDenied(await api.dump(signal), allTenants);
   if (dump === undefined || (dump.services === undefined && (await isCacheOff(api, own)))) {
     return contentAt('instances', allTenants, undefined);
   }
-  const servers = new Set(
-    outside(own, dump.services, serviceKey)
-      .filter(isServer)
-      .map(({ value }) => value.serviceId),
+  const services = new Map(
+    outside([], dump.services, serviceKey).map((each) => [each.value.serviceId, each]),
   );
-  const natives = outside(own, dump.instances, instanceKey).filter(
-    ({ value }) =>
-      !servers.has(value.serviceId) &&
-      readInstanceStamp(stringMapIn(value.properties, 'properties')) === undefined,
-  );
-  return tenantsIn(natives).map((name) => ({ kind: 'instances', name }));
+  const names = outside([], dump.instances, instanceKey).flatMap(({ tenant, value }) => {
+    const service = services.get(value.serviceId);
+    const isCopy = readInstanceStamp(stringMapIn(value.properties, 'properties')) !== undefined;
+    if (isCopy || (service !== undefined && isServer(service))) return [];
+    const read = own.find(({ domain, project }) => `${domain}/${project}` === tenant);
+    if (read === undefined) return tenant;
+    if (service === undefined || isRead({ ...read, serviceId: String(value.serviceId) })) return [];
+    return `${tenant}/${String(service.value.serviceName)}`;
+  });
+  return Array.from(new Set(names), (name) => ({ kind: 'instances', name }));
 }
 
 /** Returns `domain/project` of the other tenants in which an application has created a service. */

@@ -13,7 +13,7 @@ it('ignores what is read, empty folders, copies and plain data', async () => {
   server.put('/config/orders', '');
   server.put(`/prod/a.Api/providers/${url(1, '&syncer-copy=c')}`, '');
   server.put('/discovery/stock/syncer-copy-c', springInstance);
-  server.put('/notes/one', 'text');
+  server.put('/dubbo/config/mapping/a.Api/orders', '1');
   expect(await foundAt(server)).toEqual([]);
 });
 
@@ -38,6 +38,12 @@ it('names folders with registrations, sessions or configuration, and those that 
     { kind: 'instances', name: '/prod' },
     { kind: 'unreadable', name: '/team' },
   ]);
+});
+
+it.for(['/settings', '/dubbo/config'])('names configuration in %s', async (name) => {
+  const server = new FakeServer();
+  server.put(`${name}/orders/timeout`, '5');
+  expect(await foundAt(server)).toEqual([{ kind: 'configuration', name }]);
 });
 
 it('looks outside the chroot', async () => {

@@ -15,8 +15,9 @@ import { Session, type Calls } from './session.ts';
 /** Other systems may share the server. A folder that shows no use in this many nodes counts as unreadable. */
 const maxNodes = 20_000;
 const nodesAtOnce = 32;
-/** The defaults of Spring Cloud and java-chassis. */
-const configFolders = ['/config', '/servicecomb/config'];
+/** Dubbo writes these again at any registry. */
+const generated =
+  /\/dubbo\/(?:config\/)?(?:mapping|metadata)(?:\/|$)|\/(?:providers|consumers|routers|configurators)(?:$|\/\w+%3A)/;
 
 type Reader = Pick<Calls, 'children' | 'get'>;
 type Node = Awaited<ReturnType<Calls['get']>> & { readonly path: string };
@@ -58,19 +59,27 @@ export async function otherFolders(
       const inside = await readChildren(client, path);
       if (inside === undefined) found.push({ kind: 'unreadable', name: path });
       else folders.push(...inside);
-    } else if (configFolders.some((each) => path === each || path === chroot + each)) {
-      const isUsed = await hasAny(client, path, (node) => node.path !== path && isValue(node));
-      found.push(...contentAt('configuration', path, isUsed));
     } else {
       const isUsed = await hasAny(client, path, (node) => isRegistration(node, tools));
-      found.push(...contentAt('instances', path, isUsed));
+      found.push(
+        ...(isUsed === false
+          ? await configurationIn(client, path)
+          : contentAt('instances', path, isUsed)),
+      );
     }
   }
-  return found;
+  // Dubbo's configuration centre is inside the folder that the driver reads.
+  return [...found, ...(await configurationIn(client, `${chroot}${dubbo}/config`))];
 }
 
-function isValue({ data, stat }: Node): boolean {
-  return stat.children === 0 && data.length > 0;
+/** Applications may keep their configuration in any folder. */
+async function configurationIn(client: Reader, path: string): Promise<readonly OtherContent[]> {
+  return contentAt('configuration', path, await hasAny(client, path, isValue));
+}
+
+function isValue({ path, data, stat }: Node): boolean {
+  const isCopy = copyNamed(path.slice(path.lastIndexOf('/') + 1)) !== undefined;
+  return stat.children === 0 && data.length > 0 && !isCopy && !generated.test(path);
 }
 
 /** Any ephemeral node has a client that is connected now. */

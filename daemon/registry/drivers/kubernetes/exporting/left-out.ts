@@ -43,15 +43,14 @@ export function leftOut(
   return isAlias ? { name, reason: because('kubernetes-external-name') } : undefined;
 }
 
-/** Whether only the options keep the Service from other sites, and nothing about the Service itself. */
-export function isHiddenByOptions(
+/** Whether an option or an annotation keeps an application's Service from other sites. */
+export function isDeselected(
   service: ServiceObject,
   selection: Selection,
   hasExport: () => boolean,
 ): boolean {
-  const isSelected = (by: Selection): boolean =>
-    whyNotSelected(service, by, hasExport) === undefined;
-  return !isSelected(selection) && isSelected({ export: 'all', namespaces: [], labels: [] });
+  const { key } = whyNotSelected(service, selection, hasExport) ?? {};
+  return ![undefined, 'reason.kubernetes-system', 'reason.kubernetes-mirrored'].includes(key);
 }
 
 /** Returns the entry of a selected Service without an address. Most Services of a cluster are not meant to have one. */

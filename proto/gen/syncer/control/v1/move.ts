@@ -126,7 +126,20 @@ export interface MoveSide {
     | number
     | undefined;
   /** When it was last proven that the copies here equal their originals. */
-  provenEqualMs?: number | undefined;
+  provenEqualMs?:
+    | number
+    | undefined;
+  /** Its export and import rules that account for missing copies at either side. */
+  exclusions: MoveExclusion[];
+}
+
+/** A rule that keeps instances from being copied between the two sites of a move. */
+export interface MoveExclusion {
+  /** Its name, or its place in the configuration. */
+  rule: string;
+  instances: number;
+  /** At most five. A site does not tell them to another one. */
+  services: string[];
 }
 
 export interface MoveObstacle {
@@ -1110,6 +1123,7 @@ function createBaseMoveSide(): MoveSide {
     callers: "",
     missingCopies: undefined,
     provenEqualMs: undefined,
+    exclusions: [],
   };
 }
 
@@ -1135,6 +1149,9 @@ export const MoveSide: MessageFns<MoveSide> = {
     }
     if (message.provenEqualMs !== undefined) {
       writer.uint32(57).double(message.provenEqualMs);
+    }
+    for (const v of message.exclusions) {
+      MoveExclusion.encode(v!, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -1208,6 +1225,14 @@ export const MoveSide: MessageFns<MoveSide> = {
             message.provenEqualMs = reader.double();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.exclusions.push(MoveExclusion.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1232,6 +1257,86 @@ export const MoveSide: MessageFns<MoveSide> = {
     message.callers = object.callers ?? "";
     message.missingCopies = object.missingCopies ?? undefined;
     message.provenEqualMs = object.provenEqualMs ?? undefined;
+    message.exclusions = object.exclusions?.map((e) => MoveExclusion.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMoveExclusion(): MoveExclusion {
+  return { rule: "", instances: 0, services: [] };
+}
+
+export const MoveExclusion: MessageFns<MoveExclusion> = {
+  encode(message: MoveExclusion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.rule !== "") {
+      writer.uint32(10).string(message.rule);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(16).uint32(message.instances);
+    }
+    for (const v of message.services) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveExclusion {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveExclusion();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.rule = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instances = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.services.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveExclusion>): MoveExclusion {
+    return MoveExclusion.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveExclusion>): MoveExclusion {
+    const message = createBaseMoveExclusion();
+    message.rule = object.rule ?? "";
+    message.instances = object.instances ?? 0;
+    message.services = object.services?.map((e) => e) || [];
     return message;
   },
 };

@@ -593,7 +593,20 @@ export interface MoveFacts {
   callerNames: string[];
   services: MoveServiceFacts[];
   /** Absent before version 0.3.0. */
-  content: MoveContent | undefined;
+  content:
+    | MoveContent
+    | undefined;
+  /** Empty unless the move is recorded there. */
+  exclusions: MoveExclusion[];
+}
+
+/** A rule that keeps instances from being copied between the two sites of a move. */
+export interface MoveExclusion {
+  /** Its name, or its place in the configuration. */
+  rule: string;
+  instances: number;
+  /** At most five. A site does not tell them to another one. */
+  services: string[];
 }
 
 /** What a registry has besides the instances of the two sites of a move. */
@@ -616,7 +629,7 @@ export interface MoveCopies {
 
 /** A part of the registry that the syncer does not copy. */
 export interface MovePlace {
-  /** instances, configuration, or unreadable. */
+  /** instances, configuration, unreadable, or blind-spot (one of `MoveFacts.blind_spots`). */
   kind: string;
   /** Empty unless the move is recorded there. */
   name: string;
@@ -5372,6 +5385,7 @@ function createBaseMoveFacts(): MoveFacts {
     callerNames: [],
     services: [],
     content: undefined,
+    exclusions: [],
   };
 }
 
@@ -5403,6 +5417,9 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     }
     if (message.content !== undefined) {
       MoveContent.encode(message.content, writer.uint32(74).fork()).join();
+    }
+    for (const v of message.exclusions) {
+      MoveExclusion.encode(v!, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -5492,6 +5509,14 @@ export const MoveFacts: MessageFns<MoveFacts> = {
             message.content = MoveContent.decode(reader, reader.uint32());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.exclusions.push(MoveExclusion.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5520,6 +5545,86 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     message.content = (object.content !== undefined && object.content !== null)
       ? MoveContent.fromPartial(object.content)
       : undefined;
+    message.exclusions = object.exclusions?.map((e) => MoveExclusion.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMoveExclusion(): MoveExclusion {
+  return { rule: "", instances: 0, services: [] };
+}
+
+export const MoveExclusion: MessageFns<MoveExclusion> = {
+  encode(message: MoveExclusion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.rule !== "") {
+      writer.uint32(10).string(message.rule);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(16).uint32(message.instances);
+    }
+    for (const v of message.services) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveExclusion {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveExclusion();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.rule = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instances = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.services.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveExclusion>): MoveExclusion {
+    return MoveExclusion.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveExclusion>): MoveExclusion {
+    const message = createBaseMoveExclusion();
+    message.rule = object.rule ?? "";
+    message.instances = object.instances ?? 0;
+    message.services = object.services?.map((e) => e) || [];
     return message;
   },
 };
