@@ -11,7 +11,9 @@ export function writeProxy(registryUrl: string, success = '') {
   let status: number | undefined;
   const server = http.createServer((call, reply) => {
     const { method, url: path, headers } = call;
-    if (status !== undefined && method !== 'GET') {
+    // ServiceCenter's batch find is a POST.
+    const isRead = method === 'GET' || path?.includes('type=query') === true;
+    if (status !== undefined && !isRead) {
       call.resume();
       reply.writeHead(status).end(status === 200 ? success : 'refused by the proxy');
       return;
