@@ -6,6 +6,7 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import { listOf } from '../../../proto/control/held-facts.ts';
 import { exitCodes, wrongArgument } from '../../../proto/errors.ts';
 import type { CloseSiteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { isAway } from '../../app/move/withdraw.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { dryRunOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
@@ -67,10 +68,14 @@ async function close(session: Session, site: string, given: OptionValues): Promi
   }
   await ask('close');
   const left = await watch(session, client, site);
-  const isDone = left.services.length === 0;
+  // The syncer is uninstalled after a withdrawal, and may know nothing of a registry that it cannot read.
+  const reason = site === '' ? (await client.call('getState', {})).registry?.reason : undefined;
+  const isUnread = isAway(reason) || reason === 'starting';
+  const isDone = left.services.length === 0 && !isUnread;
   if (json) session.printJson({ done: isDone, planned: plan, left });
   else if (isDone) session.line(t('cli.say.closing-done', { what }));
   else if (session.io.interrupt.aborted) session.line(t('cli.say.closing-goes-on'));
+  else if (isUnread) session.paragraph(t('cli.say.closing-unread'));
   else session.paragraph(t('cli.say.closing-stuck', figures(left)));
   return isDone ? exitCodes.ok : exitCodes.failure;
 }
