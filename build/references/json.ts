@@ -18,7 +18,10 @@ let commandFacts: readonly string[] | undefined;
 /** Runs the type checker once for both languages. */
 export function readCommandFacts(): readonly string[] {
   const script = fileURLToPath(new URL('print-commands.ts', import.meta.url));
-  commandFacts ??= execFileSync(process.execPath, [script], { encoding: 'utf8' }).split('\n');
+  commandFacts ??= execFileSync(process.execPath, [script], {
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  }).split('\n');
   return commandFacts;
 }
 

@@ -9,8 +9,11 @@ export function targetOf(fragment: string): Target | undefined {
   return site ? { site, ...(node && { node }) } : undefined;
 }
 
+// Unit tests load this module without a page.
+const { location } = globalThis as { location?: { readonly hash: string } };
+
 /** Undefined for the site of the page's own daemon. */
-export const target = 'location' in globalThis ? targetOf(location.hash) : undefined;
+export const target = location && targetOf(location.hash);
 
 export function isShown(other: Target | undefined): boolean {
   return other?.site === target?.site && other?.node === target?.node;

@@ -51,7 +51,7 @@ export function kubernetesNative(server: ApiServer, namespace: string): Kubernet
   };
   const nameOf = (ref: InstanceRef): string =>
     `${slicesPath}/${sliceNameOf(identityIn(ref.serviceId), ref.instanceId)}`;
-  const bodyOf = (identity: Identity, service: Service): object => ({
+  const bodyOf = (identity: Identity, service: Service) => ({
     metadata: {
       name: identity.place.name,
       annotations: prefixed({

@@ -21,7 +21,11 @@ async function convert(settings: object, listed: readonly NacosInstance[] = [cop
   const reregister = vi.fn(() => Promise.resolve(true));
   const value = decodeIsConfigured({ ...untouched, ...settings });
   const converter = new Converter({
-    api: { isConfigured: () => Promise.resolve({ ok: true, value }), deleteService: vi.fn() },
+    api: {
+      isConfigured: () => Promise.resolve({ ok: true, value }),
+      deleteService: vi.fn(),
+      generation: () => currentGeneration,
+    },
     registrar: { list: () => Promise.resolve({ ok: true, value: listed }), reregister },
     background: fenced().background,
     clock: systemClock,
