@@ -18,3 +18,17 @@ export function decodeHealthReason(reason: string): HealthReason {
 
 /** The reason while a person has paused the export. Earlier versions show its detail, and keep their copies too. */
 export const pausedReason = encodeHealthReason('paused', 'an operator there has paused the export');
+
+const failures: ReadonlySet<string | undefined> = new Set([
+  'unreachable',
+  'refused-rights',
+  'server-error',
+  'bad-answer',
+  'driver-fault',
+  'replaced',
+]);
+
+/** Whether the registry cannot be read at all, which waiting does not mend. */
+export function isRegistryFailure(reason: string): boolean {
+  return failures.has(decodeHealthReason(reason).code);
+}

@@ -249,6 +249,15 @@ describe('a stream between two sites', () => {
     expect(isEqual(source, sink)).toBe(true);
   });
 
+  it('tells why a registry has never been read', () => {
+    const { clock, source, sink } = world(5);
+    source.ready = false;
+    source.health = { state: 'unknown', reason: 'unreachable: ECONNREFUSED' };
+    clock.advance(3_000);
+    expect(sink.snapshotsBegun).toBe(0);
+    expect(sink.beats.at(-1)?.health).toEqual(source.health);
+  });
+
   it('resumes from an exporter whose log is read only after its Hello', () => {
     const { clock, source, sink, link } = world(5);
     clock.advance(2_000);

@@ -4,7 +4,7 @@
 import { isPausedReason } from '../../../proto/status/health.ts';
 import { repeatedAnswer } from '../../model/call-consent.ts';
 import { bucketOf } from '../../model/digest.ts';
-import { pausedReason } from '../../model/health-reason.ts';
+import { isRegistryFailure, pausedReason } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -169,7 +169,7 @@ export class OutgoingHeartbeats {
     const { ready, health } = this.#options.source;
     if (this.#stream.isPaused()) return duringPause(health);
     // A mirror that starts during a pause of the origin has nothing else to pass on.
-    if (!ready) return isPausedReason(health.reason) ? health : starting;
+    if (!ready) return isPausedReason(health.reason) ? health : beforeFirstRead(health);
     return this.#quiet?.carried(health) ?? health;
   }
 
@@ -251,10 +251,11 @@ export class OutgoingHeartbeats {
 /** What is measured of an origin that we are ourselves. */
 const here = { roundTripMs: 0, clockOffsetMs: 0 } as const;
 
-const starting: ExportHealth = {
-  state: 'unknown',
-  reason: 'starting: nothing was read completely yet',
-};
+/** A registry that fails from the start, as at a wrong address, is not just being read. */
+function beforeFirstRead({ reason }: ExportHealth): ExportHealth {
+  const starting = 'starting: nothing was read completely yet';
+  return { state: 'unknown', reason: isRegistryFailure(reason) ? reason : starting };
+}
 
 /** An unknown state proves no absence. The end of a move would remove copies whose replacements have not been sent. */
 function duringPause(health: ExportHealth): ExportHealth {
@@ -271,8 +272,8 @@ function sum(left: number | undefined, right: number | undefined): number | unde
  * Returns what peers should not learn only with the next heartbeat: whether to trust us, our canary's last change, and
  * whether our export may be passed on.
  */
-function changeKeyOf(ready: boolean, { state, canary, limited }: ExportHealth): string {
-  return `${ready ? state : ''} ${canary?.originTimeMs ?? ''} ${limited === true}`;
+function changeKeyOf(ready: boolean, { state, reason, canary, limited }: ExportHealth): string {
+  return `${ready ? state : isRegistryFailure(reason)} ${canary?.originTimeMs ?? ''} ${limited === true}`;
 }
 
 /** Returns the report with its times by our clock. `offsetMs` is our clock minus the peer's. */

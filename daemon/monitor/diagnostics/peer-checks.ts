@@ -4,6 +4,8 @@ import { peerCheckId, peersCheckId } from '../../../proto/status/checks.ts';
 import { fail, ok, skipped, warn, type Check, type CheckContext, type OtherSite } from './check.ts';
 import { probeSite, type SiteFinding } from './site-probe.ts';
 import { findingByClock, findingByRoute, withRoute } from './site-route.ts';
+import { isRegistryFailure } from '../../model/health-reason.ts';
+import { originUnknown } from '../health/peer-conditions.ts';
 
 /** Sites that are tried at a time. With the timeouts of a probe, 200 unreachable sites take 16 s. */
 const parallelSites = 64;
@@ -47,7 +49,11 @@ export function peerChecks({
     async run() {
       const { status, text, remedy } =
         (await findingOf(site)) ?? skipped('doctor.text.peer-untried');
-      return { status, text, remedy };
+      const peer = running?.sync.peers.find(({ cluster }) => cluster === site.cluster);
+      if (status !== 'ok' || peer?.link !== 'connected' || !isRegistryFailure(peer.originReason))
+        return { status, text, remedy };
+      const failure = originUnknown(peer);
+      return { status: 'warn', text: failure.text, remedy: failure.remedy };
     },
   }));
   const all: Check = {

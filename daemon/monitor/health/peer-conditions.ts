@@ -32,12 +32,7 @@ export function peerConditions(
   const subject = peer.cluster;
   // What a silent peer last said about its registry is outdated.
   if (peer.link === 'connected' && peer.originHealth === 'unknown' && !hasPausedExport(peer)) {
-    found.push(
-      condition('peer-origin-unknown', {
-        subject,
-        values: { ...originCause(peer.originReason), count: peer.copies },
-      }),
-    );
+    found.push(originUnknown(peer));
   }
   if (isRefused(peer)) {
     found.push(condition('peer-too-large', { subject, values: { ...peer.excess } }));
@@ -80,6 +75,13 @@ export function linksBetween(peers: readonly PeerStatus[]): readonly Condition[]
       Math.round(clockOffsetMs / 1_000) * 1_000;
     const values = { sites: broken.map(({ cluster }) => cluster).join(', ') };
     return [condition('link-between', { subject, sinceMs, values })];
+  });
+}
+
+export function originUnknown({ cluster: subject, originReason, copies }: PeerStatus): Condition {
+  return condition('peer-origin-unknown', {
+    subject,
+    values: { ...originCause(originReason), count: copies },
   });
 }
 
