@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
+import type { Member } from '../../mesh/directory/types.ts';
+import { assess } from './assess.ts';
+import { input, nowMs } from './input.fixture.ts';
+import { assessOverall } from './summary.ts';
+
+function member(site: string, status: Member['status'], version = '0.4.0'): Member {
+  const { info, ...rest } = poolMember(`${site}-1`, site);
+  return { ...rest, status, info: info && { ...info, version } };
+}
+
+it.for([
+  ['has just started', [], 1_000, 'starting', ['connecting']],
+  ['has never heard its site', [], 60_000, 'degraded', ['cut-off']],
+  ['has lost its site', [member('hub', 'failed')], 60_000, 'degraded', ['cut-off']],
+  ['hears only an expelled site', [member('out', 'alive')], 60_000, 'degraded', ['cut-off']],
+  ['reaches its site', [member('hub', 'alive')], 60_000, 'alone', ['connected']],
+  [
+    'reaches an older site',
+    [member('hub', 'alive', '0.3.0')],
+    60_000,
+    'alone',
+    ['connected', 'older-sites'],
+  ],
+] as const)('assesses a workstation that %s', ([, members, ageMs, overall, codes]) => {
+  const facts = input(
+    { peers: [], registry: { ...syncStatus().registry, kind: 'none' } },
+    {
+      members,
+      pool: { standing: 'closed', sites: ['hub'], expelled: ['out'], expelledBy: '' },
+      admissions: new Map([['hub', { state: 'admitted', sinceMs: nowMs - ageMs }]]),
+    },
+  );
+  const conditions = assess(facts);
+  expect(conditions.map(({ code }) => code)).toEqual(codes.map((code) => `workstation-${code}`));
+  expect(assessOverall(facts.sync, conditions, nowMs)).toBe(overall);
+});
