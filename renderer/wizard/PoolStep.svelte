@@ -21,6 +21,7 @@
   const { t } = language;
   const host = getHost();
   const isFixed = $derived(draft.lockOf('gossip.join') !== undefined);
+  const isLast = $derived(!draft.steps.includes('syncers'));
   const isRegistrySkipped = $derived(router.get('skipped') === 'registry');
   const hasSameName = $derived(
     !draft.isReplica && !isRegistrySkipped && draft.invitation?.detail.site === draft.site,
@@ -28,7 +29,8 @@
 
   // An open pool invites with its address, and people paste that where a code belongs.
   $effect(() => {
-    if (draft.pool !== 'code' || !isAddressInvitation(draft.typedCode)) return;
+    if (draft.pool !== 'code' || draft.isWorkstation || !isAddressInvitation(draft.typedCode))
+      return;
     draft.typedAddresses = draft.typedCode;
     draft.typedCode = '';
     draft.pool = 'address';
@@ -41,14 +43,18 @@
   });
 
   const next = continuation('pool', () => {
-    if (draft.isReplica) start.begin(host);
+    if (isLast) start.begin(host);
     else router.go('wizard', { step: isRegistrySkipped ? 'registry' : 'syncers' });
   });
 
   const option = (pool: typeof draft.pool) => ({
     group: 'pool',
     title: t(`ui.wizard.choice.${pool}`),
-    about: t(`ui.wizard.choice.${pool}-about`),
+    about: t(
+      draft.isWorkstation && pool === 'new'
+        ? 'ui.wizard.workstation.new-about'
+        : `ui.wizard.choice.${pool}-about`,
+    ),
     checked: draft.pool === pool,
     disabled: isFixed,
     onchoose: () => (draft.pool = pool),
@@ -57,8 +63,8 @@
 
 <StepForm
   step="pool"
-  title={t('ui.wizard.question.pool')}
-  sentence={t('ui.wizard.about.pool')}
+  title={t(draft.isWorkstation ? 'ui.wizard.workstation.pool' : 'ui.wizard.question.pool')}
+  sentence={t(draft.isWorkstation ? 'ui.wizard.workstation.pool-about' : 'ui.wizard.about.pool')}
   onsubmit={next}
 >
   <div class="options" role="radiogroup" aria-label={t('ui.wizard.name.pool')}>
@@ -69,7 +75,9 @@
         usedCode={start.usedCode}
         onconfirmed={(code: string, result: ProbeResult) => (draft.preview = { code, result })}
       />
-      {#if hasSameName}
+      {#if draft.isWorkstation && draft.invitation?.found === 'replica'}
+        <Checked tone="bad" text={t('ui.wizard.workstation.replica-code')} />
+      {:else if hasSameName}
         <Checked
           tone="warn"
           text={t('errors.invite.own-name.text', { site: draft.site })}
@@ -77,12 +85,19 @@
         />
       {/if}
     </Option>
-    <Option {...option('address')} flag={flagsOf('gossip.join')[0]}><AddressField /></Option>
+    <!-- Only a closed pool has managers. -->
+    {#if !draft.isWorkstation}
+      <Option {...option('address')} flag={flagsOf('gossip.join')[0]}><AddressField /></Option>
+    {/if}
   </div>
   <Ports />
   {#snippet footer()}
-    <Button onclick={() => router.go('wizard', { step: 'registry' })}>{t('ui.wizard.back')}</Button>
-    <ContinueButton step="pool" verb={draft.isReplica ? 'start' : 'continue'} onclick={next} />
+    <Button
+      onclick={() => router.go('wizard', { step: draft.isWorkstation ? 'name' : 'registry' })}
+    >
+      {t('ui.wizard.back')}
+    </Button>
+    <ContinueButton step="pool" verb={isLast ? 'start' : 'continue'} onclick={next} />
   {/snippet}
 </StepForm>
 

@@ -11,6 +11,7 @@
   import StepForm from './StepForm.svelte';
 
   const { t } = language;
+  draft.isWorkstation = false;
 
   function takeKind(kind: string | undefined): void {
     if (kind !== undefined && draft.lockOf('registry.kind') === undefined)

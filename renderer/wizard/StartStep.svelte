@@ -1,6 +1,7 @@
 <!-- The start, as a list that is ticked off while the syncer reports what works. -->
 <script lang="ts">
-  import { formatDuration } from '../../proto/status/health.ts';
+  import { formatDuration, renderText } from '../../proto/status/health.ts';
+  import { connectedNames } from '../../proto/status/workstation.ts';
   import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/text/translate.ts';
   import Button from '../components/Button.svelte';
@@ -18,6 +19,7 @@
   import { checklist, connectedSites, judgeChecklist, type ChecklistFacts } from './checklist.ts';
   import CopyCommands from './CopyCommands.svelte';
   import { draft } from './draft.svelte.ts';
+  import GrantCommand from './GrantCommand.svelte';
   import { leave } from './leave.ts';
   import SitePair from './SitePair.svelte';
   import { start } from './start.svelte.ts';
@@ -91,6 +93,7 @@
     return {
       state: current,
       role: draft.isReplica ? 'replica' : draft.pool === 'new' ? 'founder' : 'joiner',
+      isWorkstation: draft.isWorkstation,
       isBusy: start.phase === 'joining',
       portFailure: isOfPort ? crashFailure : undefined,
       joinFailure:
@@ -110,8 +113,16 @@
   const peer = $derived(
     peers.find(({ cluster }) => cluster === draft.invitation?.detail.site) ?? peers[0],
   );
+  const names = $derived(current === undefined ? [] : connectedNames(current));
+  const olderSites = $derived(
+    current?.summary?.conditions.find(({ code }) => code === 'workstation-older-sites')?.text,
+  );
   const needsStart = $derived(isIdle || start.error !== undefined || crash !== undefined);
-  const nextPage = $derived(draft.isReplica || draft.syncers === 'three' ? 'replicas' : 'overview');
+  const nextPage = $derived(
+    draft.isReplica || (draft.syncers === 'three' && !draft.isWorkstation)
+      ? 'replicas'
+      : 'overview',
+  );
 
   $effect(() => {
     for (const { id, tone } of ticks) {
@@ -128,8 +139,8 @@
       site:
         (draft.isReplica ? draft.invitation?.detail.site : current?.identity?.cluster) ??
         draft.site,
-      peer: peer?.cluster ?? '',
-      more: peers.length - 1,
+      peer: peer?.cluster ?? names[0] ?? '',
+      more: names.length - 1,
     }),
   );
   const sentence = $derived.by(() => {
@@ -149,6 +160,13 @@
     {#if current !== undefined && peer !== undefined}<SitePair state={current} {peer} />{/if}
     <TickList {ticks} oninvite={verdict === 'alone' ? invite : undefined} />
   </Card>
+  {#if draft.isWorkstation && current !== undefined && start.phase === 'done'}
+    {#if olderSites !== undefined}<Checked
+        tone="warn"
+        text={renderText(olderSites, t, current.nowMs)}
+      />{/if}
+    <GrantCommand name={current.identity?.cluster ?? draft.site} />
+  {/if}
   {#if crash !== undefined && crash.lastLines.length > 0}
     <details>
       <summary class="small quiet">{t('ui.process.last-lines')}</summary>
@@ -169,7 +187,7 @@
         <Button kind="main" disabled={start.isBusy} onclick={() => void leave(host, nextPage)}>
           {t(
             nextPage === 'overview'
-              ? 'ui.wizard.open.overview'
+              ? `ui.wizard.open.${draft.isWorkstation ? 'all-sites' : 'overview'}`
               : draft.addsSyncers
                 ? 'ui.wizard.open.add'
                 : 'ui.wizard.open.replicas',

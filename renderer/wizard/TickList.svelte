@@ -40,7 +40,7 @@
         <Button size="low" href={formatRoute({ page: 'wizard', query })}>
           {t('ui.wizard.change')}
         </Button>
-      {:else if id === 'copy' && oninvite !== undefined}
+      {:else if id === ticks.at(-1)?.id && oninvite !== undefined}
         <Button size="low" does="invite" onclick={oninvite}>{t('ui.invite.title')}</Button>
       {:else if tone === 'good' && tookMs !== undefined}
         <span class="small quiet num">{formatDuration(tookMs, t)}</span>

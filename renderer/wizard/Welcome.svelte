@@ -1,4 +1,4 @@
-<!-- The first screen of the desktop program: what it does, and the two ways to begin. -->
+<!-- The first screen of the desktop program: what it does, and the three ways to begin. -->
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import mark from '../icon.svg';
@@ -11,10 +11,10 @@
   const { t } = language;
   const { desktop } = getHost();
 
-  function setUp(): void {
+  function setUp(query: Record<string, string> = {}): void {
     // Sample sites that are still starting would replace the wizard.
     void desktop?.endSamples({});
-    router.go('wizard');
+    router.go('wizard', query);
   }
 </script>
 
@@ -28,8 +28,14 @@
       <p class="small quiet">{t('ui.wizard.welcome.samples')}</p>
     </div>
     <div class="way">
-      <Button size="high" onclick={setUp}>{t('ui.samples.own')}</Button>
+      <Button size="high" onclick={() => setUp()}>{t('ui.samples.own')}</Button>
       <p class="small quiet">{t('ui.wizard.welcome.own')}</p>
+    </div>
+    <div class="way">
+      <Button size="high" onclick={() => setUp({ step: 'name' })}>
+        {t('ui.wizard.welcome.manage')}
+      </Button>
+      <p class="small quiet">{t('ui.wizard.welcome.manage-about')}</p>
     </div>
   </div>
   <footer><OtherLanguage /></footer>
@@ -59,7 +65,7 @@
     display: grid;
     width: 320px;
     gap: var(--space-2);
-    margin-top: var(--space-4);
+    margin-top: var(--space-2);
   }
   .way :global(.button) {
     justify-content: center;

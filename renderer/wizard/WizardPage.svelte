@@ -5,6 +5,7 @@
   import { getHost } from '../lib/context.ts';
   import { router } from '../lib/router.svelte.ts';
   import { draft, steps, type Step } from './draft.svelte.ts';
+  import NameStep from './NameStep.svelte';
   import PoolStep from './PoolStep.svelte';
   import RegistryStep from './RegistryStep.svelte';
   import { start } from './start.svelte.ts';
@@ -16,6 +17,7 @@
   const { daemon } = getHost();
   const views: Readonly<Record<Step, Component>> = {
     registry: RegistryStep,
+    name: NameStep,
     pool: PoolStep,
     syncers: SyncersStep,
     start: StartStep,

@@ -6,6 +6,7 @@ import type { Translate } from '../../proto/text/translate.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
 import type { Tone } from '../components/tone.ts';
 import type { Failure } from '../lib/failure.ts';
+import { connectedNames } from '../../proto/status/workstation.ts';
 
 export type TickId = 'registry' | 'ports' | 'pool' | 'copy' | 'replica';
 
@@ -20,6 +21,7 @@ export interface ChecklistFacts {
   /** Of the daemon that has these answers; undefined while none answers. */
   readonly state: State | undefined;
   readonly role: 'founder' | 'joiner' | 'replica';
+  readonly isWorkstation?: boolean;
   /** Whether the syncer is still starting or joining. */
   readonly isBusy: boolean;
   /** Why the process has ended, if a port is the reason. */
@@ -66,7 +68,7 @@ const judges: Readonly<Record<TickId, Judge>> = {
   },
 
   pool(state, { role, isBusy }, t) {
-    const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedSites(state).length > 0;
+    const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedNames(state).length > 0;
     if (isBusy || (!isIn && role !== 'founder')) return found('busy', t('ui.wizard.tick.joining'));
     const securityMode = state.pool?.standing ?? '';
     if (!isIn)
@@ -109,7 +111,11 @@ const judges: Readonly<Record<TickId, Judge>> = {
 
 export function checklist(facts: ChecklistFacts, t: Translate): readonly Tick[] {
   const ids: readonly TickId[] =
-    facts.role === 'replica' ? ['ports', 'pool', 'replica'] : ['registry', 'ports', 'pool', 'copy'];
+    facts.isWorkstation === true
+      ? ['ports', 'pool']
+      : facts.role === 'replica'
+        ? ['ports', 'pool', 'replica']
+        : ['registry', 'ports', 'pool', 'copy'];
   return ids.map((id) => ({ id, ...findingOf(id, facts, t) }));
 }
 
@@ -153,6 +159,6 @@ export function judgeChecklist(
   if (ticks.some(({ tone }) => tone === 'bad' || tone === 'warn')) return 'problem';
   if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
   if (role === 'replica') return 'replica';
-  if (connectedSites(state).length === 0) return 'alone';
+  if (connectedNames(state).length === 0) return 'alone';
   return state.summary?.overall === 'in-sync' ? 'in-sync' : 'joined';
 }

@@ -13,8 +13,9 @@ import { isPreset, isSetUp } from '../settings/presets.ts';
 import { problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 import type { Check } from './probe.svelte.ts';
+import { noRegistry } from '../../proto/status/workstation.ts';
 
-export const steps = ['registry', 'pool', 'syncers', 'start'] as const;
+export const steps = ['registry', 'name', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
 const optionsKey = 'registry.options';
@@ -54,6 +55,8 @@ function unless<T>(isDefault: boolean, value: T): T | undefined {
 const checkAfterMs = 250;
 
 class Draft {
+  /** Whether this machine only manages others. It is then asked for a name instead of a registry. */
+  isWorkstation = $state(false);
   registryAddress = $state<string>(fallback.registry);
   registryKind = $state('servicecenter');
   /** Where the registry has answered, by the addresses that were typed without a port. */
@@ -92,6 +95,7 @@ class Draft {
     for (const [at, [field, key]] of fields.entries()) {
       if (this[field] === before[at]) this[field] = this.inForce(key) || this[field];
     }
+    if (this.registryKind === noRegistry) this.registryKind = 'servicecenter';
     if (!isFirst) return;
     if (this.typedAddresses === '' && this.pool === 'new') {
       this.typedAddresses = this.inForce('gossip.join');
@@ -121,7 +125,7 @@ class Draft {
   }
 
   get joinAddresses(): readonly string[] {
-    return this.pool === 'address' ? readAddresses(this.typedAddresses) : [];
+    return this.pool === 'address' && !this.isWorkstation ? readAddresses(this.typedAddresses) : [];
   }
 
   /** Of an invitation, which the daemon takes once it runs; empty: there is none. */
@@ -136,16 +140,21 @@ class Draft {
 
   /** Another syncer of an existing site gets its name and its registry from that site. */
   get isReplica(): boolean {
-    return this.invitation?.found === 'replica';
+    return !this.isWorkstation && this.invitation?.found === 'replica';
   }
 
   get addsSyncers(): boolean {
-    return this.syncers === 'three' && !this.isReplica && this.inForce('mode') !== 'cluster';
+    return (
+      this.syncers === 'three' &&
+      this.steps.includes('syncers') &&
+      this.inForce('mode') !== 'cluster'
+    );
   }
 
   /** The steps that these answers need. */
   get steps(): readonly Step[] {
-    return this.isReplica ? ['pool', 'start'] : steps;
+    if (this.isWorkstation) return ['name', 'pool', 'start'];
+    return this.isReplica ? ['pool', 'start'] : ['registry', 'pool', 'syncers', 'start'];
   }
 
   /** The full stop of a Chinese keyboard ends what was typed, not the name. */
@@ -178,14 +187,18 @@ class Draft {
     const ofSite: readonly (readonly [string, unknown])[] = [
       ...(this.#isNew ? [[levelKey, newestLevel] as const] : []),
       ['clusterName', trimmed(this.site)],
-      ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
-      ...safeOptions(this.registryKind, this.inForce('registry.kind')),
-      ...this.#addressAnswers,
-      ['registry.credentials.account', trimmed(this.account)],
-      ...(password === '' ? [] : [['registry.credentials.password', password] as const]),
     ];
+    const ofRegistry: readonly (readonly [string, unknown])[] = this.isWorkstation
+      ? [['registry.kind', noRegistry]]
+      : [
+          ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
+          ...safeOptions(this.registryKind, this.inForce('registry.kind')),
+          ...this.#addressAnswers,
+          ['registry.credentials.account', trimmed(this.account)],
+          ...(password === '' ? [] : [['registry.credentials.password', password] as const]),
+        ];
     return new Map<string, unknown>([
-      ...(this.isReplica ? [] : ofSite),
+      ...(this.isReplica ? [] : [...ofSite, ...ofRegistry]),
       ['gossip.bind', unless(this.bind.trim() === fallback.bind, this.bind.trim())],
       ['gossip.advertise', trimmed(this.advertise)],
       ['gossip.join', unless(join.length === 0, join)],
@@ -237,9 +250,10 @@ class Draft {
 
   /** What is wrong with a step. What no step asks for is said at all of them. */
   problemsOf(step: Step): readonly ConfigProblem[] {
+    const place = step === 'name' ? 'registry' : step;
     return this.problems.filter((problem) => {
       const key = problemKeyOf(problem);
-      return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? step) === step;
+      return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? place) === place;
     });
   }
 
@@ -254,6 +268,7 @@ class Draft {
   isAnswered(step: Step): boolean {
     if (this.problemsOf(step).length > 0) return false;
     if (step !== 'pool' || this.pool === 'new') return true;
+    if (this.isWorkstation && this.invitation?.found === 'replica') return false;
     return this.invitation !== undefined || this.joinAddresses.length > 0;
   }
 }
