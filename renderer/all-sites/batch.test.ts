@@ -161,3 +161,17 @@ it('dismisses and resumes only what a site has reported itself', async () => {
   }
   expect(send.mock.calls).toEqual([[{ services: ['orders'] }], [{ cluster: 'hub' }]]);
 });
+
+it('leaves out a site that cannot use a new address', async () => {
+  const entry = ConfigEntry.fromPartial({ key: 'gossip.join', valueJson: '[]' });
+  const sites = [managedOf('ok'), managedOf('failed')];
+  const batch = await planned(settingDecision(entry, '["hub:30190"]', t), sites, (result) => ({
+    config: async () => ({ version: '1', entries: [entry] }),
+    async validateConfig({ withChecks }: { withChecks: boolean }) {
+      const checks = withChecks ? [{ address: 'hub:30190', result, detail: 'refused' }] : [];
+      return { problems: [], losses: [], restartKeys: [entry.key], trial: { checks } };
+    },
+    applyConfig: async () => ({ problems: [], restartKeys: [entry.key] }),
+  }));
+  expect(await resultOf(batch)).toEqual({ ok: 'done', failed: 'not-done' });
+});

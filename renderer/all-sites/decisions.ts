@@ -174,8 +174,8 @@ export function settingDecision(
     const { text, remedy } = describeProblem(problem, t);
     return notDone(`${text} ${remedy}`);
   };
-  const planAt = async (daemon: DaemonClient) => {
-    const plan = await daemon.validateConfig({ changes });
+  const planAt = async (daemon: DaemonClient, withChecks = false) => {
+    const plan = await daemon.validateConfig({ changes, withChecks });
     const counts = plan.losses.map((one) => [`${one.cluster} ${one.service}`, one.count] as const);
     return { ...plan, counts };
   };
@@ -189,14 +189,22 @@ export function settingDecision(
       const beforeJson = entries.find((one) => one.key === key)?.valueJson ?? 'null';
       if (beforeJson === valueJson && !kindOf(entry).secret)
         return needless(t('ui.many.setting.same'));
-      const { problems, losses, restartKeys, counts } = await planAt(daemon);
+      const { problems, losses, restartKeys, counts, trial } = await planAt(daemon, true);
       if (problems[0] !== undefined) return refusal(problems[0]);
+      // To apply it anyway is a decision for the settings of that one site.
+      const failed = trial?.checks.find(({ result }) => result === 'failed');
+      if (failed !== undefined) return notDone(t('remote.check', { ...failed }));
       const count = losses.reduce((sum, loss) => sum + loss.count, 0);
       const services = listOf([...new Set(losses.map(({ service }) => service))], t);
       const before = valueWords(entry, beforeJson, t);
       return {
         state: 'planned',
-        text: t('ui.many.setting.plan', { before, after, restart: restartKeys.length > 0 }),
+        text: t('ui.many.setting.plan', {
+          before,
+          after,
+          restart: restartKeys.length > 0,
+          trial: trial !== undefined,
+        }),
         warning: count > 0 ? t('ui.many.removes', { count, services }) : undefined,
         removes: count,
         async run() {
