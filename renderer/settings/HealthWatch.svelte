@@ -76,6 +76,21 @@
     });
   });
 
+  // A managed site may come back without the change. Then nothing is applied, and nothing is left to undo.
+  let hasRestarted = false;
+  $effect(() => {
+    const undone = daemonState.state?.summary?.conditions.find(
+      ({ code }) => code === 'config-undone',
+    )?.text;
+    if (isRestarting) hasRestarted = true;
+    else if (hasRestarted && undone !== undefined) {
+      untrack(() => {
+        toasts.failed(renderText(undone, t, clock.daemonMs), '');
+        changeWatch.end();
+      });
+    }
+  });
+
   onMount(() => {
     void versionNow(host).then((version) => (changeWatch.version ??= version));
     const timer = setInterval(() => {

@@ -68,10 +68,6 @@ async function changeSetting(
   await page.getByRole('dialog').getByText(review).waitFor();
   await button(page.getByRole('dialog'), 'Apply').click();
   await button(page, 'Restart now').click();
-  await page
-    .getByText(/is away/)
-    .first()
-    .waitFor();
 }
 
 async function joinAndGrant({ page, hub, edges }: ManagedPool): Promise<void> {
@@ -145,6 +141,10 @@ async function cutOff({ page }: ManagedPool): Promise<void> {
   await switchSite(page, 'lab-2');
   await navigate(page, 'Settings', 'Pool');
   await changeSetting(page, 'peers.relayThrough', 'lab-3', /on trial/);
+  await page
+    .getByText(/is away/)
+    .first()
+    .waitFor();
   await navigate(page, 'All sites');
   await rowOf(page, 'lab-2')
     .getByText(/Unknown/)
