@@ -25,7 +25,7 @@ interface Cell {
 const cells = placements.flatMap((placement) => ages.map((age): Cell => ({ placement, age })));
 const keyOf = ({ placement, age }: Cell) => `${placement}, ${age}` as const;
 const calls = 10;
-/** Calls that `why` explains count as failing after this many rounds, unless they are known to work. */
+/** A mere warning explains failed calls only after this many rounds. */
 const rounds = 4;
 
 /** Returns the cells that pass only by rule 3. Rejects if one passes by no rule. */
@@ -35,6 +35,8 @@ export async function judge(
   known: Failures | undefined,
 ): Promise<Failures> {
   const failures: Failures = {};
+  // No registry shows whether these apply, so `why` only warns of them.
+  const warnings = situation.localBuild ? ['fixed-contract'] : ['instance-id', 'cached-address'];
   const look = async (cell: Cell): Promise<void> => {
     const mayFail = known === undefined || keyOf(cell) in known;
     let round = 0;
@@ -42,8 +44,9 @@ export async function judge(
       try {
         await expectCalls(world, situation, cell);
       } catch (error) {
-        const cause =
-          mayFail && ++round >= rounds ? await causeOf(world, situation, cell) : undefined;
+        const cause = mayFail
+          ? await causeOf(world, cell, ++round < rounds ? [] : warnings)
+          : undefined;
         if (cause === undefined) throw error;
         failures[keyOf(cell)] = cause;
         console.info(`${cause}: ${String(error)}`);
@@ -53,7 +56,7 @@ export async function judge(
   await Promise.all(cells.map(look));
 
   for (const placement of placements) {
-    const works = ages.every((age) => !(keyOf({ placement, age }) in failures));
+    const works = ages.every((age) => !(keyOf({ placement, age }) in { ...known, ...failures }));
     if (works) await patiently(() => expectVerdict(world, placement));
   }
   for (const cause of new Set(Object.values(failures))) await remedies[cause](world);
@@ -95,14 +98,13 @@ async function expectVerdict(world: World, placement: Placement): Promise<void> 
 
 async function causeOf(
   world: World,
-  { localBuild }: Situation,
   { placement }: Cell,
+  warnings: readonly string[],
 ): Promise<Cause | undefined> {
   const { frameworks } = await world.why(placement);
   const { knownAs } = world.framework;
   const own = frameworks.filter(({ framework }) => framework === knownAs);
-  // The registry cannot show whether these apply, so `why` only warns of them.
-  const warnings = localBuild ? ['fixed-contract'] : ['instance-id', 'cached-address'];
+
   const cause = (
     own.find(({ blocking }) => blocking) ?? own.find((each) => warnings.includes(each.cause))
   )?.cause;

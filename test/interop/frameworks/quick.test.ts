@@ -1,13 +1,83 @@
-// One situation for each ServiceComb framework that packages provide.
+// What CI has time for: the ServiceComb frameworks that packages provide share two sites and their providers.
 
-import { describeFramework } from './suite.ts';
-import { table } from './table.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startDaemon } from '../../support/daemon.ts';
+import { freePort } from '../../support/free-port.ts';
+import { skipNote } from '../../support/missing.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
+import { loopback, pullMs, type Application, type Framework, type Registry } from './framework.ts';
+import { startServiceCenter } from './servicecenter.ts';
+import { goChassis, javaChassis2, springCloudHuawei } from './servicecomb.ts';
+import { firstBuild } from './situations.ts';
 
-const chosen = [
-  ['java-chassis 2.8.3', 'appears'],
-  ['go-chassis 2.7.1', 'pool-allowed'],
-  ['Spring Cloud Huawei 1.10.9', 'pool-requested'],
-] as const;
+const frameworks = [javaChassis2, goChassis, springCloudHuawei];
+const skipped = skipNote(frameworks.find(({ missing }) => missing !== undefined)?.missing);
 
-for (const [title, name] of chosen)
-  describeFramework(title, { ...table[title], situations: [name] });
+describe.skipIf(skipped !== '')(
+  `java-chassis 2, go-chassis and Spring Cloud Huawei${skipped}`,
+  () => {
+    const stack = new AsyncDisposableStack();
+    let callers: readonly Application[];
+    let ports: { readonly local: string; readonly far: string };
+    let dataDir: string;
+
+    async function startSite(cluster: string, join?: readonly string[]) {
+      const registry = stack.adopt(await startServiceCenter(), (each) => each.close());
+      const daemon = await startDaemon({
+        cluster,
+        registries: [registry.url],
+        ...(join && { join }),
+      });
+      stack.defer(async () => void (await daemon.stop()));
+      return { registry, daemon };
+    }
+
+    async function start(framework: Framework, registry: Registry, name: string) {
+      const port = await freePort();
+      const application = await framework.start({
+        registry,
+        name,
+        host: loopback,
+        port,
+        build: firstBuild,
+      });
+      stack.defer(() => application.kill());
+      return { ...application, port: String(port) };
+    }
+
+    async function untilAnswers(...expected: string[]): Promise<void> {
+      for (const caller of callers) {
+        // java-chassis answers in JSON, which the others do not decode.
+        const call = async () => (await caller.call('orders', 'who')).replaceAll('"', '');
+        const answers = async () => new Set(await Promise.all(Array.from({ length: 10 }, call)));
+        await expect
+          .poll(answers, { timeout: 120_000, interval: pullMs })
+          .toEqual(new Set(expected));
+      }
+    }
+
+    beforeAll(async () => {
+      const home = await startSite('home');
+      const far = await startSite('far', [home.daemon.gossip]);
+      // The caller of java-chassis is also the local instance, which saves a JVM.
+      const [provider, local, ...others] = await Promise.all([
+        start(javaChassis2, far.registry, 'orders'),
+        start(javaChassis2, home.registry, 'orders'),
+        start(goChassis, home.registry, 'kiosk'),
+        start(springCloudHuawei, home.registry, 'portal'),
+      ]);
+      callers = [local, ...others];
+      ports = { local: local.port, far: provider.port };
+      ({ dataDir } = home.daemon);
+    }, 900_000);
+    afterAll(() => stack.disposeAsync());
+
+    it('call a copy, and only the local instance once the syncer has marked the copy', async () => {
+      await untilAnswers(ports.local, ports.far);
+      // A copy with a loopback address counts as unreachable.
+      const marked = await askSyncer(dataDir, ['config', 'set', '--yes', 'rules.unreachable=mark']);
+      expect(marked).toMatchObject({ code: 0 });
+      await untilAnswers(ports.local);
+    });
+  },
+);
