@@ -9,17 +9,23 @@
 
   const { t } = language;
   const role = $derived(access.person?.role ?? '');
+  const { connection } = $derived(daemonState);
+  const isRefused = $derived(
+    connection.state === 'lost' && connection.error?.code === 'manage.refused',
+  );
 
   $effect(() => {
-    dependOn(daemonState.connection);
+    dependOn(connection);
     if (manager.value === undefined) void manager.refresh();
   });
 </script>
 
 <span class="managed truncate">
   <b>{shownPlace()}</b>
-  {#if ownSite() !== ''}· {t('ui.manage.from', { manager: ownSite() })}{/if}
-  {#if isRole(role)}· {t(`ui.role.${role}`)}{/if}
+  {#if !isRefused}
+    {#if ownSite() !== ''}· {t('ui.manage.from', { manager: ownSite() })}{/if}
+    {#if isRole(role)}· {t(`ui.role.${role}`)}{/if}
+  {/if}
 </span>
 
 <style>

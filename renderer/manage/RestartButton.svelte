@@ -1,6 +1,5 @@
 <!-- Restarts the syncer of a managed site. There is no Stop, because nobody could undo it from here. -->
 <script lang="ts">
-  import RotateCw from '@lucide/svelte/icons/rotate-cw';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
@@ -18,13 +17,9 @@
   }
 </script>
 
-<Button
-  does="restart"
-  kind="quiet"
-  icon={RotateCw}
-  label="{t('ui.manage.restart')} …"
-  onclick={() => (isAsking = true)}
-/>
+<Button does="restart" size="low" onclick={() => (isAsking = true)}>
+  {t('ui.manage.restart')} …
+</Button>
 
 {#if isAsking}<Dialog
     title={t('ui.manage.restart-title', { node: daemonState.state?.identity?.node ?? '' })}

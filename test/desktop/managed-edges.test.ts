@@ -89,7 +89,7 @@ async function correctAddress({ page, hub, edges: [, , lab] }: ManagedPool): Pro
   await changeSetting(page, 'registry.addresses', lab.url, /answers that machine/);
   await expectInstances(hub, 'of-lab-3', 1);
   await navigate(page, 'Overview');
-  await headline(page, 'In sync with 3 sites').waitFor();
+  await headline(page, 'In sync with all 3 sites').waitFor();
 }
 
 async function readLog({ page }: ManagedPool): Promise<void> {

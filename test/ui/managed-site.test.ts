@@ -131,7 +131,7 @@ describe.skipIf(missing !== undefined)(
         Sites: 'lab-a',
         Rules: 'Offered from here',
         Removals: 'Nothing to decide',
-        Activity: 'ops',
+        Activity: 'Copies of hub',
         Logs: 'ready',
         Settings: 'Connection',
       };
@@ -185,6 +185,8 @@ describe.skipIf(missing !== undefined)(
     });
 
     it('sets up calls at both ends in one step', async () => {
+      // No manager may open the loopback of a machine.
+      await ask(lab, 'config set calls.serve=127.0.0.1:1024-65535');
       await page.keyboard.press('Control+k');
       await dialog().getByRole('combobox').fill('call lab');
       await dialog().getByRole('option', { name: 'Call lab through the pool' }).click();

@@ -7,7 +7,7 @@ export const button = (within: Page | Locator, name: string | RegExp): Locator =
 
 export async function chooseSite(page: Page, site: string): Promise<void> {
   await button(page, /^Switch site/).click();
-  await page.getByRole('option').getByText(site, { exact: true }).click();
+  await page.getByRole('listbox').getByText(site, { exact: true }).click();
 }
 
 /** Waits until the page has the state of a managed site, and knows the role there. */
