@@ -7,6 +7,7 @@ import type { ObservedDriver } from '../../contract/observed-driver.ts';
 import { skipNote } from '../../support/missing.ts';
 import { runDriver } from '../driver-under-test.ts';
 import { nacosMissing } from '../servers/servers.ts';
+import { describeVersion } from '../servers/versions.ts';
 import { startLimitMs, startNacos, type NacosServer } from './nacos-server.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
@@ -14,7 +15,10 @@ const limitMs = 60_000;
 
 const missing = skipNote(nacosMissing);
 
-describe.skipIf(missing !== '')(`a Nacos that requires a login${missing}`, () => {
+describe.skipIf(missing !== '')(`a Nacos that requires a login${missing}`, () => loginCases(true));
+describeVersion('nacos', '1.4.8', () => loginCases(false));
+
+function loginCases(pushes: boolean): void {
   let server: NacosServer;
   beforeAll(async () => {
     const seconds = 'nacos.core.auth.plugin.nacos.token.expire.seconds';
@@ -31,16 +35,14 @@ describe.skipIf(missing !== '')(`a Nacos that requires a login${missing}`, () =>
       method: 'POST',
       body: new URLSearchParams({ password }),
     });
-    // A 2.x server comes with an account.
+    // An older server comes with an account.
     if (first.status === 404) password = 'nacos';
     else expect(await first.json()).toMatchObject({ code: 0 });
     const observed = driverWith(password);
     // A server refuses logins for some seconds after its first password was set.
     await observed.untilCondition('answering', limitMs);
-    await observed.until(
-      () => (observed.driver.facts().findings.push?.startsWith('from') === true ? true : undefined),
-      limitMs,
-    );
+    const isPushed = () => observed.driver.facts().findings.push?.startsWith('from');
+    await expect.poll(isPushed, { timeout: limitMs }).toBe(pushes);
     const before = observed.conditions.length;
     const wrong = driverWith('another');
     // The server's answer to a wrong password is the same as that to some problems of its own.
@@ -54,4 +56,4 @@ describe.skipIf(missing !== '')(`a Nacos that requires a login${missing}`, () =>
     expect(observed.conditions).toHaveLength(before);
     expect(observed.condition).toBe('answering');
   });
-});
+}

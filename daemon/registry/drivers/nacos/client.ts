@@ -119,7 +119,9 @@ function requestOf(
   contextPath: string,
   token: string | undefined,
 ): HttpRequest<NacosAddress> {
-  const headers: Record<string, string> = token === undefined ? {} : { accessToken: token };
+  // 1.x and 2.0 read only the second header.
+  const headers: Record<string, string> =
+    token === undefined ? {} : { accessToken: token, authorization: `Bearer ${token}` };
   const fields = form.toString();
   if (method !== 'POST' || isFormInQuery) {
     return { method, path: `${contextPath}${path}?${fields}`, headers, use, signal };
