@@ -57,7 +57,7 @@ describeOtherVersions('nacos', () => {
       }),
     );
     const [from, to, side] = role === 'source' ? [url, lab.url, 'from.'] : [lab.url, url, ''];
-    const option = `${side}registry.options.persistentServices=[ledger, stock]`;
+    const option = `${side}registry.options.persistentServices=ledger,stock`;
     await succeeds('move', 'start', '--from', from, '--to', to, option, ...anyPorts);
     await soon(copies).toMatchObject([{ ephemeral: true }, { ephemeral: false }]);
     await soon(atLab).toHaveLength(3);
