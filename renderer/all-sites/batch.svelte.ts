@@ -111,10 +111,8 @@ export class Batch {
 
   #failed(error: unknown): Outcome {
     const { text, remedy } = describeFailure(error, this.#t);
-    const isLost =
-      isOfConnection(error) ||
-      (error instanceof RemoteError &&
-        ['manage.interrupted', 'manage.timeout'].includes(error.code));
+    const isUnsent = error instanceof RemoteError && error.code === 'manage.away';
+    const isLost = isOfConnection(error) && !isUnsent;
     const state = isLost && this.phase === 'running' ? 'unconfirmed' : 'not-done';
     return { state, text: `${text} ${remedy}`.trim() };
   }
