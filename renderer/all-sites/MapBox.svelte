@@ -15,14 +15,17 @@
   const { t } = language;
   const tone = $derived(site.standing === 'affected' ? 'off' : site.tone);
   const [kind, syncers] = $derived([registryKindOf(site), syncersAt(site)] as const);
+  const peers = $derived(presentReport(site.managed)?.peers);
+  const good = $derived(peers?.filter(({ state }) => state === 'in-sync').length ?? 0);
   const text = $derived.by(() => {
     const count = site.managed?.report?.held ?? 0;
-    // The verdict on removals is too long for a box.
+    // These two verdicts are too long for a box.
+    if (site.standing === 'affected')
+      return t('health.sentence.partly', { good, total: peers?.length ?? 0 });
     return tone === 'held' && count > 0
       ? t('health.site.text', { kind: 'held', count })
       : stateText(site);
   });
-  const peers = $derived(presentReport(site.managed)?.peers);
   const tag = $derived.by(() => {
     if (site.isOwn) return t('ui.topology.here');
     return site.managed?.report?.dialsOut === true ? t('ui.topology.dials-out') : undefined;
@@ -43,9 +46,7 @@
     {#if size === 'hub'}
       <div class="part counts">
         <b class="num">
-          {peers === undefined
-            ? '–'
-            : `${peers.filter(({ state }) => state === 'in-sync').length} / ${peers.length}`}
+          {peers === undefined ? '–' : `${good} / ${peers.length}`}
         </b>
         <span class="small quiet">{t('ui.fleet.in-sync-with')}</span>
         <b class="row tight num">{syncers.length}<SyncerDots {syncers} /></b>
