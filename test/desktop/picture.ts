@@ -7,7 +7,8 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { launchBrowser } from '../ui/support/browser.ts';
-import { startPicturedPool, timeout } from './pictured-pool.ts';
+import { startPicturedPool } from './pictured-pool.ts';
+import { timeout } from './pictured-program.ts';
 import type { MenuLine } from './tray-watcher.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
