@@ -242,6 +242,7 @@ export class Writer {
       return result;
     }
     state.view.putInstance(copy, hash);
+    if (before !== undefined) state.view.noteReplaced(before, copy);
     current.wasWritten = true;
     this.#events.emit({
       type: 'put',

@@ -55,14 +55,14 @@ it('passes a key on to the service that still has copies', () => {
   expect(view.byKey(serviceKeyText(canaryService))?.service.serviceId).toBe('second');
 });
 
-it('remembers that a copy had another address, until it is removed', () => {
+it('remembers that a copy had another address, also if a read misses it for a moment', () => {
   const view = new LocalView();
   view.putService({ ...canaryService, serviceId: 'first' });
-  const put = (port: number) => {
-    view.putInstance({ ...copy, endpoints: [`rest://10.0.0.1:${port}`] });
-    return view.copy(copy)?.isReaddressed;
-  };
-  expect([21_000, 21_000, 8080, 8080].map(put)).toEqual([undefined, undefined, true, true]);
+  view.putInstance(copy);
+  view.noteReplaced({ ...copy, status: 'DOWN' }, copy);
+  expect(view.byId('first')?.readdressed).toBeUndefined();
+  view.noteReplaced({ ...copy, endpoints: ['rest://10.0.0.1:21000'] }, copy);
   view.removeInstance('first', copy.instanceId);
-  expect(put(21_000)).toBeUndefined();
+  view.putInstance(copy);
+  expect(view.byId('first')?.readdressed).toEqual(new Set([copy.instanceId]));
 });

@@ -24,8 +24,6 @@ export interface LocalCopy {
   readonly stamp: InstanceStamp;
   /** `copyHash` of the content. */
   readonly hash: number;
-  /** It had other endpoints under the same id, which some callers still use. */
-  readonly isReaddressed?: true;
 }
 
 export interface CopyName {
@@ -44,6 +42,8 @@ export interface LocalService {
   readonly copies: ReadonlyMap<string, LocalCopy>;
   /** Grows with each change of the service or its instances. */
   readonly revision: number;
+  /** The ids of copies that we have given other endpoints. Some callers keep using the former ones. */
+  readonly readdressed?: ReadonlySet<string>;
 }
 
 interface Entry {
@@ -53,6 +53,7 @@ interface Entry {
   readonly natives: Map<string, Instance>;
   readonly copies: Map<string, LocalCopy>;
   revision: number;
+  readdressed?: Set<string>;
 }
 
 /** Finds services by their id, which is unique in a registry, and by their key. */
@@ -212,7 +213,6 @@ export class LocalView {
   putInstance(instance: Instance, hash?: number): string | undefined {
     const entry = this.#byId.get(instance.serviceId);
     if (entry === undefined) return undefined;
-    const before = entry.copies.get(instance.instanceId);
     this.#drop(entry, instance.instanceId);
     const stamp = readInstanceStamp(instance.properties);
     if (stamp === undefined) {
@@ -220,11 +220,11 @@ export class LocalView {
       this.#natives++;
       this.#nativeChanges++;
     } else {
-      const copy = { instance, stamp, hash: hash ?? copyHash(instance) };
-      const isReaddressed =
-        before !== undefined &&
-        (before.isReaddressed ?? before.instance.endpoints.join() !== instance.endpoints.join());
-      entry.copies.set(instance.instanceId, isReaddressed ? { ...copy, isReaddressed } : copy);
+      entry.copies.set(instance.instanceId, {
+        instance,
+        stamp,
+        hash: hash ?? copyHash(instance),
+      });
       if (isAdopted(instance)) {
         this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), {
           instance,
@@ -237,6 +237,15 @@ export class LocalView {
       this.#offer(entry);
     }
     return entry.keyText;
+  }
+
+  /** Notes that we have written `copy` in place of `before`. A read may show it as removed in between. */
+  noteReplaced(before: Instance, copy: Instance): void {
+    const entry = this.#byId.get(copy.serviceId);
+    if (entry === undefined || before.endpoints.join() === copy.endpoints.join()) return;
+    const ids = (entry.readdressed ??= new Set()).add(copy.instanceId);
+    if (ids.size <= 2 * entry.copies.size) return;
+    for (const id of ids) if (!entry.copies.has(id)) ids.delete(id);
   }
 
   /** Removes an instance; returns the key of its service, or `undefined` if it was not there. */

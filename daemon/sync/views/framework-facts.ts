@@ -20,8 +20,8 @@ export function frameworkFacts(
       isReaddressed:
         verdict.via !== undefined ||
         verdict.endpoints.length > 0 ||
-        [...local.copies.values()].some(
-          ({ isReaddressed, stamp }) => isReaddressed && stamp.originCluster === peer.cluster,
+        [...(local.readdressed ?? [])].some(
+          (id) => local.copies.get(id)?.stamp.originCluster === peer.cluster,
         ),
       service,
     })),
