@@ -24,7 +24,9 @@ export function startSpring(
     'server.port': port,
     'logging.level.root': 'warn',
   });
-  return startJavaProcess(springCloudFolder, [...own, ...flags], registry.kind);
+  // The client of Consul sets a status with a class of Actuator.
+  const profile = registry.kind === 'consul' ? 'consul,actuator' : registry.kind;
+  return startJavaProcess(springCloudFolder, [...own, ...flags], profile);
 }
 
 interface Client extends Pick<Framework, 'missing' | 'startRegistry'> {
