@@ -29,7 +29,7 @@ const addressed = z.strictObject({
 });
 
 /** The type of an empty body forbids every key, so it is left out. */
-export type Addressed<Body = unknown> = (string extends keyof Body ? unknown : Body) &
+export type Addressed<Body = unknown> = (Body extends Record<string, never> ? object : Body) &
   z.infer<typeof addressed>;
 
 type RoutesOf<Method extends ControlMethod> = (typeof requests)[Method] extends {

@@ -32,7 +32,7 @@ async function planned(
   answersOf: (site: string) => Answers,
 ) {
   const batch = new Batch(fleetSites(sites), t);
-  await batch.plan(decision, ({ name }) => answersOf(name) as DaemonClient);
+  await batch.plan(decision, ({ name }) => answersOf(name) as unknown as DaemonClient);
   return batch;
 }
 
