@@ -58,7 +58,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
 
 async function fleetOf(
   { version, clock, random, loggerOf }: StartContext,
-  { site, transport, coordinator: { store } }: ControlParts,
+  { site, transport, localStore: store }: ControlParts,
 ): Promise<Fleet | undefined> {
   const {
     node,

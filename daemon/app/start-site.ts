@@ -145,7 +145,7 @@ export async function openStores(context: StartContext, site: Site) {
     files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
   });
   onStop('storage', () => storage.stop());
-  return { coordinator, storage, modeSwitch };
+  return { coordinator, storage, modeSwitch, localStore: sqlite };
 }
 
 async function createCoordinator(

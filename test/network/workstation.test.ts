@@ -67,6 +67,13 @@ it('a workstation behind NAT reaches an edge, and is missed by nobody', async (c
   expect(await ops.ask('doctor peers relays registry --json')).not.toMatch(/"(warn|fail)"/);
   expect(await ops.ask('why of-edge')).toContain('ops is a workstation');
   expect((await stateOf(ops)).links?.links).toEqual([]);
+
+  await askJson(edge, 'managers allow ops --role viewer --yes');
+  await expect.poll(() => ops.ask('sites'), patiently).toContain('edge is in sync');
+  await ops.daemon.stop();
+  await edge.daemon.stop('SIGKILL');
+  await ops.start();
+  expect(await ops.ask('sites')).toContain('Unknown; was in sync');
 });
 
 it('a site that becomes a workstation keeps its copies elsewhere, and can become a site again', async (context) => {
