@@ -13,7 +13,7 @@ export function isWorkstation(
 }
 
 /** Returns the sites that a workstation has a connection to. */
-export function reachedSites({ members, pool }: State): readonly string[] {
+function reachedSites({ members, pool }: State): readonly string[] {
   const isAdmitted = (site: string): boolean =>
     pool?.standing !== 'closed' || (pool.expelledBy === '' && pool.sites.includes(site));
   const running = (members?.members ?? []).filter(

@@ -52,7 +52,9 @@ async function startSite(cluster: string): Promise<string> {
     env: { SYNCER_COMPATIBILITY: newestLevel },
     program: path.join(built, 'daemon/index.js'),
   });
-  stack.defer(async () => void (await daemon.stop()));
+  stack.defer(async () => {
+    await daemon.stop();
+  });
   return daemon.dataDir;
 }
 

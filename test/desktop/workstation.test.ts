@@ -24,7 +24,9 @@ describeShell('the first run of a workstation', () => {
       gossipPort,
       rpcPort,
     });
-    onTestFinished(async () => void (await hub.stop()));
+    onTestFinished(async () => {
+      await hub.stop();
+    });
     const ask = async (command: string): Promise<unknown> =>
       JSON.parse((await askSyncer(hub.dataDir, [command, '--json'])).out);
     const { code } = (await ask('invite')) as { code: string };

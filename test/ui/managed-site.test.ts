@@ -54,7 +54,9 @@ describe.skipIf(missing !== undefined)(
         wrap,
         ...ports,
       });
-      return started.adopt(daemon, async () => void (await daemon.stop()));
+      return started.adopt(daemon, async () => {
+        await daemon.stop();
+      });
     }
 
     async function startSite(name: string): Promise<TestDaemon> {

@@ -32,7 +32,9 @@ async function start(folder: string, node: string, settings: object = {}): Promi
     rpcPort: await freePort(),
     wrap: (words) => words.filter((word, at) => !isLeftOut(word) && !isLeftOut(words[at - 1])),
   });
-  onTestFinished(async () => void (await daemon.stop()));
+  onTestFinished(async () => {
+    await daemon.stop();
+  });
   return daemon;
 }
 

@@ -28,7 +28,9 @@ describe.skipIf(skipped !== '')(
         registries: [registry.url],
         ...(join && { join }),
       });
-      stack.defer(async () => void (await daemon.stop()));
+      stack.defer(async () => {
+        await daemon.stop();
+      });
       return { registry, daemon };
     }
 
