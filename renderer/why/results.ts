@@ -4,7 +4,7 @@ import { flagsOf } from '../../proto/flags.ts';
 import type { State, Subject } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
-import { pages, router } from '../lib/router.svelte.ts';
+import { router } from '../lib/router.svelte.ts';
 import { english, findSettings } from '../settings/search.ts';
 import { actionsOf } from './actions.ts';
 import { bestFirst, ranks, type Result } from './ranking.ts';

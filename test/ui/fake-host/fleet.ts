@@ -93,7 +93,9 @@ function managedOf(
       stateOf({ peers, conditions: conditions.map((one) => ({ ...one, incident: [] })) }),
       version,
     ),
-    ...{ registryKind, registryAddress, version: name === 'nanjing' ? '0.0.9' : version },
+    registryKind,
+    registryAddress,
+    version: name === 'nanjing' ? '0.0.9' : version,
     syncers: replicas.map((replica, index) => ({ ...replica, leader: index === 0 })),
   };
   const role = name === 'frankfurt' ? 'viewer' : 'administrator';
