@@ -3,9 +3,11 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
+import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { isLoopback, readAddress } from '../support/address.ts';
 import { hostAddresses, isOwnAddress } from '../support/host-addresses.ts';
+import { tcpProbe } from '../support/tcp-probe.ts';
 import type { CallAddress } from '../sync/routes/listeners.ts';
 
 interface Registry {
@@ -13,14 +15,23 @@ interface Registry {
   readonly addresses: readonly string[];
 }
 
-/** Returns `PortSettings.findAddress`. It only looks again after a failure, or if the adapters have changed. */
+/**
+ * Returns `PortSettings.findAddress`. It only looks again after a failure, or if the adapters have changed.
+ * With `hasReplicas`, an address that leaves this machine may have moved to another one that has the same ports.
+ */
 export function callAddressFinder(
   advertise: string | undefined,
   registry: Registry,
+  hasReplicas = false,
 ): () => Promise<CallAddress | undefined> {
   let last: { readonly adapters: string; readonly found: Promise<CallAddress> } | undefined;
+  let wasOwn = false;
   return async () => {
     try {
+      if (advertise !== undefined && !hasReplicas) {
+        if (isOwnAddress(advertise)) wasOwn = true;
+        else if (wasOwn) return { host: advertise, bind: undefined };
+      }
       const adapters = JSON.stringify(networkInterfaces());
       if (last?.adapters !== adapters) last = { adapters, found: find(advertise, registry) };
       return await last.found;
@@ -29,6 +40,11 @@ export function callAddressFinder(
       return undefined;
     }
   };
+}
+
+/** Implements `ChainSources.dialPort`. A connection counts as a call, so none is made where the gateway itself listens. */
+export async function dialPort(address: Parameters<typeof tcpProbe>[0]) {
+  return isIP(address.host) !== 0 && isOwnAddress(address.host) ? undefined : tcpProbe(address);
 }
 
 async function find(

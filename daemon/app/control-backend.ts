@@ -10,6 +10,7 @@ import { createCheckContext } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
+import { dialPort } from './call-address.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
@@ -61,6 +62,7 @@ export function controlBackend(
     engine,
     sites,
     gateway: site.gateway,
+    dialPort,
     servesCalls,
     dialFacts: (names) => parts.dialScope.readOnce(names),
     heldSources: engine.heldSources,

@@ -90,11 +90,17 @@ export class GatewayClient implements CallGateway {
   }
 
   async try(destination: CallDestination): Promise<CallTrial> {
+    const { pool, maxConnections } = this.#options;
+    const isFull = this.traffic.some(
+      ({ site, direction, open }) =>
+        site === destination.site && direction === 'out' && open >= maxConnections,
+    );
+    if (isFull) return { relays: [], failure: { code: 'limit', site: pool.site, detail: '' } };
     const trial = await this.#process?.ask((gateway) => gateway.try(destination));
     return (
       trial ?? {
         relays: [],
-        failure: { code: 'no-gateway', site: this.#options.pool.site, detail: '' },
+        failure: { code: 'no-gateway', site: pool.site, detail: '' },
       }
     );
   }

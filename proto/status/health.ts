@@ -60,6 +60,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'incident.paused': { direction: 'import' },
   'incident.changes': { rewritten: 0, replaced: 0 },
   'incident.restart': { node: 'none' },
+  'why.chain.works': { isDialled: 'false' },
 };
 
 /** Returns the text in the translator's language; instants are counted from `nowMs`. */

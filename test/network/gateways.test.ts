@@ -181,3 +181,15 @@ it('runs no process for empty tables', async () => {
   await gateway.listen({ hosts: [], from: [], ports: [] });
   expect(existsSync(join(hub.dataDir, 'gateway.sock'))).toBe(false);
 });
+
+it('reports its own limit in a trial, and failed ports without an address', async () => {
+  const { hub, north } = await startHubWithEdges();
+  const from = gatewayOf(north, { maxConnections: 1 });
+  const { call, ports, destination } = await allowCalls(from, gatewayOf(hub));
+  await echoOf(call());
+  await expect
+    .poll(() => from.try(destination), patiently)
+    .toMatchObject({ failure: { code: 'limit', site: 'north' } });
+  await from.listen({ ...ports, hosts: [] });
+  expect(ports.ports.map(({ port }) => from.portState(port))).toEqual(['failed']);
+});

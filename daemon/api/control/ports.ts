@@ -17,6 +17,7 @@ import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import type { CallGateway } from '../../model/calls.ts';
+import type { ChainSources } from '../../monitor/explain/calls.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
@@ -111,6 +112,7 @@ export interface ControlBackend {
   readonly sites: SiteViews;
   /** Missing without a closed pool with links. */
   readonly gateway?: Pick<CallGateway, 'pathTo' | 'portState' | 'try' | 'traffic'> | undefined;
+  readonly dialPort?: ChainSources['dialPort'];
   /** Whether the settings let other sites call through the pool: instances here, or third sites. */
   servesCalls(): boolean;
   /** Returns what the gateway must never dial, and the addresses of these host names. */

@@ -37,7 +37,7 @@ beforeEach(() => {
     portState: () => portState,
     try: async () => ({ relays: failure?.code === 'no-relay' ? [] : ['hub'], failure }),
   };
-  Object.assign(backend, { gateway });
+  Object.assign(backend, { gateway, dialPort: undefined });
   vi.spyOn(backend.engine, 'ruleInventory').mockImplementation(() =>
     inventoryOf({ subjects, rules: { ...defaultRules, serve } }),
   );
@@ -177,6 +177,17 @@ describe('with called copies', () => {
     const answer = await why();
     expect(answer.code).toBe(1);
     expect(answer.out).toMatch(expected);
+  });
+
+  it.each([
+    ['open', 0, /accepted the connection\.(?! The port)/],
+    [undefined, 0, /was not dialled/],
+    ['silent', 1, /calls.advertise.*fails at 10.0.0.5:21001/],
+  ])('says what the address of the copy has answered: %s', async (result, code, expected) => {
+    Object.assign(backend, { dialPort: async () => result });
+    const answer = await why();
+    expect(answer.code).toBe(code);
+    expect(answer.out.replaceAll(/\s+/g, ' ')).toMatch(expected);
   });
 
   it('begins with its own port', async () => {

@@ -3,6 +3,7 @@
 import type { Text, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import type { CallFailure, CallGateway } from '../../model/calls.ts';
+import { because } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import type { CallChain, InstanceRow } from '../../sync/types.ts';
@@ -12,6 +13,12 @@ import { answerFromInstances } from './present.ts';
 
 export interface ChainSources {
   readonly gateway: Pick<CallGateway, 'portState' | 'try'> | undefined;
+  /** Connects to the address of a copy, as a consumer does. Resolves with `undefined` if it has not tried. */
+  readonly dialPort:
+    | ((
+        address: NonNullable<CallChain['local']>,
+      ) => Promise<'open' | 'refused' | 'silent' | undefined>)
+    | undefined;
   readonly chainsOf: (row: InstanceRow) => readonly CallChain[];
   readonly nowMs: number;
 }
@@ -23,6 +30,8 @@ interface Attempt {
   readonly steps: string[];
   readonly result: string;
   readonly failedStep?: number;
+  /** Whether the address of the copy has accepted a connection. */
+  readonly isDialled?: boolean;
   /** Set if consumers cannot make this call. */
   readonly problem?: Answer;
 }
@@ -30,7 +39,7 @@ interface Attempt {
 /** Returns `undefined` if no instance has a chain. `answer` is set if a service cannot be called at all. */
 export async function tryChains(
   facts: WhyFacts,
-  { gateway, chainsOf, nowMs }: ChainSources,
+  { chainsOf, nowMs, ...dialers }: ChainSources,
 ): Promise<
   (Pick<WhyAnswer, 'chain' | 'probe'> & { readonly answer: Answer | undefined }) | undefined
 > {
@@ -48,7 +57,7 @@ export async function tryChains(
         );
         const chosen = asked === undefined ? chains.slice(0, limits.endpoints) : [asked];
         const attempts = await Promise.all(
-          chosen.map((chain) => attempt(row, chain, gateway, facts.cluster)),
+          chosen.map((chain) => attempt(row, chain, dialers, facts.cluster)),
         );
         return { row, attempts, problem: attempts[0]?.problem };
       }),
@@ -69,11 +78,11 @@ export async function tryChains(
     attempts.find(({ failedStep }) => failedStep !== undefined) ??
     attempts[0];
   if (shown === undefined) return undefined;
-  const { steps, failedStep, result, problem } = shown;
+  const { steps, failedStep, result, problem, isDialled = false } = shown;
   const chain = steps.join(' → ');
   const text =
     failedStep === undefined
-      ? textOf('why.chain.works', { chain })
+      ? textOf('why.chain.works', { chain, isDialled: String(isDialled) })
       : textOf('why.chain.fails', {
           chain,
           step: steps[failedStep] ?? '',
@@ -90,7 +99,7 @@ export async function tryChains(
 async function attempt(
   row: InstanceRow,
   chain: CallChain,
-  gateway: ChainSources['gateway'],
+  { gateway, dialPort }: Pick<ChainSources, 'gateway' | 'dialPort'>,
   own: string,
 ): Promise<Attempt> {
   const { local, destination, original, obstacle } = chain;
@@ -107,7 +116,19 @@ async function attempt(
   }
   const trial = await gateway.try(destination);
   if (trial.failure === undefined) {
-    return { steps: stepsBy(trial.relays), result: 'open', ...(blocked && { problem: blocked }) };
+    const steps = stepsBy(trial.relays);
+    const result = await dialPort?.(local);
+    if (result === 'refused' || result === 'silent') {
+      const reason = because('pool-address-dead', { address: hostPort(local.host, local.port) });
+      const problem = answer('call-blocked', { ...values, reason }, 'show-calls', site);
+      return { steps, result, failedStep: 0, problem };
+    }
+    return {
+      steps,
+      result: 'open',
+      isDialled: result === 'open',
+      ...(blocked && { problem: blocked }),
+    };
   }
   const failure = causeOf(trial.failure, chain);
   const { code } = failure;

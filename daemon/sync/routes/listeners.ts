@@ -13,8 +13,8 @@ const graceMs = 10_000;
 export interface CallAddress {
   /** The host in the copies. */
   readonly host: string;
-  /** The address of this machine at which their calls arrive. */
-  readonly bind: string;
+  /** The address of this machine at which their calls arrive; `undefined` if it is gone, so that no port opens. */
+  readonly bind: string | undefined;
 }
 
 /** `unsure`: calls may not work now, but that is no reason yet to change a copy. */
@@ -40,7 +40,7 @@ export class Listeners {
   }
 
   listen(address: CallAddress, content: Omit<PortTable, 'hosts'>): void {
-    const table = { ...content, hosts: [address.bind] };
+    const table = { ...content, hosts: address.bind === undefined ? [] : [address.bind] };
     const sent = { ...table, ...address };
     if (isDeepStrictEqual(sent, this.#sent)) return;
     this.#sent = sent;
@@ -81,7 +81,9 @@ export class Listeners {
       if (failing?.isOverdue !== true) continue;
       const reason =
         typeof subject === 'number'
-          ? because('pool-port-closed', { address: hostPort(this.#sent?.bind ?? '', subject) })
+          ? because('pool-port-closed', {
+              address: hostPort(this.#sent?.bind ?? this.host ?? '', subject),
+            })
           : because('pool-no-path', { cluster: site });
       return { reason, sinceMs: failing.sinceMs };
     }
