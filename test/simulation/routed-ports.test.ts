@@ -82,6 +82,21 @@ describe('the port of a copy', () => {
     ]);
   });
 
+  it('is awaited by a copy that exists, which is not removed for the lack of it', async () => {
+    const w = world(defaultRules, 21_000);
+    const engine = await w.start();
+    await w.offer(engine, 3);
+    engine.setRules(rulesWith(), defaultGuardLimits);
+    await w.wait(120_000);
+    expect(w.shown()).toEqual(['21000 UP', '80 UP', '80 UP']);
+    expect(reasons(engine)).toEqual(['pool-no-port', 'pool-no-port']);
+    expect(engine.importedCalls()?.sites).toMatchObject([{ withoutPort: 2, outOfService: 0 }]);
+    await w.offer(engine, 1, 'c');
+    expect(w.shown()).toHaveLength(3);
+    for (const index of [0, 1, 2]) await w.remove(engine, index);
+    expect(w.shown()).toEqual([]);
+  });
+
   it('is open and stored before the copy is written', async () => {
     const w = world();
     const store = new MemoryStore(w.disk, w.clock);

@@ -77,7 +77,10 @@ export class Router {
     const table = this.open?.table;
     const ports = needs.ports.map((each) => ({ ...each, local: table?.portOf(each.owner) ?? 0 }));
     const locals = ports.map(({ local }) => local);
-    const health = this.#healthOf(contribution, source, locals);
+    const isDenied = ports.some(({ owner }) => this.denied.has(owner));
+    const health = isDenied
+      ? this.#now(because('pool-no-port'))
+      : this.#healthOf(contribution, source, locals);
     const wasUp = present?.instance.status === 'UP' && isRouted(present.instance);
     const checking = wasUp || !needs.isUp ? undefined : this.#now(because('pool-checking'));
     const obstacle = health === 'unsure' ? checking : health;
@@ -85,7 +88,6 @@ export class Router {
       ...obstacle,
       sinceMs: needs.obstacle?.sinceMs ?? obstacle.sinceMs,
     };
-    const isDenied = ports.some(({ owner }) => this.denied.has(owner));
     const host = this.host ?? unknownHost;
     return {
       host,
@@ -94,7 +96,11 @@ export class Router {
       contentKey: [host, ...ports.flatMap(({ local, owner }) => [local, owner])].join(' '),
       isReady: locals.every((port) => this.host !== undefined && table?.isSaved(port) === true),
       obstacle: needs.obstacle,
-      leftOut: isDenied ? { code: 'unreachable', reason: because('pool-no-port') } : needs.leftOut,
+      // A copy that exists waits for its ports: their lack is no reason to remove it.
+      leftOut:
+        isDenied && present === undefined
+          ? { code: 'unreachable', reason: because('pool-no-port') }
+          : needs.leftOut,
     };
   }
 

@@ -32,7 +32,7 @@ export interface CalledSite {
   readonly copies: number;
   /** For lack of a path, an open port or consent. */
   readonly outOfService: number;
-  /** Instances that get no copy, because no port is free. */
+  /** Instances that get no copy, or keep their former one, because no port is free. */
   readonly withoutPort: number;
 }
 

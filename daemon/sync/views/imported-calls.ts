@@ -66,7 +66,7 @@ function importedCalls({ state, router, portKeeper, gateway }: CallSources): Imp
 }
 
 function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'> {
-  const copies = claims.filter((claim) => !('code' in claim));
+  const copies = claims.filter((claim) => !('code' in claim) && !lacksPort(claim));
   const services = Map.groupBy(claims, ({ contribution }) => contribution.exported);
   return {
     services: Array.from(services, ([service, all]) => {
@@ -79,9 +79,12 @@ function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'>
       .find((each) => each === 'unsupported' || each === 'mirrored'),
     copies: copies.length,
     outOfService: copies.filter(({ route }) => route.obstacle !== undefined).length,
-    withoutPort: claims.filter(({ route }) => route.leftOut?.reason.key === 'reason.pool-no-port')
-      .length,
+    withoutPort: claims.filter(lacksPort).length,
   };
+}
+
+function lacksPort({ route }: Claim): boolean {
+  return route.obstacle?.reason.key === 'reason.pool-no-port';
 }
 
 function isDubbo({ route }: Claim): boolean {
