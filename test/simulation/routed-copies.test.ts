@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { thirdSiteCopies } from '../../daemon/api/control/move/content.ts';
 import { callTarget } from '../../daemon/model/calls.ts';
 import { defaultGuardLimits } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
@@ -80,6 +81,20 @@ describe('a copy through the pool', () => {
       expect(w.gateway.table?.ports).toEqual([{ port: 21_000 }]);
     },
   );
+
+  it.each([
+    ['allowed', 2],
+    ['not-allowed', 0],
+    ['unknown', 0],
+  ] as const)('only counts for a move if it can be called: %s', async (consent, usable) => {
+    const w = world();
+    w.now.consent = consent;
+    const engine = await w.start();
+    await w.offer(engine, 2);
+    expect(thirdSiteCopies(engine, engine.copiedServices(), 'old')).toMatchObject([
+      { usable, needless: 0 },
+    ]);
+  });
 
   it('is out of service without a gateway', async () => {
     const w = world();

@@ -7,9 +7,10 @@ import type {
   MovePlace,
 } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { CopiedService } from '../../../model/move.ts';
+import { isAlias } from '../../../model/stamp.ts';
 import { otherTools } from '../../../registry/codec/other-tools.ts';
 import { hash52 } from '../../../support/hash.ts';
-import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
+import type { DifferenceKind, InstanceRow, SyncStatus } from '../../../sync/types.ts';
 import type { FactSources } from './fact-sources.ts';
 
 /** Below the time that a peer waits for the answer. */
@@ -83,12 +84,25 @@ export function thirdSiteCopies(
     return found;
   };
   for (const { site, serviceId, copies } of copied) entry(site, serviceId).usable += copies;
+  // A copy may have several differences.
+  const discounted = new Set<InstanceRow>();
   for (const { kind, reason, row } of engine.differences(undefined)) {
     const copies = entry(row.originCluster, row.originServiceId);
-    if (useless.includes(kind)) copies.usable = Math.max(0, copies.usable - 1);
-    else if (needless.includes(kind) || reason.key === 'reason.reserve') copies.needless += 1;
+    if (useless.includes(kind) || lacksRoute(row)) {
+      if (!discounted.has(row)) copies.usable = Math.max(0, copies.usable - 1);
+      discounted.add(row);
+    } else if (needless.includes(kind) || reason.key === 'reason.reserve') copies.needless += 1;
   }
   return [...byOrigin.values()];
+}
+
+/** Whether it is among the counted copies, and cannot be called through the pool. */
+function lacksRoute(row: InstanceRow): boolean {
+  return (
+    row.unreachable?.key.startsWith('reason.pool-') === true &&
+    row.state !== 'left-out' &&
+    !isAlias(row.instance)
+  );
 }
 
 /** What this site knows by name. */
