@@ -29,6 +29,8 @@ interface Seen {
   changedMs: number;
   lasts: boolean;
   told: boolean;
+  /** `sinceMs` of the alert in the last message about it. */
+  toldSinceMs?: number | undefined;
 }
 
 export class AlertTracker {
@@ -42,7 +44,7 @@ export class AlertTracker {
     this.#afterMs = afterMs;
     for (const alert of told) {
       const seen = { alert, changedMs: Number.NEGATIVE_INFINITY, lasts: true, told: true };
-      this.#seen.set(identityOf(alert), seen);
+      this.#seen.set(identityOf(alert), { ...seen, toldSinceMs: alert.sinceMs });
     }
   }
 
@@ -58,8 +60,10 @@ export class AlertTracker {
     const begun: Alert[] = [];
     const over: Alert[] = [];
     for (const [identity, seen] of this.#seen) {
-      if (nowMs - seen.changedMs < this.#afterMs || seen.lasts === seen.told) continue;
+      const isNews = seen.lasts !== seen.told || hasNewOutage(seen);
+      if (nowMs - seen.changedMs < this.#afterMs || !isNews) continue;
       seen.told = seen.lasts;
+      seen.toldSinceMs = seen.alert.sinceMs;
       (seen.lasts ? begun : over).push(seen.alert);
       if (!seen.lasts) this.#seen.delete(identity);
     }
@@ -81,6 +85,7 @@ export class AlertTracker {
         this.#seen.set(identity, { alert, changedMs: nowMs, lasts: true, told: false });
         continue;
       }
+      if (!hasNewOutage(seen) && hasNewOutage({ ...seen, alert })) seen.changedMs = nowMs;
       seen.alert = alert;
       if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
     }
@@ -94,6 +99,11 @@ export class AlertTracker {
       else Object.assign(seen, { lasts: false, changedMs: nowMs });
     }
   }
+}
+
+/** One condition stands for all outages beyond the listed ones, and has the time of the newest. */
+function hasNewOutage({ alert: { code, sinceMs = 0 }, toldSinceMs = 0 }: Seen): boolean {
+  return code === 'more-services-down' && sinceMs > toldSinceMs;
 }
 
 /** Held removals are one matter, whichever sites they are of. */

@@ -41,6 +41,17 @@ describe('AlertTracker', () => {
     return told;
   }
 
+  it('report each lasting outage beyond the listed ones, once', () => {
+    const more = (sinceMs: number) => [condition('more-services-down', { subject: '', sinceMs })];
+    const tracker = new AlertTracker(60_000, more(1));
+    const told = run(tracker, 900, (second) => {
+      if (second >= 100 && second < 130) return more(100_000);
+      return more(second >= 300 && second < 600 ? 300_000 : 1);
+    });
+    expect(told).toEqual(['360:  /  / ']);
+    expect(tracker.told).toEqual(more(1));
+  });
+
   it('report what lasts, combined, and when it is over', () => {
     const told = run(new AlertTracker(60_000), 600, (second) => [
       ...(second >= 10 && second < 300 ? [silent('beijing')] : []),
