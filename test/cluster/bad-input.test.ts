@@ -165,7 +165,7 @@ describe('a replica reports', () => {
         SYNCER_CLUSTER_ETCD_CREDENTIALS_PASSWORD: 'wrong',
       },
     });
-    expect(await says(daemon, /No replica .* leads: .*authentication failed/)).toBe(1);
+    expect(await says(daemon, /which replica .* leads: .*authentication failed/)).toBe(1);
     expect(daemon.log.every((line) => !JSON.stringify(line).includes('wrong'))).toBe(true);
   }, 240_000);
 });

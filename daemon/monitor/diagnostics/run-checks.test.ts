@@ -68,6 +68,21 @@ async function check(id: string, more: Partial<CheckContext> = {}): Promise<Chec
 }
 
 describe('the self-checks', () => {
+  it.each([
+    [2, 'ok'],
+    [3, 'warn'],
+  ])('judge an etcd of which two of %i members answer', async (members, status) => {
+    const running = {
+      node: 'n',
+      sync: syncStatus(),
+      members: [],
+      etcd: { state: 'answering', detail: '', version: '3.6.1', members },
+      spare: { type: 'members', answering: 2, members },
+    } as const;
+    const etcd = { own: true, place: 'etcd', probe: async () => '3.6.1' };
+    expect((await check('etcd', { etcd, running })).status).toBe(status);
+  });
+
   it('warn of a registry that answers but has lost instances, not of a new one', async () => {
     const statusWith = async (missing: { instances?: number }): Promise<string> => {
       const condition = {

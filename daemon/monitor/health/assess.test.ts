@@ -296,7 +296,7 @@ describe('conditions', () => {
     ],
     [
       { code: 'no-leader', reason: { type: 'away', detail: 'refused' } },
-      /\(refused\)/,
+      /^It is not known here which replica of beijing leads: .*\(refused\)/,
       /（refused）/,
     ],
     [

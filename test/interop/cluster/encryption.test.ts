@@ -243,7 +243,7 @@ describe('the etcd of a closed pool', () => {
     }, 120_000);
 
     await invite(one, dataDirOf(other, far));
-    await statusSays(site, one, 'No replica of beijing leads');
+    await statusSays(site, one, 'replica of beijing leads');
     await invite(two, fileOf(one));
     await statusSays(site, one, 'answers, 3 members');
     expect(await waysIn(site, one, stolen)).toEqual([]);

@@ -10,6 +10,11 @@ export const etcd: Check = {
   id: 'etcd',
   async run({ etcd: wanted, running }) {
     if (wanted === undefined) return skipped('doctor.text.etcd-none');
+    if (running?.spare?.type === 'members') {
+      const { answering, members } = running.spare;
+      if (answering < members)
+        return warn('doctor.text.etcd-partly', 'doctor.remedy.etcd-partly', { answering, members });
+    }
     if (running?.etcd !== undefined) return seenBy(running.etcd);
     try {
       const version = await wanted.probe();
