@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { localOverrides } from '../../store/overrides.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { Pauses } from './pauses.ts';
+import { SilenceClock } from './silence-clock.ts';
 
 describe('a pause', () => {
   const state = new Map<string, string>();
@@ -58,4 +59,34 @@ it('stops the export only on request, also at another replica and for a successo
   expect(stopped()).toEqual([]);
   here.pause(undefined, undefined, 'both');
   expect(stopped()).toHaveLength(3);
+});
+
+describe('with a wrong wall clock', () => {
+  const yearMs = 365 * 86_400_000;
+
+  it.each([
+    [-yearMs, yearMs + 20_000, 10_000],
+    [-yearMs, 0, 30_000],
+    [0, yearMs, 30_000],
+    [0, -yearMs, 30_000],
+  ])('a pause ends when it says: %i ms off, then set by %i', (offMs, setMs, leftMs) => {
+    const clock = new VirtualClock();
+    const overrides = localOverrides({ putState: () => undefined, deleteState: () => undefined });
+    const pauses = new Pauses(overrides, clock);
+    const sinceMs = clock.nowMs();
+    clock.jumpWallClock(offMs);
+    pauses.take('paused/hub', JSON.stringify({ sinceMs, untilMs: sinceMs + 30_000 }));
+    clock.jumpWallClock(setMs);
+    expect(pauses.of('hub')?.untilMs).toBe(clock.nowMs() + leftMs);
+    clock.advance(leftMs - 1);
+    expect(pauses.endDue()).toEqual([]);
+    clock.advance(1);
+    expect(pauses.endDue()).toEqual(['hub']);
+  });
+
+  it('an absence lasts no longer than was announced', () => {
+    const clock = new VirtualClock();
+    const heardMs = clock.nowMs() + yearMs;
+    expect(new SilenceClock(clock, heardMs, heardMs + 30_000).silentForMs).toBe(-30_000);
+  });
 });

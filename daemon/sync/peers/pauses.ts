@@ -6,6 +6,8 @@ import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { Clock } from '../../support/clock.ts';
 
 const { paused: onePrefix, pausedAll: allKey } = overrideKeys;
+/** Clocks that differ by less, such as those of two replicas, count as equal. */
+const toleranceMs = 5_000;
 
 /** Times are milliseconds since 1970. */
 export interface Pause {
@@ -25,7 +27,7 @@ export class Pauses {
   /** By site; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Pause>();
   /** When timed pauses end on the monotonic clock, so that a clock that is set forward does not end them early. */
-  readonly #dueMs = new Map<string | undefined, number>();
+  readonly #due = new Map<string | undefined, { atMs: number; wasClockBehind: boolean }>();
   readonly #endedMs = new Map<string | undefined, number>();
 
   constructor(overrides: OverrideStore, clock: Clock) {
@@ -43,13 +45,13 @@ export class Pauses {
 
   /** The pause of all peers. */
   get all(): Pause | undefined {
-    return this.#pauses.get(undefined);
+    return this.#withRealEnd(undefined);
   }
 
   /** Returns the pause that applies to a peer. */
   of(site: string): Pause | undefined {
     if (this.#pauses.size === 0) return undefined;
-    return this.#pauses.get(this.#namesOf(site).find((name) => this.#pauses.has(name)));
+    return this.#withRealEnd(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
   stopsExportTo(site: string): boolean {
@@ -71,7 +73,7 @@ export class Pauses {
     const before = this.#pauses.get(site);
     const stopsExport = direction === undefined ? before?.stopsExport : direction === 'both';
     const pause: Pause = {
-      sinceMs: before?.sinceMs ?? this.#clock.nowMs(),
+      sinceMs: Math.min(before?.sinceMs ?? Infinity, this.#clock.nowMs()),
       ...(untilMs === undefined ? {} : { untilMs }),
       ...(stopsExport === true && { stopsExport }),
     };
@@ -88,13 +90,26 @@ export class Pauses {
 
   /** Ends pauses whose time is over, and returns their sites; `undefined` is the pause of all. */
   endDue(): readonly (string | undefined)[] {
-    const due = [...this.#pauses.keys()].filter(
-      (site) =>
-        (this.#pauses.get(site)?.untilMs ?? Infinity) <= this.#clock.nowMs() &&
-        (this.#dueMs.get(site) ?? 0) <= this.#clock.monotonicMs(),
-    );
+    const due = [...this.#pauses.keys()].filter((site) => this.#leftMs(site) <= 0);
     for (const site of due) this.#end(site);
     return due;
+  }
+
+  #leftMs(site: string | undefined): number {
+    const { atMs = Infinity, wasClockBehind = false } = this.#due.get(site) ?? {};
+    const { untilMs = Infinity } = this.#pauses.get(site) ?? {};
+    const leftMs = atMs - this.#clock.monotonicMs();
+    // Such a clock is set forward to correct it.
+    return wasClockBehind ? Math.min(leftMs, untilMs - this.#clock.nowMs()) : leftMs;
+  }
+
+  /** After the wall clock was set, a pause ends at another time than the stored one. */
+  #withRealEnd(site: string | undefined): Pause | undefined {
+    const pause = this.#pauses.get(site);
+    if (pause?.untilMs === undefined) return pause;
+    const shiftMs = this.#clock.nowMs() + this.#leftMs(site) - pause.untilMs;
+    if (Math.abs(shiftMs) < toleranceMs) return pause;
+    return { ...pause, untilMs: pause.untilMs + Math.round(shiftMs / 1_000) * 1_000 };
   }
 
   #namesOf(site: string): readonly string[] {
@@ -102,9 +117,14 @@ export class Pauses {
   }
 
   #set(site: string | undefined, pause: Pause): void {
-    const leftMs = (pause.untilMs ?? Infinity) - this.#clock.nowMs();
+    const { sinceMs = 0, untilMs = Infinity } = pause;
+    const nowMs = this.#clock.nowMs();
+    const leftMs = untilMs - Math.max(nowMs, sinceMs);
     this.#pauses.set(site, pause);
-    this.#dueMs.set(site, this.#clock.monotonicMs() + leftMs);
+    this.#due.set(site, {
+      atMs: this.#clock.monotonicMs() + leftMs,
+      wasClockBehind: nowMs < sinceMs - toleranceMs,
+    });
   }
 
   #end(site: string | undefined): void {
@@ -113,7 +133,7 @@ export class Pauses {
 
   #forget(site: string | undefined): boolean {
     const wasPaused = this.#pauses.delete(site);
-    this.#dueMs.delete(site);
+    this.#due.delete(site);
     if (wasPaused) this.#endedMs.set(site, this.#clock.nowMs());
     return wasPaused;
   }

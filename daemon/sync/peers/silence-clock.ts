@@ -23,8 +23,9 @@ export class SilenceClock {
     this.#heardAtMs = this.#startedMs;
     this.#lastHeardMs = lastHeardMs;
     this.#awayUntilMs = awayUntilMs;
-    this.#silentBeforeMs = lastHeardMs === undefined ? 0 : Math.max(0, clock.nowMs() - lastHeardMs);
-    if (awayUntilMs !== undefined) this.#silentBeforeMs = clock.nowMs() - awayUntilMs;
+    // The wall clock may be far behind after a boot.
+    const nowMs = Math.max(clock.nowMs(), lastHeardMs ?? 0);
+    this.#silentBeforeMs = nowMs - (awayUntilMs ?? lastHeardMs ?? nowMs);
   }
 
   /** Wall clock time of the last contact, in this process or an earlier one. */
