@@ -9,7 +9,7 @@ export const testedVersions: Readonly<Record<DriverName, readonly string[]>> = {
   eureka: ['2025.0.0'],
   consul: ['1.7.3', '1.22.5'],
   nacos: ['1.4.8', '2.0.3', '2.1.2', '2.2.4', '2.5.1', '3.1.0'],
-  kubernetes: ['1.34.3'],
+  kubernetes: ['1.21.0', '1.34.3'],
   zookeeper: ['3.4.14', '3.8.0', '3.10.0'],
 };
 
