@@ -11,6 +11,12 @@ export function callTarget(
   return JSON.stringify([serviceId, instanceId, endpoint]);
 }
 
+/** Returns the ids in a `callTarget`. */
+export function readCallTarget(target: string): readonly [serviceId: string, instanceId: string] {
+  const [serviceId, instanceId] = JSON.parse(target) as [string, string];
+  return [serviceId, instanceId];
+}
+
 export interface CallDestination {
   readonly site: string;
   /** `callTarget`. */

@@ -22,6 +22,7 @@ import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
 import type { PortKeeper } from './routes/port-keeper.ts';
+import { isRouted } from './rules/routed-copy.ts';
 
 export interface ReconcilerOptions {
   readonly state: SyncState;
@@ -57,8 +58,9 @@ export class Reconciler {
       clock,
       recheck,
       refused: this.refused,
+      // A copy that is only being marked still counts as a loss.
       isQueued: ({ keyText, unwanted }) =>
-        queue.isPending(copyJobKey(keyText, unwanted.copy.instance.instanceId)),
+        queue.isRemoving(copyJobKey(keyText, unwanted.copy.instance.instanceId)),
       remove: ({ keyText, unwanted: { copy, cause } }) =>
         this.#enqueue(writer.remove(keyText, copy, cause)),
     });
@@ -98,6 +100,8 @@ export class Reconciler {
       wantedJobs.add(job.key);
       this.#enqueue(job);
     };
+    const isPaused = ({ stamp }: Unwanted['copy']): boolean =>
+      state.peers.isPaused(stamp.originCluster);
     const due = this.#replicationWait.due(plan);
     if (due.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
     const adds = due.filter(({ route }) => route?.isReady !== false);
@@ -105,7 +109,7 @@ export class Reconciler {
       enqueue(writer.services.make(plan.create, adds.every(isFromSnapshot)));
     for (const wanted of adds) enqueue(writer.put(wanted, true, plan.update));
     for (const { wanted, actual } of plan.updates) {
-      if (wanted.route?.isReady !== false) enqueue(writer.put(wanted, false));
+      if (wanted.route?.isReady !== false && !isPaused(actual)) enqueue(writer.put(wanted, false));
       else if (writer.needsMark(actual)) enqueue(writer.mark(keyText, actual));
     }
     if (local !== undefined && plan.release) enqueue(writer.services.release(local));
@@ -113,15 +117,19 @@ export class Reconciler {
     for (const unwanted of plan.unwanted) {
       const { copy, cause } = unwanted;
       const id = copy.instance.instanceId;
-      if (this.#mayGo(unwanted)) enqueue(writer.remove(keyText, copy, cause));
-      else if (cause.kind === 'absence' || cause.kind === 'expired') {
+      if (this.#mayGo(unwanted)) {
+        if (!isPaused(copy)) enqueue(writer.remove(keyText, copy, cause));
+        else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
+      } else if (cause.kind === 'absence' || cause.kind === 'expired') {
         absent.push(unwanted);
         // Keep a job that the guard has just allowed, unless a person has to decide by now.
         const jobKey = copyJobKey(keyText, id);
         const isHeld = held.holding(id) !== undefined;
         if (!isHeld && queue.isPending(jobKey)) wantedJobs.add(jobKey);
         const stays = isHeld || !state.mayRemove(cause);
-        if (stays && writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
+        // Calls of a routed copy fail already while the guard waits for more losses.
+        const fails = isRouted(copy.instance) && !queue.isRemoving(jobKey);
+        if ((stays || fails) && writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
       } else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
     }
     for (const lost of state.lost.of(keyText)) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { thirdSiteCopies } from '../../daemon/api/control/move/content.ts';
 import { callTarget } from '../../daemon/model/calls.ts';
-import { defaultGuardLimits } from '../../daemon/model/rules.ts';
+import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { service } from './one-engine.ts';
 import { reasons, rulesWith, world } from './routed-world.ts';
@@ -114,6 +114,72 @@ describe('a copy through the pool', () => {
     const [atStop] = await Promise.all([engine.stopCalls(5_000).then(w.all), w.wait()]);
     expect(atStop.map(({ status }) => status)).toEqual(Array(4).fill('OUTOFSERVICE'));
   });
+
+  it('is out of service while its removal is held, and says why', async () => {
+    const w = world();
+    const engine = await w.start();
+    await w.offer(engine, 4);
+    w.snapshot(engine, 1, 'other');
+    await w.wait(30_000);
+    expect(
+      w
+        .all()
+        .map(({ status }) => status)
+        .sort(),
+    ).toEqual([...Array(3).fill('OUTOFSERVICE'), 'UP']);
+    const chains = [...engine.instances({ cluster: 'b' })].flatMap((row) => engine.callChains(row));
+    expect(chains.flatMap(({ obstacle }) => obstacle?.key ?? [])).toEqual(
+      Array(3).fill('reason.pool-not-exported'),
+    );
+    for (const index of [1, 2, 3]) await w.add(engine, index);
+    expect(w.all().map(({ status }) => status)).toEqual(Array(4).fill('UP'));
+  });
+
+  it.each([
+    [99, 99, 0],
+    [1, 100, 99],
+  ])('is judged by the guard despite its mark: %i of 100 are left', async (left, copies, held) => {
+    const w = world();
+    const engine = await w.start();
+    await w.offer(engine, 100);
+    await w.wait(10_000);
+    w.snapshot(engine, left, 'other');
+    await w.wait(180_000);
+    expect([w.copies(), engine.held().length]).toEqual([copies, held]);
+  });
+
+  it.each(['path', 'consent', 'rule', 'instance', 'syncer'] as const)(
+    'follows the loss and return of its %s during a pause',
+    async (lost) => {
+      const w = world();
+      const engine = await w.start();
+      await w.offer(engine, 1);
+      engine.pause('b');
+      await w.add(engine, 0, { properties: { changed: 'yes' } });
+      const setters: Record<typeof lost, (isThere: boolean) => unknown> = {
+        path: (isThere) => w.setPath(isThere),
+        consent(isThere) {
+          w.now.consent = isThere ? 'allowed' : 'not-allowed';
+          w.gateway.changes.emit();
+        },
+        rule: (isThere) =>
+          engine.setRules(isThere ? rulesWith() : defaultRules, defaultGuardLimits),
+        instance: (isThere) =>
+          isThere ? w.add(engine, 7, { endpoints: ['rest://10.0.0.0:80'] }) : w.remove(engine, 0),
+        async syncer(isThere) {
+          if (isThere) return w.offer(await w.start(), 1);
+          await Promise.all([engine.stopCalls(1_000), w.wait()]);
+          return w.stop(engine);
+        },
+      };
+      for (const status of ['OUTOFSERVICE', 'UP']) {
+        await setters[lost](status === 'UP');
+        await w.wait(12_000);
+        expect(w.shown()).toEqual([`21000 ${status}`]);
+        expect(w.all()[0]?.properties).not.toHaveProperty('changed');
+      }
+    },
+  );
 
   it('is probed by its site: rarely while nobody calls, and on request', async () => {
     const w = world();

@@ -174,7 +174,7 @@ describe('the port of a copy', () => {
     await w.wait(10_000);
     engine.pause('b');
     await w.remove(engine, 0);
-    expect(w.shown()).toEqual(['21000 UP', '21000 UP']);
+    expect(w.shown()).toEqual(['21000 OUTOFSERVICE', '21000 OUTOFSERVICE']);
     expect(w.gateway.table?.ports).toEqual([{ port: 21_000, to: to(0) }]);
   });
 

@@ -195,6 +195,12 @@ describe('with called copies', () => {
     expect((await why()).out).toMatch(/fails\s+at\s+10.0.0.5:21001/);
   });
 
+  it('does not ask for consent to an instance that its site has lost', async () => {
+    failure = { code: 'not-allowed', site: 'shanghai', detail: '' };
+    chainWith({ obstacle: because('pool-not-exported', { cluster: 'shanghai' }) });
+    expect((await why()).out).toMatch(/no\s+longer\s+exports/);
+  });
+
   it('names the missing consent instead of the missing gateway', async () => {
     failure = { code: 'no-gateway', site: 'shanghai', detail: '' };
     const obstacle = because('pool-not-allowed', { cluster: 'shanghai' });

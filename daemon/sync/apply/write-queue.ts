@@ -189,6 +189,11 @@ export class WriteQueue {
     return (state?.job ?? state?.running) !== undefined;
   }
 
+  isRemoving(key: string): boolean {
+    const state = this.#keys.get(key);
+    return (state?.job ?? state?.running)?.work === 'remove';
+  }
+
   /** Retries failed writes now, because the cause has gone. */
   retryNow(): void {
     const nowMs = this.#options.clock.monotonicMs();

@@ -35,7 +35,7 @@ export interface WriterOptions extends ServiceWriterOptions {
   readonly role: { readonly epoch: number };
   readonly held: HeldRemovals;
   readonly plans: Plans;
-  readonly router: Pick<Router, 'isBroken'>;
+  readonly router: Pick<Router, 'isBroken' | 'isWorking'>;
   readonly readBack: Pick<ReadBack, 'isThere'>;
   readonly verifier: Pick<WriteVerifier, 'put' | 'remove'>;
 }
@@ -52,13 +52,17 @@ export function copyJobKey(keyText: string, copyId: string): string {
   return `${keyText}/${copyId}`;
 }
 const restoring = 'restore';
+const markingRouted = 'mark routed';
 
-/** Whether a pause prevents a write. Copies that the registry loses meanwhile still come back: they stay as they were. */
+/**
+ * Whether a pause prevents a write. Copies that the registry loses meanwhile still come back: they stay as they were.
+ * The status of a routed copy still follows its route.
+ */
 export function isStopped(
   { cluster, contentKey }: WriteJob,
   peers: Pick<PeerRegistry, 'isPaused'>,
 ): boolean {
-  return contentKey !== restoring && peers.isPaused(cluster);
+  return contentKey !== restoring && contentKey !== markingRouted && peers.isPaused(cluster);
 }
 
 export class Writer {
@@ -163,6 +167,17 @@ export class Writer {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
     const peer = state.peers.originOf(stamp.originCluster);
+    if (peer !== undefined && isRouted(instance) && state.peers.isPaused(stamp.originCluster)) {
+      const { status: out } = driver.normalise({
+        ...instance,
+        status: outOfServiceAt(driver.kind),
+      });
+      if (instance.status === 'UP') return router.isBroken(copy, peer) ? out : 'UP';
+      // No record is written during a pause, so a mark has to bring the copy back too.
+      const mayReturn =
+        instance.status === out && !peer.isQuarantined && !isInQuarantine(state, copy, service);
+      return mayReturn && router.isWorking(copy, peer) ? 'UP' : instance.status;
+    }
     // Earlier versions have marked routed copies with this word at every registry.
     if (instance.status === 'OUTOFSERVICE' && isRouted(instance))
       return outOfServiceAt(driver.kind);
@@ -186,7 +201,7 @@ export class Writer {
       instance: instanceId,
       priority: priorities.update,
       cluster: planned.stamp.originCluster,
-      contentKey: 'mark',
+      contentKey: isRouted(planned.instance) ? markingRouted : 'mark',
       work: 'put',
       run: async (signal) => {
         const { service } = state.view.byId(serviceId) ?? {};

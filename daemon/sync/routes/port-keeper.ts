@@ -154,8 +154,7 @@ export class PortKeeper {
     if (router.isStopping) return;
     router.isStopping = true;
     for (const keyText of this.#services.keys()) dirty.mark(keyText);
-    const isDue = ({ instance, stamp }: LocalCopy): boolean =>
-      instance.status === 'UP' && !state.peers.isPaused(stamp.originCluster);
+    const isDue = ({ instance }: LocalCopy): boolean => instance.status === 'UP';
     const untilMs = clock.monotonicMs() + timeoutMs;
     while (state.leads && this.#copies().some(isDue) && clock.monotonicMs() < untilMs) {
       await sleep(clock, markPollMs);

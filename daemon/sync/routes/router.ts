@@ -1,7 +1,7 @@
 // Answers a plan: which ports an instance has, and whether calls get through. It changes nothing, so previews can ask too.
 
 import { hash } from 'node:crypto';
-import { callTarget } from '../../model/calls.ts';
+import { callTarget, readCallTarget, type CallDestination } from '../../model/calls.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { serviceKeyText, type Service } from '../../model/service.ts';
@@ -118,7 +118,9 @@ export class Router {
       return (
         entry !== undefined &&
         (entry.isGivenUp === true ||
-          (entry.owner === owner ? entry.to === undefined : entry.owner !== ''))
+          (entry.owner === owner
+            ? entry.to === undefined || isUnexported(entry.to, peer)
+            : entry.owner !== ''))
       );
     };
     const locals = ports.map(({ local }) => local);
@@ -127,14 +129,32 @@ export class Router {
     );
   }
 
+  /** Whether calls of a copy are known to reach an instance that is up. An uncertain route is neither this nor broken. */
+  isWorking(copy: LocalCopy, peer: Contribution['peer']): boolean {
+    if (this.open === undefined || this.isBroken(copy, peer)) return false;
+    const { table, listeners } = this.open;
+    const arrives = ({ local }: OwnedPort): boolean => {
+      const to = table.entries.get(local)?.to;
+      const source = to && instanceAt(to, peer);
+      if (to === undefined || source === undefined) return false;
+      return (
+        this.#needs.get(source)?.isUp === true &&
+        peer.callConsent(...readCallTarget(to.target)) === 'allowed' &&
+        listeners.healthOf(to.site, [local]) === undefined
+      );
+    };
+    return stampedPorts(copy.instance).every(arrives);
+  }
+
   #healthOf(
     { peer, source }: Contribution,
-    { instanceId }: PeerInstance,
+    { instanceId, unproven }: PeerInstance,
     ports: readonly number[],
   ): RouteHealth {
     if (!this.#isAvailable) return this.#now(because('pool-unavailable'));
     if (this.isStopping) return this.#now(because('pool-stopped'));
     const { cluster } = peer;
+    if (unproven) return this.#now(because('pool-not-exported', { cluster }));
     const consent = peer.callConsent(source.serviceId, instanceId);
     if (consent !== 'allowed' && consent !== 'unknown') {
       return this.#now(because(`pool-${consent}`, { cluster }));
@@ -192,4 +212,17 @@ export class Router {
     const reason = because('pool-not-tcp', { endpoints: original.endpoints.join(', ') });
     return { ...none, leftOut: { code: 'unreachable', reason } };
   }
+}
+
+/** A site only serves calls of what it exports now, whatever keeps the copy here. */
+export function isUnexported(to: CallDestination, peer: Contribution['peer'] | undefined): boolean {
+  return instanceAt(to, peer)?.unproven ?? peer?.isCurrent === true;
+}
+
+function instanceAt(
+  { target }: CallDestination,
+  peer: Contribution['peer'] | undefined,
+): PeerInstance | undefined {
+  const [serviceId, instanceId] = readCallTarget(target);
+  return peer?.service(serviceId)?.instances.get(instanceId);
 }

@@ -2,12 +2,13 @@
 
 import { isIP } from 'node:net';
 import type { CallGateway } from '../../model/calls.ts';
+import { because } from '../../model/reason.ts';
 import { serviceKeyText } from '../../model/service.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Claim, PortKeeper } from '../routes/port-keeper.ts';
-import type { Router } from '../routes/router.ts';
+import { isUnexported, type Router } from '../routes/router.ts';
 import { hostOf } from '../rules/address-scope.ts';
 import { stampedPorts } from '../rules/routed-copy.ts';
 import type { CallChain, CalledSite, ImportedCalls, InstanceRow, Queries } from '../types.ts';
@@ -98,7 +99,8 @@ function consentTo({ contribution: { peer, source }, source: { instanceId } }: C
 /** By the rules of its site, which may still refuse its address. */
 function isAllowed(claim: Claim): boolean | undefined {
   const consent = consentTo(claim);
-  return consent === 'unknown'
+  // A site says nothing about a service that it has lost.
+  return consent === 'unknown' || (consent === 'not-allowed' && claim.source.unproven)
     ? undefined
     : ['allowed', 'not-listed', 'forbidden'].includes(consent);
 }
@@ -115,7 +117,10 @@ function remoteNative({ view }: SyncState): string | undefined {
   return undefined;
 }
 
-function buildChains({ portKeeper, router }: CallSources, row: InstanceRow): readonly CallChain[] {
+function buildChains(
+  { state, portKeeper, router }: CallSources,
+  row: InstanceRow,
+): readonly CallChain[] {
   const { originCluster: site, originInstanceId, instance } = row;
   const claim = portKeeper
     .claimsIn(serviceKeyText(row.key))
@@ -134,7 +139,9 @@ function buildChains({ portKeeper, router }: CallSources, row: InstanceRow): rea
         destination: entry.to,
         original: originInstanceId,
         isAllowed: undefined,
-        obstacle: undefined,
+        obstacle: isUnexported(entry.to, state.peers.originOf(site))
+          ? because('pool-not-exported', { cluster: site })
+          : undefined,
       };
     });
   }
