@@ -101,8 +101,9 @@ function unanswered(
     const mustAnswer = hostname === machine.host.address || (isHealthy(site) && isMember(site));
     const isFine = hosts.includes(hostname) && (!mustAnswer || answers.has(portOf(address)));
     const origin = siteOf(pool.model, instance.site);
-    // A pause stops all writes.
-    const isPaused = barriersBetween(origin, site, instance, view.registry).pause !== 'no';
+    // In the last release, a pause stops all writes.
+    const isPaused =
+      site.isReleased && barriersBetween(origin, site, instance, view.registry).pause !== 'no';
     if (isFine || isPaused || instance.state !== 'running') return [];
     const detail = `${describe(instance)} is in service at ${address}, but does not answer`;
     return [findingAt(view, 'call:unanswered', detail, origin)];
