@@ -70,6 +70,13 @@ async function changeSetting(
   await button(page, 'Restart now').click();
 }
 
+async function confirmWithNumber(page: Page, verb: RegExp): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  const asked = await dialog.getByText(/Type \d+/).innerText();
+  await dialog.getByRole('textbox').fill(/Type (\d+)/.exec(asked)?.[1] ?? '');
+  await button(dialog, verb).click();
+}
+
 async function joinAndGrant({ page, hub, edges }: ManagedPool): Promise<void> {
   await page.waitForURL(/all-sites/);
   await navigate(page, 'Sites');
@@ -116,11 +123,22 @@ async function changeRule({ page, edges: [, lab, other] }: ManagedPool): Promise
   await expectInstances(other, 'of-lab-1', 1);
 }
 
-async function decideRemovals({ page, hub: { applications }, edges }: ManagedPool): Promise<void> {
+async function decideRemovals({ page, hub, edges }: ManagedPool): Promise<void> {
+  const { applications, server } = hub;
   const serviceId = await applications.service({ serviceName: 'orders' });
   const ids = await Promise.all(Array.from({ length: 12 }, () => applications.instance(serviceId)));
   for (const edge of edges) await expectInstances(edge, 'orders', 12);
-  await Promise.all(ids.slice(1).map((id) => applications.remove(serviceId, id)));
+  // The registry loses its data, and only one of them registers again.
+  for (const id of ids.slice(1)) applications.abandon(serviceId, id);
+  await server.end('kill');
+  await server.begin({ emptyData: true });
+  await applications.reviveLost();
+  await switchSite(page, 'hub');
+  await navigate(page, 'Overview');
+  await button(page, /^Stop waiting/)
+    .first()
+    .click();
+  await button(page.getByRole('dialog'), 'Stop waiting').click();
   await navigate(page, 'All sites');
   for (const { name } of edges)
     await rowOf(page, name)
@@ -128,11 +146,8 @@ async function decideRemovals({ page, hub: { applications }, edges }: ManagedPoo
       .waitFor();
   await button(page, /^Decide/).click();
   await page.getByRole('menuitem', { name: /^Remove/ }).click();
-  const dialog = page.getByRole('dialog');
-  const asked = await dialog.getByText(/Type \d+/).innerText();
-  await dialog.getByRole('textbox').fill(/Type (\d+)/.exec(asked)?.[1] ?? '');
-  await button(dialog, /^Remove/).click();
-  await button(dialog, 'Close').click();
+  await confirmWithNumber(page, /^Remove at 3 sites/);
+  await button(page.getByRole('dialog'), 'Close').click();
   for (const edge of edges) await expectInstances(edge, 'orders', 1);
 }
 

@@ -31,9 +31,12 @@ export async function startManagedPool(context: TestContext) {
       await applications.instance(await applications.service({ serviceName }));
     };
     await register();
-    const settings = { registry: { addresses: [server.address] }, guard: { count: 2 }, ...more };
+    const settings = { registry: { addresses: [server.address] }, guard: { count: 0 }, ...more };
     const registry = { url: server.address, register };
-    return Object.assign(await start(name, host, { registry, settings, env }), { applications });
+    return Object.assign(await start(name, host, { registry, settings, env }), {
+      applications,
+      server,
+    });
   }
 
   const factory = internet.addRouter();
