@@ -15,6 +15,7 @@ import { daemonState } from './daemon-state.svelte.ts';
 import { slowness } from './slowness.svelte.ts';
 import { target } from './target.ts';
 import { createWebClient, signOut } from './web-client.ts';
+import { unsaved } from './unsaved.svelte.ts';
 
 export interface Host {
   /** Of the site that is shown. */
@@ -71,7 +72,8 @@ function managedDaemon(at: Target): DaemonClient {
   const machine = clientFor(shownMachine);
   return {
     ...machine,
-    watchState: daemonAt(at).watchState,
+    // If that syncer goes away, another of the site is shown, unless a draft is meant for its settings.
+    watchState: clientFor(() => (untrack(() => unsaved.settings) ? shownMachine() : at)).watchState,
     async why(request) {
       const answer = await machine.why(request);
       if (answer.action === undefined) return answer;
