@@ -22,7 +22,9 @@
   const list = new Resource(() => daemon.managers({}));
   const site = $derived(shownSite());
   const pool = $derived(daemonState.state?.pool);
-  const members = $derived(pool?.sites.filter((name) => name !== site) ?? []);
+  const members = $derived(
+    [...(pool?.workstations?.names ?? []), ...(pool?.sites ?? [])].filter((name) => name !== site),
+  );
   let member = $state('');
   let role = $state<Role>('viewer');
   /** The grant that waits for consent. It is given to the key that is shown. */

@@ -11,6 +11,7 @@ import Server from '@lucide/svelte/icons/server';
 import Settings from '@lucide/svelte/icons/settings-2';
 import Table from '@lucide/svelte/icons/table-2';
 import Lines from '@lucide/svelte/icons/text-align-start';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 import type { Icon } from '../components/icon.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { pages, type MainPage, type Page } from '../lib/router.svelte.ts';
@@ -42,16 +43,13 @@ const needRegistry: ReadonlySet<Page> = new Set([
   'rules',
   'held',
   'move',
+  'site',
   'replicas',
 ]);
 
-function isWorkstation(): boolean {
-  return daemonState.state?.registry?.kind === 'none';
-}
-
 /** Whether the page makes sense at the site that is shown. Reads reactive state, like the functions below. */
 export function isOffered(page: Page): boolean {
-  return !isWorkstation() || !needRegistry.has(page);
+  return !isWorkstation(daemonState.state) || !needRegistry.has(page);
 }
 
 export function offeredPages(): readonly MainPage[] {
@@ -59,7 +57,7 @@ export function offeredPages(): readonly MainPage[] {
 }
 
 export function hasAllSites(): boolean {
-  return isManaging() || isWorkstation();
+  return isManaging() || isWorkstation(daemonState.state);
 }
 
 /** Shown in place of a page that is not offered. */

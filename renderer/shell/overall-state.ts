@@ -4,6 +4,7 @@ import type { Overall } from '../../proto/status/health.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { judgeStatus } from '../../proto/status/verdict.ts';
+import { isWorkstation } from '../../proto/status/workstation.ts';
 import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';
@@ -45,6 +46,7 @@ export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word
   const sites = siteStates(state);
   const { tone } = judgeStatus(state, sites);
   const silent = sites.filter((site) => site.tone === 'silent').length;
+  if (tone === 'off' && isWorkstation(state)) return { tone, word: t('ui.manage.workstation') };
   if (tone === 'held') return { tone, word: t('ui.app.needs-you') };
   if (tone === 'silent' && silent > 0) return { tone, word: t('ui.app.silent', { count: silent }) };
   const words: Partial<Record<Tone, string>> = {

@@ -51,13 +51,21 @@
       <tbody>
         {#each members as member (member.name)}
           {@const status = daemonState.connection.state === 'connected' ? member.status : 'unknown'}
+          {@const isAway = member.workstation === true && member.status === 'failed'}
           <tr>
             <th scope="row">
               {member.self ? t('ui.clusters.self', { name: member.name }) : member.name}
+              {#if member.workstation === true}<span class="tag">
+                  {t('ui.manage.workstation')}
+                </span>{/if}
             </th>
             <td>
-              <StateBadge tone={toneOf(status)} word={stateLabel(status)} calm />
-              {#if member.status === 'failed'}
+              <StateBadge
+                tone={isAway ? 'off' : toneOf(status)}
+                word={isAway ? t('ui.manage.offline') : stateLabel(status)}
+                calm
+              />
+              {#if member.status === 'failed' && !isAway}
                 <Button
                   does="forceLeave"
                   kind="danger"

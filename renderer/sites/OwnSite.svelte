@@ -8,6 +8,7 @@
   import ReplicasCard from '../replicas/ReplicasCard.svelte';
   import LeaveDialog from '../site/LeaveDialog.svelte';
   import SiteFacts from '../site/SiteFacts.svelte';
+  import { isOffered } from '../shell/navigation.ts';
 
   const { current }: { current: State } = $props();
   const { t } = language;
@@ -25,12 +26,14 @@
       </div>
       <div class="small second"><SiteFacts {name} site={undefined} {current} /></div>
     </div>
-    <Button href={formatRoute({ page: 'site', query: { name } })}>{t('ui.site.history')}</Button>
+    {#if isOffered('site')}
+      <Button href={formatRoute({ page: 'site', query: { name } })}>{t('ui.site.history')}</Button>
+    {/if}
     <Button does="leave" onclick={() => (leaving = true)}>
       {t('ui.clusters.leave')} …
     </Button>
   </div>
-  <ReplicasCard />
+  {#if isOffered('replicas')}<ReplicasCard />{/if}
 </section>
 
 {#if leaving}<LeaveDialog onclose={() => (leaving = false)} />{/if}

@@ -6,6 +6,7 @@
   import { siteStates } from '../../proto/status/site-state.ts';
   import { having } from '../../proto/status/conditions.ts';
   import { fleet } from '../all-sites/fleet.svelte.ts';
+  import { isWorkstation } from '../../proto/status/workstation.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -57,12 +58,17 @@
     passingOf(current?.summary?.conditions ?? []).filter(having('area', 'pool')),
   );
   const pool = $derived(current?.pool);
+  /** A workstation synchronises with no site, so it only knows them as members. */
+  const onlyManages = $derived(isWorkstation(current) && otherMembers.length > 0);
+  const isAlone = $derived(sites.length === 0 && !onlyManages);
   /** A member that hears nobody may need a new address of its pool, or another pool. */
   const isCutOff = $derived(
     pool?.standing === 'closed' &&
       pool.expelledBy === '' &&
-      pool.sites.length > 1 &&
-      sites.every(({ peer }) => peer?.link !== 'connected'),
+      pool.sites.some((name) => name !== current?.identity?.cluster) &&
+      (onlyManages
+        ? otherMembers.every(({ status }) => status !== 'alive')
+        : sites.every(({ peer }) => peer?.link !== 'connected')),
   );
   const mayJoin = $derived(
     pool !== undefined &&
@@ -85,7 +91,11 @@
 
 <Page
   title={t('ui.page.clusters')}
-  headline={isOutdated ? t('ui.page.clusters') : headlineOf(sites)}
+  headline={isOutdated
+    ? t('ui.page.clusters')
+    : onlyManages
+      ? t('ui.manage.members', { count: otherMembers.length })
+      : headlineOf(sites)}
 >
   {#snippet sentence()}
     <p>
@@ -93,12 +103,14 @@
         <Loading text={t('ui.loading.members')} brief />
       {:else if current.members.joinState === 'off'}
         {t('ui.clusters.no-pool')}
-      {:else if sites.length === 0}
+      {:else if isAlone}
         {t('ui.sites.invite-or-join')}
       {:else if !isOutdated}
         {t('ui.sites.sentence', {
           alive: members.filter(({ status }) => status === 'alive').length,
-          silent: members.filter(({ status }) => status === 'failed').length,
+          silent: members.filter(
+            ({ status, workstation }) => status === 'failed' && workstation !== true,
+          ).length,
         })}
       {/if}
     </p>
@@ -107,7 +119,7 @@
     {#if pool?.standing !== 'own'}
       <Button
         does="invite"
-        kind={sites.length === 0 && pool?.standing !== 'open' ? 'main' : 'plain'}
+        kind={isAlone && pool?.standing !== 'open' ? 'main' : 'plain'}
         icon={Plus}
         onclick={() => (inviting = true)}
       >

@@ -10,7 +10,7 @@ import { actionsOf } from './actions.ts';
 import { bestFirst, ranks, type Result } from './ranking.ts';
 import { isShown } from '../lib/target.ts';
 import { siteChoices, switchTo } from '../manage/choices.ts';
-import { hasAllSites, offeredPages } from '../shell/navigation.ts';
+import { hasAllSites, isOffered, offeredPages } from '../shell/navigation.ts';
 
 interface Known {
   readonly host: Host;
@@ -78,7 +78,7 @@ export function findResults(
   };
   const found = bestFirst(text, [
     ...managed,
-    ...sites,
+    ...(isOffered('site') ? sites : []),
     ...ofPages,
     ...suggested,
     ...actionsOf(host, state),

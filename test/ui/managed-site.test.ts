@@ -101,6 +101,9 @@ describe.skipIf(missing !== undefined)(
         'Settings',
       ]);
       expect(await button(page, /^Switch site/).count()).toBe(0);
+      await navigate(page, 'Sites');
+      await page.getByRole('heading', { name: 'The pool has 2 other members' }).waitFor();
+      expect(await page.locator('main').getByRole('link').allInnerTexts()).toEqual([]);
     });
 
     it('is refused without a grant, and then follows the role', async () => {
@@ -201,7 +204,13 @@ describe.skipIf(missing !== undefined)(
 
     it('allows another manager, and revokes its own access only after a typed name', async () => {
       await navigate(page, 'Settings', 'Managers');
-      await page.getByRole('combobox', { name: 'Member' }).selectOption('lab');
+      const member = page.getByRole('combobox', { name: 'Member' });
+      await eventually(() => member.locator('option').allTextContents()).toEqual([
+        'Choose …',
+        'ops',
+        'lab',
+      ]);
+      await member.selectOption('lab');
       await button(page, 'Allow …').click();
       await button(dialog(), 'Allow').click();
       await page.getByRole('row', { name: /^lab Viewer.*@ops/ }).waitFor();
