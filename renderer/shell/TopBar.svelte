@@ -77,8 +77,8 @@
     color: var(--text-second);
   }
   .tinted button {
-    flex-shrink: 100;
-    min-width: 32px;
+    flex: 1 0 32px;
+    max-width: 272px;
     overflow: hidden;
     background: var(--surface);
   }
