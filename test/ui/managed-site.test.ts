@@ -39,8 +39,6 @@ describe.skipIf(missing !== undefined)(
     const started = new AsyncDisposableStack();
     const complaints: string[] = [];
     let ops: TestDaemon, hub: TestDaemon, lab: TestDaemon;
-    /** Of the one instance of each site. */
-    const addresses = new Map<string, string>();
     let page: Page;
     const dialog = () => page.getByRole('dialog');
 
@@ -65,9 +63,8 @@ describe.skipIf(missing !== undefined)(
       const { url } = started.adopt(await startRegistry('lab'), (registry) => registry.close());
       const applications = started.adopt(startApplications(url), (running) => running.stop());
       const serviceId = await applications.service({ serviceName: `of-${name}` });
-      addresses.set(name, `127.0.0.1:${await freePort()}`);
       await applications.instance(serviceId, {
-        endpoints: [`rest://${addresses.get(name)}`],
+        endpoints: [`rest://127.0.0.1:${await freePort()}`],
       });
       return start(name, ['--sc-addr', url]);
     }
@@ -194,7 +191,7 @@ describe.skipIf(missing !== undefined)(
 
     it('sets up calls at both ends in one step', async () => {
       // No manager may open the loopback of a machine.
-      await ask(lab, `config set calls.serve=${addresses.get('lab')}`);
+      await ask(lab, 'config set calls.serve=127.0.0.1:1024-65535 --yes');
       await page.keyboard.press('Control+k');
       await dialog().getByRole('combobox').fill('call lab');
       await dialog().getByRole('option', { name: 'Call lab through the pool' }).click();
