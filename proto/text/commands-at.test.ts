@@ -8,7 +8,7 @@ it.each([
   ['health.remedy.peer-left', ['retire old --at lab']],
   ['health.remedy.peer-unheard', ['doctor', 'invite', 'join', 'expel old --at lab']],
   ['health.remedy.paused-there', ['resume lab', 'resume']],
-  ['health.remedy.config-mistake', ['config check']],
+  ['health.remedy.config-mistake', ['config check --at lab']],
   ['errors.manage.away.remedy', ['sites']],
 ] as const)('adds --at only to the commands of %s that are for the site', (key, commands) => {
   for (const t of [translatorOf('en', en), translatorOf('zh-CN', zh)]) {

@@ -6,6 +6,7 @@ import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { fenced } from '../../background-writes.fixture.ts';
 import { createRegistrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';
+import { currentGeneration } from './dialects.ts';
 import { encodeInstance } from './codec.ts';
 import { WriteHistory } from './write-history.ts';
 import { identityFor } from './service-id.ts';
@@ -28,6 +29,7 @@ function setUp(listed: readonly NacosInstance[]) {
     };
   const occupant = ({ intervalMs }: NacosInstance) => ({ intervalMs });
   const api = {
+    generation: () => currentGeneration,
     service: answer('list', () => listed),
     renew: answer('renew', occupant),
     claim: answer('claim', occupant),

@@ -12,6 +12,8 @@ import { toolIn } from './tool-copies.ts';
 import { mcpGroup, type Address, type NacosInstance, type Page } from './wire.ts';
 
 const clientConcurrency = 4;
+/** Each costs a request. With more, the namespaces are unknown. */
+const maxOwnClients = 2_000;
 
 interface Sources {
   readonly api: Pick<NacosApi, 'counts' | 'read' | 'withTypes'>;
@@ -49,11 +51,12 @@ async function namespacesOfClients(sources: Sources): Promise<ReadonlySet<string
   const { api, copies, signal } = sources;
   const clients = unlessDenied(await api.read((dialect) => dialect.clients(), signal), 'clients');
   if (clients === undefined) return undefined;
-  // Each address of a copy is a client, `ip:port#ephemeral`, and would cost a request.
+  // Each address of a copy is a client, `ip:port#ephemeral`. An application with that address is the same client.
   const ours = new Set(copies.map(({ ip, port }) => `${ip}:${port}`));
-  const others = clients.filter((id) => !ours.has(id.replace(/#\w+$/, '')));
+  if (clients.filter((id) => ours.has(id.replace(/#\w+$/, ''))).length > maxOwnClients)
+    return undefined;
   const lists: (readonly string[] | undefined)[] = [];
-  await eachLimited(others, clientConcurrency, async (id) => {
+  await eachLimited(clients, clientConcurrency, async (id) => {
     const read = await api.read((dialect) => dialect.namespacesOf(id), signal);
     const hasLeft = !read.ok && read.error.kind === 'refused' && read.error.status === 404;
     if (!hasLeft) lists.push(unlessDenied(read, 'clients'));
