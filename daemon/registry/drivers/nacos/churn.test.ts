@@ -6,7 +6,7 @@ import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { fenced } from '../../background-writes.fixture.ts';
 import { createRegistrar } from './registrar.ts';
 import type { NacosApi } from './api.ts';
-import { currentGeneration } from './dialects.ts';
+import { currentGeneration } from './negotiation.ts';
 import { encodeInstance } from './codec.ts';
 import { WriteHistory } from './write-history.ts';
 import { identityFor } from './service-id.ts';
