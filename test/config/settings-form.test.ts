@@ -93,7 +93,7 @@ describe.each(locales)('in %s', (locale) => {
 });
 
 it.each([
-  ['registry.kind', { choices: [...driverNames], open: true }],
+  ['registry.kind', { choices: [...driverNames, 'none'], open: true }],
   ['rules.absence', { type: 'absence', choices: ['keep', 'drop', 'grace', 'quarantine'] }],
   ['log.level', { choices: ['debug', 'info', 'warn', 'error'], open: false }],
   ['guard.share', { type: 'number', unit: 'share', defaultJson: '0.2' }],
