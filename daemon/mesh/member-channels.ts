@@ -38,9 +38,10 @@ export interface MemberChannels {
   onChange(listener: () => void): () => void;
 }
 
-/** Leaves time for a second attempt through a tunnel, within the default timeout of a request. */
-const directTimeoutMs = 3_000;
-const tunnelTimeoutMs = 6_000;
+/** After this time, a tunnel is tried instead of a direct connection. */
+const firstTimeoutMs = 3_000;
+/** For a handshake or a ping. An overloaded machine is slow, but not away. */
+const patienceMs = 15_000;
 const largestAnswerBytes = 16 * 1024 * 1024;
 
 export function memberChannels(
@@ -78,11 +79,11 @@ export function memberChannels(
       if (!pool.roster.isClosed) throw new Error('the pool is not closed yet');
       const wasDirect = transport.paths.isDirect(to);
       try {
-        return await open(transport, to);
+        return await open(transport, to, wasDirect ? firstTimeoutMs : patienceMs);
       } catch (error) {
         if (!wasDirect) throw error;
         transport.paths.directFailed(to);
-        return open(transport, to);
+        return open(transport, to, patienceMs);
       }
     },
     serve: (services) => transport.serve(services),
@@ -97,7 +98,7 @@ export function memberChannels(
   };
 }
 
-function open(transport: Transport, to: Endpoint): Promise<MemberChannel> {
+function open(transport: Transport, to: Endpoint, timeoutMs: number): Promise<MemberChannel> {
   const opened = Promise.withResolvers<MemberChannel>();
   const closed = Promise.withResolvers<undefined>();
   transport
@@ -105,11 +106,13 @@ function open(transport: Transport, to: Endpoint): Promise<MemberChannel> {
       const channel = new Channel(address, credentials, {
         ...clientOptions,
         // A tunnel closes when its other end is gone.
-        ...(tunnel === undefined ? pingOptions : {}),
+        ...(tunnel === undefined
+          ? { ...pingOptions, 'grpc.keepalive_timeout_ms': patienceMs }
+          : {}),
         'grpc.max_receive_message_length': largestAnswerBytes,
       });
       try {
-        await untilReady(channel, Date.now() + (tunnel ? tunnelTimeoutMs : directTimeoutMs));
+        await untilReady(channel, Date.now() + timeoutMs);
         const outdated = new AbortController();
         channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
         superseded?.addEventListener('abort', () => outdated.abort());

@@ -4,9 +4,11 @@
 import { SyncerError } from '../errors.ts';
 import { ControlServiceService } from '../gen/syncer/control/v1/control.ts';
 import type { Caller } from './caller.ts';
-import { defaultTimeoutMs, type Target, type Transport } from './transport.ts';
+import type { Target, Transport } from './transport.ts';
 
 const { forward } = ControlServiceService;
+/** The manager's daemon may have to try three syncers before it can send a request. */
+const connectingMs = 60_000;
 
 export function forwardTransport(manager: Transport, { site, node = '' }: Target): Transport {
   async function* stream(
@@ -28,7 +30,7 @@ export function forwardTransport(manager: Transport, { site, node = '' }: Target
     stream,
     async call(path, request, caller, timeoutMs) {
       // The manager's daemon reports a site that is late. This timeout is for that daemon itself.
-      const waitMs = Math.ceil(timeoutMs) + defaultTimeoutMs;
+      const waitMs = Math.ceil(timeoutMs) + connectingMs;
       const timeout = AbortSignal.timeout(waitMs);
       for await (const answer of stream(path, request, caller, timeout, timeoutMs)) return answer;
       const place = { address: manager.address, seconds: waitMs / 1_000 };
