@@ -112,7 +112,7 @@ export class DemoApplications {
         return async (client) => (await shown(client)) !== undefined;
       case 'status': {
         const present = (await end.client.find(service)).find((one) => one.instanceId === instance);
-        const status = present?.status === 'UP' ? 'OUTOFSERVICE' : 'UP';
+        const status = present?.status === 'UP' ? 'DOWN' : 'UP';
         await end.client.setStatus(service, instance, status);
         return async (client) => (await shown(client))?.status === status;
       }
