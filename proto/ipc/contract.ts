@@ -48,12 +48,13 @@ type VerbOf<Method extends ControlMethod, R> =
         >
     : never;
 
-type Forwarded = {
-  readonly [Method in ControlMethod as keyof RoutesOf<Method>]: VerbOf<
-    Method,
-    RoutesOf<Method>[keyof RoutesOf<Method>]
-  >;
-};
+type NamedVerbs = {
+  [Method in ControlMethod]: {
+    [Name in keyof RoutesOf<Method>]: [Name, VerbOf<Method, RoutesOf<Method>[Name]>];
+  }[keyof RoutesOf<Method>];
+}[ControlMethod];
+
+type Forwarded = { readonly [Named in NamedVerbs as Named[0]]: Named[1] };
 
 export const daemonContract = {
   ...(Object.fromEntries(
