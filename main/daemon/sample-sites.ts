@@ -86,7 +86,7 @@ export function createSampleSites(options: SampleSitesOptions): SampleSites {
       command: (verb) =>
         verb === 'stop' ? end() : Promise.reject(new SyncerError('demo.refused')),
     };
-    link.onState(() => {
+    const stopListening = link.onState(() => {
       if (shown === undefined && link.state?.demo !== undefined) {
         shown = daemon;
         onShown();
@@ -97,6 +97,8 @@ export function createSampleSites(options: SampleSitesOptions): SampleSites {
     link.watch();
 
     if (!ending.aborted) await Promise.race([exit.promise, once(ending, 'abort')]);
+    // A closed link reports its managed sites as away, which would show the samples again.
+    stopListening();
     link.close();
     const failure = ending.aborted
       ? undefined
