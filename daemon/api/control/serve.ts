@@ -13,6 +13,7 @@ import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { callerOf, thisAccount } from '../../../proto/control/caller.ts';
 import { suffices, type Role } from '../../../proto/control/roles.ts';
+import { isManager } from '../../model/person.ts';
 import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { RequestSpec } from '../../../proto/control/request-spec.ts';
@@ -80,7 +81,7 @@ export function createServe(
   const admit = (call: Asked): Access => {
     const access = identify(call);
     const { role: needed, allowsManagers } = requests[methodOf(call)];
-    if (access.person.via === 'manager' && !allowsManagers) {
+    if (isManager(access.person) && !allowsManagers) {
       throw new SyncerError('manage.local-only', { site: identity.cluster });
     }
     if (!suffices(access.person.role, needed)) throw refusal(access.person, needed, identity.node);

@@ -39,7 +39,7 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
         if (reason !== undefined) throw new SyncerError('store.left-unsaved', { reason });
         return { shortLeases };
       };
-      if (by.via !== 'manager') return confirm(await backend.leave(absence));
+      if (!isManager(by)) return confirm(await backend.leave(absence));
       // The goodbye closes the port on which a manager waits for its answer.
       const { promise, resolve, reject } = Promise.withResolvers<LeaveResponse>();
       const answerFirst = async (shortLeases: number): Promise<void> => {
