@@ -8,6 +8,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
+import { compareVersions } from '../versions.ts';
 import { factsOf, having } from './conditions.ts';
 import { textOf } from './health.ts';
 import type { SiteTone } from './site-kinds.ts';
@@ -176,12 +177,6 @@ export function syncerVersions(state: State | undefined): ReadonlyMap<string, st
       return [site, versions.sort(compareVersions)[0] ?? ''];
     }),
   );
-}
-
-/** Only the numbers count, so that no release is behind its own preview. */
-function compareVersions(a: string, b: string): number {
-  const [one = '', other = ''] = [a, b].map((version) => /^[\d.]*/.exec(version)?.[0]);
-  return one === other ? 0 : compareNames(one, other);
 }
 
 function ownSite(state: State, level: string): ManagedSite | undefined {

@@ -14,6 +14,7 @@ import type { FrameworkFacts, InstanceRow } from '../../sync/types.ts';
 import { answer, type Answer } from './answer.ts';
 import type { Site } from './facts.ts';
 import { endpointOf, isPrivate } from './present.ts';
+import { compareVersions } from '../../../proto/versions.ts';
 
 /** An instance that the registry lists. */
 interface Listed {
@@ -299,10 +300,6 @@ function calledBy(
 function highest(listed: readonly Listed[]): readonly Listed[] {
   const byVersion = Map.groupBy(listed, ({ version }) => version.service.version);
   return byVersion.get([...byVersion.keys()].sort(compareVersions).at(-1) ?? '') ?? [];
-}
-
-function compareVersions(left: string, right: string): number {
-  return left.localeCompare(right, 'en', { numeric: true });
 }
 
 function hasContract({ schemas }: Service): boolean {

@@ -10,6 +10,7 @@ import {
   type ForwardRequest,
   type Person,
 } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { compareVersions } from '../../../../proto/versions.ts';
 import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
 import type { Clock } from '../../../support/clock.ts';
 import { Connections } from './connections.ts';
@@ -127,7 +128,7 @@ export class Forwarder {
     }
     // An older replica takes a manager for a replica without the token. A present version may only be starting.
     if (code === 'control.unsupported' || code === 'access.token') {
-      const isOlder = version.localeCompare(ownVersion, 'en', { numeric: true }) < 0;
+      const isOlder = compareVersions(version, ownVersion) < 0;
       return new SyncerError(isOlder ? 'manage.too-old' : 'manage.away', { site, ownVersion });
     }
     // gRPC reports a reset stream as an internal error.

@@ -1,0 +1,10 @@
+// Orders the versions of syncers, frameworks and services.
+
+/** Only the numbers count, so that no release is behind its own preview. */
+export function compareVersions(one: string, other: string): number {
+  return numbersOf(one).localeCompare(numbersOf(other), 'en', { numeric: true });
+}
+
+function numbersOf(version: string): string {
+  return /^\d+(?:\.\d+)*/.exec(version)?.[0] ?? '';
+}
