@@ -5,6 +5,7 @@ import { isIPv6 } from 'node:net';
 import * as z from 'zod';
 import {
   expandedPath,
+  withoutBrackets,
   withoutOuterBlanks,
   withoutQuotes,
   withoutStrayQuote,
@@ -68,7 +69,10 @@ function listOf(typed: string, element: z.ZodType, reader: Reader): unknown {
   const bare = bareSchema(element);
   if (bare instanceof z.ZodObject) return typed;
   // Names may contain spaces.
-  if (!textForms.has(bare)) return typed.split(/[,，]/).filter((name) => name.trim() !== '');
+  if (!textForms.has(bare)) {
+    const names = withoutBrackets(typed.trim()).split(/[,，]/);
+    return names.filter((name) => name.trim() !== '');
+  }
   const words = wordsOf(typed);
   // Ignored spaces and quotes are reported, but not the usual spaces after commas.
   const plain = typed.split(',').map((word) => word.trim());

@@ -49,6 +49,16 @@ function read(
 }
 
 describe('options of a driver', () => {
+  it.for([
+    ['[a, b]', ['a', 'b']],
+    ['["a","b"]', ['a', 'b']],
+    ['[db]', ['db']],
+    ['[::1]', ['[::1]']],
+    ['[::1],[::2]', ['[::1]', '[::2]']],
+  ])('reads the list %s', ([hosts, value]) => {
+    expect(read({ path: '/a', hosts }).entries?.at(-1)).toMatchObject({ value });
+  });
+
   it('are keys like any other: value, source, meaning; defaults and secrets included', () => {
     const { problems, entries } = read({ path: '/etc/sites.yaml', token: 'hunter2' });
     expect(problems).toEqual([]);

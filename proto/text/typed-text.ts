@@ -85,8 +85,10 @@ export function wordsOf(text: string): readonly string[] {
 }
 
 /** `[a, b]` is a list, `[::1]:80` an address. */
-function withoutBrackets(text: string): string {
-  return /^\[.*\]$/s.test(text) && !/^\[[\da-fA-F:.]+\]$/.test(text) ? text.slice(1, -1) : text;
+export function withoutBrackets(text: string): string {
+  return /^\[.*\]$/s.test(text) && !/^\[[\da-fA-F]*:[\da-fA-F:.]+\]/.test(text)
+    ? text.slice(1, -1)
+    : text;
 }
 
 /** Returns `http://host` out of `http:/host`, `http:\\host` and `HTTP://host`. */
