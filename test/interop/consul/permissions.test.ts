@@ -86,6 +86,9 @@ describe.skipIf(missing !== '')(`a real Consul's permissions${missing}`, () => {
       kind: 'configuration',
       name: 'sessions:leader',
     });
+    const Service = { Kind: 'mesh-gateway', Service: 'edge', Port: 8443 };
+    await at('/catalog/register', { Node: 'host', Address: '127.0.0.1', Service });
+    expect(await foundWith(SecretID)).toContainEqual({ kind: 'configuration', name: 'mesh:edge' });
   });
 });
 

@@ -24,6 +24,7 @@ import {
   decodeNodeMeta,
   decodeServers,
   decodeSummaries,
+  isPlain,
   type ConsulCheck,
   type ConsulInstance,
   type InstanceSummary,
@@ -56,6 +57,8 @@ const listPaths = {
   namespaces: '/v1/namespaces',
   sessions: '/v1/session/list',
   queries: '/v1/query',
+  /** Proxies and gateways. Only this list of services has their kinds. */
+  mesh: '/v1/internal/ui/services',
 };
 
 export interface ConsulApi {
@@ -277,9 +280,10 @@ export function createApi(
 
     async listNames(what, signal) {
       const listed = await read({ path: url(listPaths[what]), signal }, (body) =>
-        listIn(body, what).map((each) => {
+        listIn(body, what).flatMap((each) => {
           if (typeof each === 'string') return each;
           const entry = objectOf(each, what);
+          if (what === 'mesh' && isPlain({ kind: stringAt(entry, 'Kind') })) return [];
           return stringAt(entry, 'Name') || stringAt(entry, 'ID');
         }),
       );

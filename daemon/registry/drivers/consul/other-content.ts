@@ -1,5 +1,5 @@
-// Finds what a Consul holds beside the services that the syncer reads: keys, locks and prepared queries, and other
-// datacenters, partitions and namespaces.
+// Finds what a Consul holds beside the services that the syncer reads: keys, locks, prepared queries, its service mesh,
+// and other datacenters, partitions and namespaces.
 
 import type { Tools } from '../../assemble.ts';
 import type { OtherContent } from '../../driver.ts';
@@ -42,6 +42,7 @@ export async function otherContent(sources: Sources): Promise<readonly OtherCont
     // An application that waits for a lock has a session, and no key.
     ...(await listed('sessions', 'configuration')),
     ...(await listed('queries', 'configuration')),
+    ...(await listed('mesh', 'configuration')),
     ...(await listed('datacenters', 'unreadable', (name, index) =>
       datacenter === undefined ? index === 0 : name === datacenter,
     )),
