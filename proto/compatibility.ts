@@ -177,6 +177,14 @@ export const changes = {
         '在 ServiceCenter 中，带公钥的 java-chassis 实例，其同步实例沿用原实例的 ID，使公钥认证可以跨站点使用。',
     },
   },
+  'chassis-version': {
+    since: '0.4.0',
+    about: {
+      en: 'At a Nacos, a java-chassis 3 service has the version in its scb-version, and no longer 0.0.1. That can change which rules match.',
+      'zh-CN':
+        '在 Nacos 中，java-chassis 3 服务的版本取自 scb-version，而不再是 0.0.1。这可能改变匹配的规则。',
+    },
+  },
   'unstable-leader': {
     since: '0.4.0',
     about: {

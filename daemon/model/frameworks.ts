@@ -92,3 +92,6 @@ export function hasPublicKey({ properties }: Pick<Instance, 'properties'>): bool
     ({ keyProperty }) => keyProperty !== undefined && keyProperty in properties,
   );
 }
+
+/** The metadata key under which java-chassis 3 registers its version at a Nacos. */
+export const chassisVersionKey = 'scb-version';

@@ -15,7 +15,7 @@ import { rulesOf } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import { usesLinks } from '../../mesh/security-mode.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
-import { hasPublicKey, serviceCenterKind } from '../../model/frameworks.ts';
+import { chassisVersionKey, hasPublicKey, serviceCenterKind } from '../../model/frameworks.ts';
 import { serviceTitle, type Instance } from '../../model/service.ts';
 import { uncopiedKey } from '../../model/stamp.ts';
 import { receiversOf } from '../../monitor/notify/receivers.ts';
@@ -86,7 +86,9 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   ],
   'dubbo-default-group': (site) =>
     differs(site, 'dubboDefaults', true)
-      ? servicesWhere(site, ({ subject }) => subject.cluster === '' && hasDubboDefaults(subject))
+      ? servicesWhere(site, ({ subject }) =>
+          hasOwnWith(subject, ['default.version', 'default.group']),
+        )
       : [],
   'capital-names': (site) =>
     namingOf(site.before.registry.kind).ignoresCase || lowersCase(site.before.registry.kind)
@@ -99,6 +101,10 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'down-at-servicecenter': (site) =>
     copiedToServiceCenter(site, ({ status }) => status === 'OUTOFSERVICE' || status === 'STARTING'),
   'public-key-ids': (site) => copiedToServiceCenter(site, hasPublicKey),
+  'chassis-version': (site) =>
+    site.before.registry.kind === 'nacos'
+      ? servicesWhere(site, ({ subject }) => hasOwnWith(subject, [chassisVersionKey]))
+      : [],
   'further-addresses': (site) => servicesWhere(site, hasFurtherAddresses),
   // It only matters after a registry has lost data.
   'return-at-address': () => [],
@@ -213,10 +219,10 @@ function differs({ before, after }: LevelFacts, name: string, byDefault: boolean
   return one !== other;
 }
 
-function hasDubboDefaults(subject: RuleSubject): boolean {
-  return [...subject.instances()].some(
-    ({ properties }) => 'default.version' in properties || 'default.group' in properties,
-  );
+/** Whether an instance of this site has one of these properties. */
+function hasOwnWith(subject: RuleSubject, keys: readonly string[]): boolean {
+  if (subject.cluster !== '') return false;
+  return [...subject.instances()].some(({ properties }) => keys.some((key) => key in properties));
 }
 
 /** Whether an instance has addresses besides its endpoints that only one of the levels exports, rewrites or warns of. */

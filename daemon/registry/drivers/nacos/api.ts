@@ -1,9 +1,11 @@
 // The calls that the driver makes to a Nacos server, in the API of its version.
 
+import type { Level } from '../../../../proto/compatibility.ts';
 import type { Consumer } from '../../driver.ts';
 import { decoded } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import type { ReadDialect, PageQuery, ApiRequest, ServerState } from './read-dialects.ts';
+import { withChassisVersion } from './chassis-version.ts';
 import type { Call, NacosClient } from './client.ts';
 import { Dialects, type Generation } from './negotiation.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
@@ -90,6 +92,7 @@ const othersTimeoutMs = 2_000;
 export function createApi(
   http: NacosClient,
   settings: Pick<NacosSettings, 'addresses' | 'namespace' | 'group' | 'pageSize'>,
+  level?: Level,
 ): NacosApi {
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
@@ -228,7 +231,9 @@ export function createApi(
       options,
     );
     if (!read.ok) return read;
-    const listed = read.value.map((each) => withOwnGroup(each, settings.group));
+    const listed = read.value.map((each) =>
+      withOwnGroup(withChassisVersion(each, level), settings.group),
+    );
     return withTypes(listed, types, options);
   };
   const services: NacosApi['services'] = async (locations, options) => {

@@ -18,14 +18,14 @@ export interface Servers {
 /** Connects at the first call. */
 export function connect(
   settings: NacosSettings,
-  { clock, random, logger }: DriverEnvironment,
+  { clock, random, logger, compatibility }: DriverEnvironment,
   failover: FailoverEvents,
 ): Servers {
   const client = createNacosClient(settings, failover);
   const address = (): NacosAddress => client.address;
   const token = (server: NacosAddress): Promise<string | undefined> => client.token(server);
   return {
-    api: createApi(client, settings),
+    api: createApi(client, settings, compatibility),
     address,
     subscribe: (events) =>
       createSubscriptions({ settings, clock, random, logger, events, address, token }),

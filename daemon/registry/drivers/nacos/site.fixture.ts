@@ -1,6 +1,7 @@
 // A driver at a simulated cluster, and copies to write there.
 
 import { expect, onTestFinished } from 'vitest';
+import type { Level } from '../../../../proto/compatibility.ts';
 import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { InstanceRef, RegistryDriver } from '../../driver.ts';
@@ -45,13 +46,14 @@ export function copyOf(id: number, change: Partial<Instance> = {}): Instance {
   };
 }
 
-export async function site(options: FakeClusterOptions, more: object = {}) {
+export async function site(options: FakeClusterOptions, more: object = {}, level?: Level) {
   const cluster = await startFakeCluster(options);
   onTestFinished(() => cluster.close());
   const run = startRecorded(
     nacosDriver,
     { addresses: cluster.urls, pollMinMs: 20, pushSubscriptions: 0, ...more },
     { known: 0 },
+    level,
   );
   const { changes, conditions } = run;
   const reported = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);
