@@ -16,7 +16,7 @@
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { draftsOf } from './drafts.svelte.ts';
   import { isDefault, kindOf, toText } from './keys.ts';
-  import { isPreset } from './presets.ts';
+  import { isPreset } from '../../proto/setup/presets.ts';
   import { helpOf, labelOf } from './layout.ts';
   import LevelControl from './LevelControl.svelte';
   import { otherPageOf } from './other-pages.ts';

@@ -4,7 +4,7 @@ import { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { readAbsence, writeAbsence } from './absence.ts';
 import { fromText, kindOf, toText } from './keys.ts';
-import { isPreset } from './presets.ts';
+import { isPreset } from '../../proto/setup/presets.ts';
 
 const of = (type: string, unit = '') => ConfigField.create({ type, unit });
 const guessed = (key: string, value: unknown) =>

@@ -6,7 +6,7 @@ import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
 import { withPlainSigns } from '../../proto/text/typed-text.ts';
 import { withTypedDigits } from '../../proto/text/typed-yaml.ts';
-import { isPreset } from './presets.ts';
+import { isPreset } from '../../proto/setup/presets.ts';
 
 /** The value of a secret that is set. */
 export const hiddenJson = '"(hidden)"';

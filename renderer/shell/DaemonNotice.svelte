@@ -15,7 +15,7 @@
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
-  import { isSetUp } from '../settings/presets.ts';
+  import { isSetUp } from '../../proto/setup/presets.ts';
   import NotSetUp from './NotSetUp.svelte';
   import { slowness } from '../lib/slowness.svelte.ts';
   import ServiceNotice from './ServiceNotice.svelte';

@@ -16,7 +16,12 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import Checked from './Checked.svelte';
-  import { checklist, connectedSites, judgeChecklist, type ChecklistFacts } from './checklist.ts';
+  import {
+    checklist,
+    connectedSites,
+    judgeChecklist,
+    type ChecklistFacts,
+  } from '../../proto/setup/checklist.ts';
   import CopyCommands from './CopyCommands.svelte';
   import { draft } from './draft.svelte.ts';
   import GrantCommand from './GrantCommand.svelte';

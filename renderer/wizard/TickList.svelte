@@ -5,7 +5,7 @@
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import type { Tick, TickId } from './checklist.ts';
+  import type { Tick, TickId } from '../../proto/setup/checklist.ts';
   import { start } from './start.svelte.ts';
   import { toneLabel } from './tone-label.ts';
 

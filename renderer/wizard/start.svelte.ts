@@ -6,7 +6,7 @@ import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Host } from '../lib/host.ts';
 import { processState } from '../lib/process-state.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
-import type { TickId } from './checklist.ts';
+import type { TickId } from '../../proto/setup/checklist.ts';
 import { draft } from './draft.svelte.ts';
 
 const startWithinMs = 60_000;

@@ -1,14 +1,15 @@
 // The list at the end of the wizard. A line is only ticked off by what the running daemon reports.
 
-import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText } from '../../proto/status/health.ts';
-import type { Translate } from '../../proto/text/translate.ts';
-import { factsOf } from '../../proto/status/conditions.ts';
-import type { Tone } from '../components/tone.ts';
-import type { Failure } from '../lib/failure.ts';
-import { connectedNames } from '../../proto/status/workstation.ts';
+import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
+import { renderText } from '../status/health.ts';
+import type { Translate } from '../text/translate.ts';
+import { factsOf } from '../status/conditions.ts';
+import { connectedNames } from '../status/workstation.ts';
 
 export type TickId = 'registry' | 'ports' | 'pool' | 'copy' | 'replica';
+
+type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'unknown' | 'off';
+type Failure = Pick<Tick, 'text' | 'remedy'>;
 
 export interface Tick {
   readonly id: TickId;

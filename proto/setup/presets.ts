@@ -1,6 +1,6 @@
 // Tells what a person has set from what is preset.
 
-import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ConfigEntry } from '../gen/syncer/control/v1/control.ts';
 
 const siteKey = /^(?:clusterName|gossip\.join|(?:registry|rules|peers)\..*)$/;
 

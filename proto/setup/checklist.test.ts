@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { State, type DeepPartial } from '../../proto/gen/syncer/control/v1/control.ts';
-import { textOf } from '../../proto/status/health.ts';
-import { createTranslator } from '../../proto/text/translate.ts';
+import { State, type DeepPartial } from '../gen/syncer/control/v1/control.ts';
+import { textOf } from '../status/health.ts';
+import { createTranslator } from '../text/translate.ts';
 import { checklist, judgeChecklist, type ChecklistFacts } from './checklist.ts';
 
 const t = createTranslator('en');
