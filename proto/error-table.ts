@@ -278,6 +278,18 @@ export const errorTable = {
   'update.install': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'update.not-installed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
+  'setup.other-site': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'setup.not-new': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'setup.needs-root': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'setup.other-owner': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'setup.no-registry': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'setup.needs-login': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'setup.wrong-proxy': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'setup.machine-proxy': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'setup.no-start': { grpc: 'UNAVAILABLE', exit: 'system' },
+  'setup.manager-gone': { grpc: 'NOT_FOUND', exit: 'notFound' },
+  'setup.interrupted': { grpc: 'CANCELLED', exit: 'temporary' },
+
   'service.not-installed': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'service.failed': { grpc: 'UNAVAILABLE', exit: 'system' },
   'service.cancelled': { grpc: 'PERMISSION_DENIED', exit: 'permission' },

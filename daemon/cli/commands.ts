@@ -8,6 +8,7 @@ type CommandName<Key = MessageKey> = Key extends `cli.about.${infer Name}` ? Nam
 
 export const commands: readonly CommandEntry[] = [
   ...group('cli.help.group-first', [
+    entry('setup', '[options]', async () => (await import('./setup/command.ts')).setupCommand),
     entry('daemon', '[options]', async () => (await import('./commands/daemon.ts')).daemonCommand),
     entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
     entry(

@@ -1,4 +1,4 @@
-// Asks for confirmation before copies are removed. Only a person at a terminal can be asked.
+// Asks for a confirmation or an answer. Only a person at a terminal can be asked.
 
 import { createInterface } from 'node:readline/promises';
 import type { Session } from './session.ts';
@@ -17,21 +17,25 @@ export async function isConfirmed(
   question = session.t('cli.say.closing-ask'),
   answers: readonly string[] = ['yes', 'y', '是'],
 ): Promise<boolean> {
-  const { io, target } = session;
+  const { target } = session;
   if (!canAsk(session)) return false;
-  const prompt = createInterface({ input: process.stdin, output: process.stdout });
+  const answer = await readAnswer(session, target ? `[${target.site}] ${question}` : question);
+  return answers.some((one) => one.toLowerCase() === answer?.trim().toLowerCase());
+}
+
+/** Returns `undefined` after an interrupt, or at the end of the input. A secret is not echoed. */
+export async function readAnswer({ io }: Session, question: string, isSecret = false): Promise<string | undefined> {
+  const echo = isSecret ? { terminal: true } : { output: process.stdout };
+  const prompt = createInterface({ input: process.stdin, ...echo });
+  if (isSecret) io.out(question);
   try {
     // A question stays open for good if the input ends.
-    const closed = new Promise<string>((resolve) => prompt.once('close', () => resolve('')));
-    const answer = await Promise.race([
-      prompt.question(target ? `[${target.site}] ${question}` : question, { signal: io.interrupt }),
-      closed,
-    ]);
-    return answers.some((one) => one.toLowerCase() === answer.trim().toLowerCase());
+    const closed = new Promise<undefined>((resolve) => prompt.once('close', () => resolve(undefined)));
+    return await Promise.race([prompt.question(question, { signal: io.interrupt }), closed]);
   } catch {
-    // An interrupt counts as a no.
-    return false;
+    return undefined;
   } finally {
     prompt.close();
+    if (isSecret) io.out('\n');
   }
 }

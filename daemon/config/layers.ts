@@ -27,7 +27,10 @@ export interface Layer {
 /** Variables of the environment that are not keys of the configuration. */
 const otherVariables = new Set([
   'SYNCER_CONFIG',
+  'SYNCER_INVITATION',
   'SYNCER_LANG',
+  'SYNCER_MANAGED_BY',
+  'SYNCER_MANAGER_ROLE',
   'SYNCER_NODE_BINARY',
   'SYNCER_REGISTRY_DEFAULTS',
   'SYNCER_SOCKET',

@@ -18,6 +18,10 @@ export interface ServiceManager {
   readonly name: string;
   /** Where a failed start is explained: a command or a file. */
   readonly log: string;
+  /** Where the daemon's variables are set, unless it has those of the machine. */
+  readonly environmentFile?: string;
+  /** Lets it start with the system. Returns `false` if it did so already. */
+  enable(): Promise<boolean>;
   status(): Promise<ServiceStatus>;
   /** Resolves when the daemon runs. */
   start(): Promise<void>;

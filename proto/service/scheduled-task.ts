@@ -47,6 +47,8 @@ export function scheduledTask(
     manager: 'task-scheduler',
     name: taskName,
     log,
+    // The installer creates the task only to start it with the system.
+    enable: async () => false,
     status: async () => ({ registered: true, state: await daemon.state() }),
     async start() {
       if ((await daemon.state()) === 'running') return;

@@ -45,6 +45,12 @@ export function systemdService(host: Host): ServiceManager | undefined {
     manager: 'systemd',
     name: unit,
     log,
+    environmentFile: '/etc/default/syncer',
+    async enable() {
+      if (host.exists(enabledLink)) return false;
+      await systemctl('enable');
+      return true;
+    },
     status,
     async start() {
       await systemctl('start');

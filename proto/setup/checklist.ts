@@ -1,4 +1,4 @@
-// The list at the end of the wizard. A line is only ticked off by what the running daemon reports.
+// The list at the end of the wizard and of `syncer setup`. A line is only ticked off by what the running daemon reports.
 
 import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
 import { renderText } from '../status/health.ts';
@@ -144,7 +144,7 @@ export function connectedSites({ peers }: State) {
   return (peers?.peers ?? []).filter(({ link }) => link === 'connected');
 }
 
-function hasOtherSyncer({ members, identity }: State): boolean {
+export function hasOtherSyncer({ members, identity }: State): boolean {
   return (members?.members ?? []).some(
     ({ self, cluster, status }) => !self && cluster === identity?.cluster && status === 'alive',
   );

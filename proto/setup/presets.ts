@@ -9,6 +9,6 @@ export function isPreset({ source }: Pick<ConfigEntry, 'source'>): boolean {
   return source === 'default' || source === 'derived';
 }
 
-export function isSetUp(entries: readonly ConfigEntry[]): boolean {
+export function isSetUp(entries: readonly Pick<ConfigEntry, 'key' | 'source'>[]): boolean {
   return entries.some((entry) => !isPreset(entry) && siteKey.test(entry.key));
 }

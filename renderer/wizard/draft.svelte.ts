@@ -1,15 +1,14 @@
 // The answers in the wizard. They last as long as the page, so that people can return to any step.
 // Nothing is written before the last step.
 
-import { levelKey, newestLevel } from '../../proto/compatibility.ts';
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
-import { safeOptions } from '../../proto/setup/safe-options.ts';
-import { isPreset, isSetUp } from '../../proto/setup/presets.ts';
+import { isNewSite, siteSettings } from '../../proto/setup/site-settings.ts';
+import { isPreset } from '../../proto/setup/presets.ts';
 import { problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 import type { Check } from './probe.svelte.ts';
@@ -162,13 +161,6 @@ class Draft {
     return this.clusterName.trim().replace(/。$/, '');
   }
 
-  /** Whether the wizard writes the first configuration of a site, and so the newest compatibility level. */
-  get #isNew(): boolean {
-    const entries = [...this.#entries.values()];
-    const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
-    return this.#entries.get(levelKey)?.source === 'default' && !isSetUp(entries) && !hasPeers;
-  }
-
   get #addressAnswers(): readonly (readonly [string, unknown])[] {
     const { addresses, settings, problem } = parseRegistryAddress(
       this.registryAddress,
@@ -184,15 +176,15 @@ class Draft {
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
     const { joinAddresses: join, password } = this;
+    const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
     const ofSite: readonly (readonly [string, unknown])[] = [
-      ...(this.#isNew ? [[levelKey, newestLevel] as const] : []),
+      ...siteSettings({ isNew: isNewSite([...this.#entries.values()], hasPeers), kind: this.isWorkstation ? noRegistry : this.registryKind, kindInForce: this.inForce('registry.kind') }),
       ['clusterName', trimmed(this.site)],
     ];
     const ofRegistry: readonly (readonly [string, unknown])[] = this.isWorkstation
       ? [['registry.kind', noRegistry]]
       : [
           ['registry.kind', unless(this.registryKind === 'servicecenter', this.registryKind)],
-          ...safeOptions(this.registryKind, this.inForce('registry.kind')),
           ...this.#addressAnswers,
           ['registry.credentials.account', trimmed(this.account)],
           ...(password === '' ? [] : [['registry.credentials.password', password] as const]),

@@ -8,7 +8,7 @@ import {
   readInviteCode,
   writeInvitation,
 } from './invitation.ts';
-import { safeOptions } from '../../proto/setup/safe-options.ts';
+import { safeOptions } from '../../proto/setup/site-settings.ts';
 
 describe('what the wizard’s answers equal', () => {
   const toCommand = (values: ReadonlyMap<string, unknown>, code = '', isCodeUsed = false): string =>

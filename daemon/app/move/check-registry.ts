@@ -14,7 +14,7 @@ import {
   usualPorts,
   type RegistryAddress,
 } from '../../../proto/text/registry-address.ts';
-import { withDefaultPort } from '../../../proto/text/typed-text.ts';
+import { withDefaultPort, withPlainScheme } from '../../../proto/text/typed-text.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import { compareSamples, sampleOf } from '../../model/registry-sample.ts';
@@ -37,8 +37,11 @@ export interface NamedRegistry {
 const readTimeoutMs = 20_000;
 
 /** Returns the kind, and all settings of the registry. Rejects with `move.…` or `config.registry-address`. */
-export async function identifyRegistry({ addresses: typed, kind: given, edits }: NamedRegistry) {
-  const parsed = parse(typed, given);
+export async function identifyRegistry(
+  { addresses: typed, kind: given, edits }: NamedRegistry,
+  source = 'syncer move start',
+) {
+  const parsed = parse(typed, given, source);
   const expected = given || parsed.kind;
   const [account, password] = [accountKey, passwordKey].map(
     (key) => edits.findLast((edit) => edit.key === key)?.value ?? parsed.settings[key],
@@ -66,7 +69,7 @@ export async function identifyRegistry({ addresses: typed, kind: given, edits }:
   const settings = {
     'registry.kind': kind,
     ...(addresses.length > 0 && { [addressesKey]: addresses }),
-    ...parse(typed, kind).settings,
+    ...parse(typed, kind, source).settings,
   };
   return {
     kind,
@@ -77,12 +80,12 @@ export async function identifyRegistry({ addresses: typed, kind: given, edits }:
   };
 }
 
-function parse(typed: string, kind: string): RegistryAddress {
+function parse(typed: string, kind: string, source: string): RegistryAddress {
   const parsed = parseRegistryAddress(typed, kind);
   if (parsed.problem === undefined) return parsed;
   throw new SyncerError('config.registry-address', {
     value: parsed.shown,
-    source: 'syncer move start',
+    source,
     ...parsed.problem,
   });
 }
@@ -102,7 +105,8 @@ function completed(
     const url = address.includes('://') ? address : `http://${address}`;
     const isDown = probes[at]?.ok === false;
     return String(
-      probes[at]?.detail.address ?? (wasAdded && isDown ? withDefaultPort(url, port) : address),
+      probes[at]?.detail.address ??
+        (wasAdded && isDown ? withDefaultPort(url, port) : withPlainScheme(url)),
     );
   });
 }

@@ -1,27 +1,20 @@
 // For somebody who runs no syncer yet: sets up the daemon of the old registry, and starts it in the background.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { levelKey, generatedLevel } from '../../../proto/compatibility.ts';
-import { controlAddress } from '../../../proto/control/address.ts';
-import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
+import type { ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
-import { ownProgram } from '../../support/own-program.ts';
 import { checkedSettings } from '../../app/move/second-settings.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { Config } from '../../config/schema.ts';
 import { knownName, knownRegistry } from '../../config/site-name.ts';
-import { dataPath } from '../../store/data-dir/table.ts';
+import { startInBackground } from '../background-daemon.ts';
 import type { OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import type { Session } from '../session.ts';
 import type { StartArguments } from './arguments.ts';
-
-const startTimeoutMs = 60_000;
 
 export interface FirstDaemonPlan {
   readonly config: Config;
@@ -81,21 +74,8 @@ export async function startFirstDaemon(
   const before = existsSync(file.path) ? file.read() : undefined;
   const kept = existsSync(dataDir) ? readdirSync(dataDir) : undefined;
   file.write(text, before ?? '');
-  const errorFile = dataPath(dataDir, 'start-errors.log');
-  const errors = openSync(errorFile, 'w', 0o600);
-  const { node, entry } = ownProgram();
-  const child = spawn(node, [entry, 'daemon', '--data-dir', dataDir], {
-    env: session.io.environment,
-    stdio: ['ignore', 'ignore', errors],
-    detached: true,
-    windowsHide: true,
-  });
-  closeSync(errors);
-  let hasEnded = false;
-  const ended = once(child, 'close')
-    .finally(() => (hasEnded = true))
-    .catch(() => undefined);
-  const undo = async (client?: ControlClient): Promise<void> => {
+  const { child, ended, client, detail } = await startInBackground(session, dataDir);
+  const undo = async (): Promise<void> => {
     child.ref();
     // On Windows, a signal would not let it stop gracefully.
     if (client === undefined) child.kill();
@@ -112,18 +92,8 @@ export async function startFirstDaemon(
       // oxlint-disable-next-line syncer/declared-data-files -- the name is from a listing of the directory
       rmSync(path.join(dataDir, name), { recursive: true, force: true });
   };
-  const { clock, interrupt } = session.io;
-  const untilMs = clock.monotonicMs() + startTimeoutMs;
-  const isWaiting = (): boolean => !hasEnded && !interrupt.aborted && clock.monotonicMs() < untilMs;
-  while (isWaiting()) {
-    await setTimeout(100);
-    const client = await connectControl(controlAddress(dataDir), session).catch(() => undefined);
-    if (client === undefined) continue;
-    child.unref();
-    return { client, undo: () => undo(client) };
-  }
-  const detail = readFileSync(errorFile, 'utf8').trim().split('\n').slice(-2).join(' ');
+  if (client !== undefined) return { client, undo };
   await undo();
-  if (interrupt.aborted) throw new SyncerError('request.cancelled');
-  throw new SyncerError('move.first-failed', { detail: detail || 'ETIMEDOUT' });
+  if (session.io.interrupt.aborted) throw new SyncerError('request.cancelled');
+  throw new SyncerError('move.first-failed', { detail });
 }

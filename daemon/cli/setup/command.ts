@@ -1,0 +1,184 @@
+// `syncer setup`: the wizard for the command line. Each step first looks whether it is done, so it can run again.
+
+import { roles } from '../../../proto/control/roles.ts';
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { installedService, type SystemService } from '../../../proto/service/service.ts';
+import { connectedNames } from '../../../proto/status/workstation.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
+import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
+import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
+import { configOptions } from '../config-options.ts';
+import { durationFrom } from '../duration.ts';
+import type { Session } from '../session.ts';
+import { readEnrolment, readSettings } from './answers.ts';
+import { Dialogue } from './dialogue.ts';
+import { grant, join } from './enrol.ts';
+import { awaitFirstSync, type Progress } from './first-sync.ts';
+import { hasCode, LocalDaemon } from './local-daemon.ts';
+import { planSetup, type Plan } from './plan.ts';
+import { planProxy } from './proxy.ts';
+import { openSiteFile } from './site-file.ts';
+import { findTarget, makeDataDir, requireOwnDirectory, start, type Target } from './target.ts';
+
+type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted';
+
+export const setupCommand: CommandSpec = {
+  name: 'setup',
+  about: 'cli.about.setup',
+  examples: [
+    'syncer setup',
+    'syncer setup --cluster-name hub --registry-addr 10.0.0.10',
+    'syncer setup --cluster-name lab-3 --registry-addr 10.3.0.5 \\',
+    '  --invitation @invitation.txt --managed-by ops',
+    'syncer setup --cluster-name ops --registry-kind none --invitation 44DG8-…',
+  ],
+  options: [
+    { flags: '--invitation <code>', about: 'cli.setup.option.invitation' },
+    { flags: '--managed-by <member>', about: 'cli.setup.option.managed-by' },
+    { flags: '--role <role>', about: 'cli.setup.option.role', choices: [...roles, 'admin'] },
+    { flags: '--proxy <url>', about: 'cli.setup.option.proxy' },
+    { flags: '--wait <duration>', about: 'cli.setup.option.wait' },
+    ...configOptions,
+  ],
+  ownDataDir: true,
+  exits: ['config', 'notFound', 'system', 'io', 'temporary'],
+  run: (session, _args, options) => runSetup(session, options, installedService(session.version)),
+};
+
+export async function runSetup(
+  session: Session,
+  options: OptionValues,
+  installed: SystemService | undefined,
+): Promise<number> {
+  const changes: Change[] = [];
+  try {
+    return await setUp(session, options, installed, changes);
+  } catch (error) {
+    if (session.json) session.printJson({ ok: false, changed: changes.length > 0, changes });
+    throw error;
+  }
+}
+
+async function setUp(
+  session: Session,
+  options: OptionValues,
+  installed: SystemService | undefined,
+  changes: Change[],
+): Promise<number> {
+  const { io, t } = session;
+  const settings = readSettings(options, io.environment);
+  const enrolment = readEnrolment(options, io.environment);
+  const wait = textOption(options, 'wait');
+  const waitMs = wait === undefined ? undefined : durationFrom('--wait', wait);
+  const target = findTarget(options, io.environment, installed);
+  const { service, dataDir } = target;
+  requireOwnDirectory(target);
+  if (options.proxy !== undefined && service !== undefined && service.environmentFile === undefined)
+    throw new SyncerError('setup.machine-proxy');
+  const proxy = planProxy(textOption(options, 'proxy'), io.environment, service?.environmentFile);
+  // The checks must take the same way as the daemon.
+  if (io.ownsProcess === true) Object.assign(process.env, proxy.variables);
+
+  const dialogue = new Dialogue(session, waitMs);
+  const daemon = new LocalDaemon(session, dataDir);
+  const wasRunning = await daemon.isRunning();
+  const file = await openSiteFile(session, target, wasRunning ? daemon : undefined);
+  const plan = await planSetup({ dialogue, target, file, settings, enrolment });
+  if (io.interrupt.aborted) throw new SyncerError('setup.interrupted');
+  const done = (change: Change, name = ''): void => {
+    changes.push(change);
+    dialogue.say('ok', t(`cli.setup.done.${change}`, { name }));
+  };
+
+  if (service === undefined) makeDataDir(dataDir);
+  if (plan.edits.length > 0) {
+    // A service that is still starting has read the former settings.
+    if (!wasRunning) await service?.stop();
+    await file.apply(plan.edits);
+    done('configured', file.path);
+  }
+  if (proxy.save !== undefined) {
+    // In this order, an interruption leaves no daemon running with the former proxy.
+    await service?.stop();
+    proxy.save();
+    done('proxy', service?.environmentFile);
+  }
+  if ((await service?.enable()) === true) done('enabled');
+  if (!wasRunning || proxy.save !== undefined) {
+    await start(session, target, proxy.variables);
+    done('started');
+  }
+  const inviter = await joinAsPlanned(dialogue, daemon, target, plan);
+  if (inviter !== undefined) done('joined', inviter);
+  const { manager, role } = enrolment;
+  if (manager !== undefined && (await grant(daemon, manager, role))) done('granted', manager);
+
+  const { mode } = await daemon.call('getCluster', {});
+  const isFounder = plan.code === undefined && !settings.has('gossip.join');
+  const isReplica = mode === 'cluster' && !settings.has('mode');
+  const part = isFounder ? 'founder' : isReplica ? 'replica' : 'joiner';
+  const progress = await awaitFirstSync(dialogue, daemon, part, waitMs);
+  report(dialogue, { ...target, file: file.path }, progress, changes);
+  return progress.isDone ? exitCodes.ok : exitCodes.unavailable;
+}
+
+async function joinAsPlanned(
+  dialogue: Dialogue,
+  daemon: LocalDaemon,
+  target: Target,
+  { code, namesSite }: Plan,
+): Promise<string | undefined> {
+  if (code === undefined) return undefined;
+  try {
+    return await dialogue.patiently(() => join(daemon, code));
+  } catch (error) {
+    // Otherwise the next run, with a free name, would be refused as another site's.
+    if (namesSite && hasCode(error, 'invite.name-taken', 'invite.own-name')) {
+      const file = await openSiteFile(dialogue.session, target, daemon);
+      await file.apply([{ key: 'clusterName', value: undefined }]);
+    }
+    throw withShellProxy(error, dialogue.session.io.environment);
+  }
+}
+
+function report(
+  dialogue: Dialogue,
+  { dataDir, config, service, file }: Target & { readonly file: string },
+  { state, ticks, isDone, verdict }: Progress,
+  changes: readonly Change[],
+): void {
+  const { session } = dialogue;
+  const { t } = session;
+  const site = state.identity?.cluster ?? '';
+  const connected = connectedNames(state);
+  if (session.json) {
+    session.printJson({
+      ok: isDone,
+      changed: changes.length > 0,
+      changes,
+      site,
+      verdict,
+      connected,
+      checks: ticks,
+      file,
+      dataDir,
+      service: service?.name,
+    });
+    return;
+  }
+  for (const { id, tone, text, remedy } of ticks) {
+    const line = t('cli.say.finding', { title: t(`ui.wizard.line.${id}`), finding: text });
+    dialogue.say(tone === 'good' ? 'ok' : tone === 'bad' ? 'fail' : 'info', line, remedy);
+  }
+  session.line();
+  const names = { site, peer: connected[0] ?? '', more: connected.length - 1 };
+  session.paragraph(isDone ? t(`ui.wizard.verdict.${verdict}`, names) : t('cli.setup.unfinished'));
+  if (changes.length === 0) session.line(t('cli.setup.unchanged'));
+  else if (verdict === 'alone') session.paragraph(t('cli.setup.invite-next'));
+  else if (verdict === 'replica') session.paragraph(t('cli.say.joined-replica-next'));
+  if (service === undefined && changes.includes('started')) {
+    const flags = ['--data-dir', dataDir, ...(config === undefined ? [] : ['--config', config])];
+    session.paragraph(t('cli.setup.no-service'));
+    session.line(`  syncer daemon ${flags.map((word) => shellWord(word)).join(' ')}`);
+  }
+}

@@ -1,0 +1,52 @@
+// Joins a pool and grants a manager, unless that is done already.
+
+import { SyncerError } from '../../../proto/errors.ts';
+import { readCode } from '../../mesh/trust/code.ts';
+import { hasPool, readPool } from '../../mesh/trust/pool-file.ts';
+import type { LocalDaemon } from './local-daemon.ts';
+
+/**
+ * Whether the syncer is in the pool that a code is from. Nobody is asked, because the code may be used up, and its maker
+ * gone. Throws `pool.in-another`.
+ */
+export function hasJoined(dataDir: string, code: string): boolean {
+  if (!hasPool(dataDir)) return false;
+  const { roster, key } = readPool(dataDir);
+  const site = roster.siteOf(key.id);
+  if (site === undefined) return false;
+  const { root } = readCode(code);
+  if ([...roster.rootIds, ...roster.expelled.keys()].some((id) => id.startsWith(root))) return true;
+  const others = roster.siteNames.filter((name) => name !== site);
+  if (others.length === 0) return false;
+  throw new SyncerError('pool.in-another', { sites: others.join(', ') });
+}
+
+/** Returns the inviting site, or `undefined` if there was nothing to do. */
+export async function join(daemon: LocalDaemon, code: string): Promise<string | undefined> {
+  if (hasJoined(daemon.dataDir, code)) return undefined;
+  const { site } = await daemon.call('joinPool', { code });
+  daemon.expectRestart();
+  return site;
+}
+
+/** Returns whether anything has changed. */
+export async function grant(
+  daemon: Pick<LocalDaemon, 'call'>,
+  site: string,
+  role: string | undefined,
+): Promise<boolean> {
+  const { managers } = await daemon.call('listManagers', {});
+  const named = managers.filter((one) => one.site === site);
+  const known = named.find(({ inPool }) => inPool);
+  // A script that runs every night must not trust whoever takes the name of an expelled manager.
+  if (named.length > 0 && known === undefined)
+    throw new SyncerError('setup.manager-gone', { site });
+  if (known !== undefined && (role === undefined || role === known.role)) return false;
+  await daemon.call('allowManager', {
+    site,
+    role: role ?? 'administrator',
+    dryRun: false,
+    key: '',
+  });
+  return true;
+}

@@ -1,0 +1,87 @@
+// Waits until the daemon reports its first sync, with the wizard's checklist.
+
+import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
+import {
+  checklist,
+  hasOtherSyncer,
+  judgeChecklist,
+  type ChecklistFacts,
+} from '../../../proto/setup/checklist.ts';
+import { siteStates } from '../../../proto/status/site-state.ts';
+import { connectedNames, isWorkstation } from '../../../proto/status/workstation.ts';
+import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
+import { driverNames } from '../../registry/driver-names.ts';
+import { sleep } from '../../support/clock.ts';
+import type { Dialogue } from './dialogue.ts';
+import type { LocalDaemon } from './local-daemon.ts';
+
+const pollIntervalMs = 500;
+const defaultWaitMs = 120_000;
+
+type Role = ChecklistFacts['role'];
+export type Progress = ReturnType<typeof progressOf>;
+
+/** Without `waitMs`, it goes on for as long as copies arrive. */
+export async function awaitFirstSync(
+  dialogue: Dialogue,
+  daemon: LocalDaemon,
+  role: Role,
+  waitMs: number | undefined,
+): Promise<Progress> {
+  const { io, t } = dialogue.session;
+  let sinceMs = io.clock.monotonicMs();
+  let mostCopies = 0;
+  for (;;) {
+    const progress = progressOf(await daemon.call('getState', { strict: true }), role, t);
+    const copies = progress.state.figures?.foreignInstances ?? 0;
+    if (waitMs === undefined && copies > mostCopies)
+      [mostCopies, sinceMs] = [copies, io.clock.monotonicMs()];
+    if (progress.isDone || io.clock.monotonicMs() - sinceMs >= (waitMs ?? defaultWaitMs))
+      return progress;
+    dialogue.say('pending', t('cli.setup.waiting'));
+    // After an interrupt, the next request rejects.
+    await sleep(io.clock, pollIntervalMs, io.interrupt).catch(() => undefined);
+  }
+}
+
+export function progressOf(state: State, role: Role, t: Translate) {
+  const { kind = '', version = '' } = state.registry ?? {};
+  const isBuiltIn = driverNames.some((name) => name === kind);
+  const facts: ChecklistFacts = {
+    state,
+    role,
+    isWorkstation: isWorkstation(state),
+    isBusy: false,
+    portFailure: undefined,
+    joinFailure: undefined,
+    registryName:
+      `${isBuiltIn ? t(`ui.registry-kind.${kind}` as MessageKey) : kind} ${version}`.trim(),
+    sample: undefined,
+  };
+  const ticks = checklist(facts, t);
+  const works = ticks.every(
+    ({ id, tone }) => tone === 'good' || !['registry', 'ports'].includes(id),
+  );
+  const isDone = works && hasSynced(state, role);
+  // Once this machine has synced, an open line is about another site.
+  return {
+    state,
+    ticks,
+    isDone,
+    verdict: isDone ? judgeChecklist([], facts) : ('problem' as const),
+  };
+}
+
+/** A site that is away does not count: in a large pool, there always is one. */
+function hasSynced(state: State, role: Role): boolean {
+  if (role === 'founder') return true;
+  if (role === 'replica') return hasOtherSyncer(state);
+  const connected = siteStates(state).filter(({ peer }) => peer?.link === 'connected');
+  if (connected.length === 0) return connectedNames(state).length > 0;
+  return (
+    connected.every(({ tone }) => tone !== 'busy') &&
+    connected.some(
+      ({ peer, tone }) => ['good', 'paused', 'held'].includes(tone) || (peer?.copies ?? 0) > 0,
+    )
+  );
+}
