@@ -286,6 +286,7 @@ export const errorTable = {
   'setup.needs-login': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'setup.wrong-proxy': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'setup.machine-proxy': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'setup.no-invitation': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'setup.no-start': { grpc: 'UNAVAILABLE', exit: 'system' },
   'setup.manager-gone': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'setup.interrupted': { grpc: 'CANCELLED', exit: 'temporary' },

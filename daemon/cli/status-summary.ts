@@ -1,5 +1,6 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
+import stringWidth from 'fast-string-width';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import {
   siteStates,
@@ -25,12 +26,13 @@ const shellLines = 2;
 const leastTableLines = 5;
 
 /** Prints the whole state where there is room for it, and otherwise what matters most. */
-export function printFittedState(session: Session, state: State): void {
-  const { io, wide } = session;
+export function printFittedState(session: Session, state: State, hint?: string): void {
+  const { io, wide, style } = session;
   const whole = session.linesOf(() => printState(session, state));
-  const room = io.rows - shellLines;
+  const room = io.rows - shellLines - Math.ceil(stringWidth(hint ?? '') / io.columns);
   const fits = !io.isTerminal || wide || whole.length <= room;
   for (const line of fits ? whole : summaryLines(session, state, room)) session.line(line);
+  if (hint !== undefined) session.line(style.paint(hint, 'quiet'));
 }
 
 function summaryLines(session: Session, state: State, room: number): readonly string[] {

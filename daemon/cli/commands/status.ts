@@ -6,6 +6,7 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { factsOf } from '../../../proto/status/conditions.ts';
 import type { CommandSpec } from '../command.ts';
+import { fetchLevelHint } from '../level-hint.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
 import { printFittedState } from '../status-summary.ts';
@@ -47,7 +48,7 @@ export const statusCommand: CommandSpec = {
     const state = await client.call('getState', { strict });
     if (session.json) session.printJson(state);
     else if (options.check === true) printSentence(session, state);
-    else printFittedState(session, state);
+    else printFittedState(session, state, await fetchLevelHint(session, client));
     return options.check === true ? checkCode(state) : exitCodes.ok;
   },
 };

@@ -11,6 +11,9 @@ export const namedPortsKey = 'consul-ports';
 /** Consul's fields with further ports, as a site without `further-addresses` names them. */
 const portField = /^(Ports\.|TaggedAddresses\.(http|grpc)s?$)/;
 
+/** The fields that an origin only leaves out below `further-addresses`. */
+const furtherField = /^(TaggedAddresses\.|secureHealthCheckUrl$)/;
+
 /** Returns the property that names the fields in use, by their names in the registry; nothing if none is. */
 export function uncopiedProperty(inUse: Readonly<Record<string, boolean>>): StringMap {
   const fields = Object.keys(inUse).filter((field) => inUse[field]);
@@ -29,7 +32,11 @@ export function uncopiedDifferences(
   }
   const missed = fields?.split(',').filter((field) => isSameKind || portField.test(field)) ?? [];
   if (missed.length > 0) {
-    const reason = because('view-fields-missing', { fields: missed.join(', ') });
+    const later = missed.filter((field) => furtherField.test(field)).join(', ');
+    const reason = because('view-fields-missing', {
+      fields: missed.join(', '),
+      ...(later !== '' && { later }),
+    });
     found.push({ kind: 'incomplete', reason });
   }
   return found;
