@@ -73,3 +73,17 @@ it('stays what it was', () => {
     rmSync(folder, { recursive: true });
   }
 });
+
+it.each(['', '{"clusterName":"bj', '\0\0\0', '{}'])(
+  'is the usual default if site.json is %j',
+  (text) => {
+    const folder = mkdtempSync(join(tmpdir(), 'syncer-name-'));
+    try {
+      writeFileSync(join(folder, 'state.db'), '');
+      writeFileSync(join(folder, 'site.json'), text);
+      expect(nameAt('bj-1', {}, knownName(folder))).toBe('bj-1');
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
