@@ -20,7 +20,7 @@ export const heavy = [
   'test/fail-closed/settings.test.ts',
   'test/interface/breaks.test.ts',
   'test/network/{first-sites,laptop,two-adapters,workstation}.test.ts',
-  'test/{package/sbom,pool/away,pool/names,pool/secure,replication/quiet-sites}.test.ts',
+  'test/{package/sbom,pool/away,pool/names,pool/secure,pool/setup,replication/quiet-sites}.test.ts',
   'test/web/{flood,start}.test.ts',
 ];
 

@@ -41,7 +41,7 @@ export interface DaemonRun {
   readonly interrupt: AbortSignal;
   readonly logOutput: LogSettings['output'];
   /** Called after each start. */
-  readonly onReady?: (addresses: SyncerAddresses) => void;
+  readonly onReady?: (addresses: SyncerAddresses, logger: Logger) => void;
   readonly demo?: SyncerDependencies['demo'];
 }
 
@@ -188,7 +188,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     'ready',
   );
   inForce.started();
-  run.onReady?.(addresses);
+  run.onReady?.(addresses, logger);
   if (inForce.isUnjudged) {
     const text =
       'the rules have changed since the last run: the old ones apply until all sites are heard';

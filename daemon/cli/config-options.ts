@@ -81,7 +81,7 @@ function isReadable(file: string): boolean {
 }
 
 /** Loads the configuration that the options and the environment give. Never throws. */
-export function loadFrom(options: OptionValues, io: CliIo): LoadedConfig {
+export function loadFrom(options: OptionValues, io: Pick<CliIo, 'environment'>): LoadedConfig {
   return loadChecked(configInput(options, io));
 }
 

@@ -24,13 +24,19 @@ export async function isConfirmed(
 }
 
 /** Returns `undefined` after an interrupt, or at the end of the input. A secret is not echoed. */
-export async function readAnswer({ io }: Session, question: string, isSecret = false): Promise<string | undefined> {
+export async function readAnswer(
+  { io }: Session,
+  question: string,
+  isSecret = false,
+): Promise<string | undefined> {
   const echo = isSecret ? { terminal: true } : { output: process.stdout };
   const prompt = createInterface({ input: process.stdin, ...echo });
   if (isSecret) io.out(question);
   try {
     // A question stays open for good if the input ends.
-    const closed = new Promise<undefined>((resolve) => prompt.once('close', () => resolve(undefined)));
+    const closed = new Promise<undefined>((resolve) =>
+      prompt.once('close', () => resolve(undefined)),
+    );
     return await Promise.race([prompt.question(question, { signal: io.interrupt }), closed]);
   } catch {
     return undefined;

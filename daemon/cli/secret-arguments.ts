@@ -50,7 +50,12 @@ export async function secretsForErrors(argv: readonly string[]): Promise<readonl
 
 /** `name` is a flag, or a key of `syncer config set`. */
 function takesSecret(name: string): boolean {
-  return name === '--invitation' || secretSettings.has(name) || driverOption.test(name) || isSecretName(name);
+  return (
+    name === '--invitation' ||
+    secretSettings.has(name) ||
+    driverOption.test(name) ||
+    isSecretName(name)
+  );
 }
 
 /** Overwrites the command line that `ps` shows, if it contains a secret. Windows has no way to do so. */

@@ -13,6 +13,15 @@ compatibility: 0.3.0
 # With compatibility: '', the level of an empty volume. A site that already runs keeps its level.
 initialCompatibility: ''
 
+# What "syncer setup" does, at the first start with an empty volume and never again.
+setup:
+  # A Secret whose key "invitation" has a code from "syncer invite". With it, a new site gets the newest level in place of
+  # the default of "compatibility". So keep this value, although you may delete the Secret once the site has joined.
+  secret: ''
+  # A member of that pool that may manage this site, and its role: viewer, operator or admin.
+  managedBy: ''
+  role: admin
+
 registry:
   # servicecenter, eureka, nacos, consul, zookeeper, kubernetes (this cluster), or an external driver.
   kind: servicecenter

@@ -2,11 +2,12 @@
 
 import { flushCompileCache } from 'node:module';
 import { exitCodes } from '../../../proto/errors.ts';
-import type { CommandSpec } from '../command.ts';
+import type { CommandSpec, OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { outputClosed } from '../io.ts';
 import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
 import { serviceNotices } from '../service-notice.ts';
+import type { Session } from '../session.ts';
 
 /** The process ends at the latest this long after the daemon has stopped, even if something keeps it alive. */
 const lingerMs = 5_000;
@@ -23,8 +24,10 @@ export const daemonCommand: CommandSpec = {
   ownDataDir: true,
   exits: ['config', 'system', 'io', 'temporary', 'internal'],
   async run(session, _args, options) {
-    const input = configInput(options, session.io);
-    let loaded = loadFrom(options, session.io);
+    const firstStart = await firstStartOf(session, options);
+    const { environment } = firstStart ?? session.io;
+    const input = configInput(options, { environment });
+    let loaded = loadFrom(options, { environment });
     if (loaded.config === undefined) {
       // The errors may come from a manager's change, which is then undone.
       const { openTrial } = await import('../../app/watch-trial.ts');
@@ -53,11 +56,22 @@ export const daemonCommand: CommandSpec = {
       clock,
       interrupt,
       logOutput: process.stdout,
-      // Node would write it only at a clean exit.
-      onReady: () => flushCompileCache(),
-    });
+      onReady(_addresses, logger) {
+        // Node would write it only at a clean exit.
+        flushCompileCache();
+        firstStart?.ready(logger);
+      },
+    }).finally(() => firstStart?.stop());
     setTimeout(() => process.exit(), lingerMs).unref();
     // systemd ends its journal like this, and only starts a service again that ended with an error.
     return interrupt.reason === outputClosed ? exitCodes.io : ended;
   },
 };
+
+/** Loads the setup only for a daemon whose variables ask for it. */
+async function firstStartOf(session: Session, options: OptionValues) {
+  const { SYNCER_INVITATION = '', SYNCER_MANAGED_BY = '' } = session.io.environment;
+  if ((SYNCER_INVITATION + SYNCER_MANAGED_BY).trim() === '') return undefined;
+  const { beginFirstStart } = await import('../setup/first-start.ts');
+  return beginFirstStart(session, loadFrom(options, session.io));
+}

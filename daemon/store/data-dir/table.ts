@@ -61,6 +61,7 @@ const table = {
   retired: { owner: 'machine' },
   'switch.json': { owner: 'machine', ifDamaged: 'ignore' },
   'trial.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
+  'setup.pending': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'site-files': { owner: 'machine' },
   // A member cannot continue from an old copy.
   etcd: { owner: 'machine', backup: 'never' },

@@ -107,6 +107,18 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     expect(schema.properties.compatibility.enum).toEqual(['', ...levels]);
   });
 
+  it('gives a site that joins with a Secret the newest level, unless another is chosen', async () => {
+    const setup = { secret: 'code', managedBy: 'ops' };
+    const render = (values: object) =>
+      site.helm(['template', 'a', chart, '-f', '-'], { ...required, ...values });
+    const text = await render({ setup });
+    expect(text).toContain(`SYNCER_INITIAL_COMPATIBILITY, value: ${levels.at(-1)}`);
+    expect(text).not.toContain('SYNCER_COMPATIBILITY');
+    expect(text).toMatch(/'@(\S+)\/invitation'.*"ops".*mountPath: \1 .*secretName: code/s);
+    expect(await render({ setup, compatibility: '0.2.0' })).toContain('SYNCER_COMPATIBILITY');
+    await expect(render({ setup: { managedBy: 'ops' } })).rejects.toThrow('setup.secret is empty');
+  });
+
   it.each(manifests)('is the source of $name', async (manifest) => {
     expect(await readFile(manifestFile(manifest), 'utf8'), 'run node build/helm/write.ts').toBe(
       await renderManifest(manifest, await programPath('helm')),

@@ -5,6 +5,9 @@
 {{- if not (or .Values.registry.addresses (include "syncer.usesApi" .)) }}
 {{- fail "registry.addresses is empty. Name the registry, for example with --set 'registry.addresses={http://service-center:30100}'" }}
 {{- end }}
+{{- if and (.Values.setup).managedBy (not (.Values.setup).secret) }}
+{{- fail (printf "setup.managedBy is %s, but setup.secret is empty. Name a Secret with an invitation to its pool" .Values.setup.managedBy) }}
+{{- end }}
 {{- if and (include "syncer.replicated" .) .Values.service.advertise }}
 {{- fail (printf "service.advertise is %s, but three syncers cannot share an address. Remove it, or set replicas to 1" .Values.service.advertise) }}
 {{- end }}

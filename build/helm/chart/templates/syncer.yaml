@@ -3,6 +3,18 @@
 {{- $usesApi := include "syncer.usesApi" . }}
 {{- $annotations := deepCopy .Values.podAnnotations }}
 {{- $volumes := .Values.volumes }}
+{{- /* An upgrade with --reuse-values may lack it. */}}
+{{- $setup := .Values.setup | default dict }}
+{{- $level := .Values.compatibility }}
+{{- $initialLevel := .Values.initialCompatibility }}
+{{- with $setup.secret }}
+{{- /* Optional and a file, so that the Secret may come later, be corrected, and be deleted. */}}
+{{- $volumes = append $volumes (dict "name" "setup" "secret" (dict "secretName" . "optional" true)) }}
+{{- if eq (toString $level) "0.3.0" }}
+{{- $level = "" }}
+{{- $initialLevel = $initialLevel | default "0.4.0" }}
+{{- end }}
+{{- end }}
 {{- with .Values.config }}
 {{- /* Most settings take effect at a restart, which a new checksum causes. */}}
 {{- $_ := set $annotations "checksum/config" (toYaml . | sha256sum) }}
@@ -72,13 +84,20 @@ spec:
             # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
             - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: {{ .Values.kubernetes.namespace }}' }
             {{- end }}
-            {{- with .Values.compatibility }}
+            {{- with $level }}
             # Also changes the level of a running site: "syncer compatibility" shows what that would do.
             - { name: SYNCER_COMPATIBILITY, value: {{ . }} }
             {{- end }}
-            {{- with .Values.initialCompatibility }}
+            {{- with $initialLevel }}
             # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
             - { name: SYNCER_INITIAL_COMPATIBILITY, value: {{ . }} }
+            {{- end }}
+            {{- if $setup.secret }}
+            - { name: SYNCER_INVITATION, value: '@/etc/syncer/setup/invitation' }
+            {{- with $setup.managedBy }}
+            - { name: SYNCER_MANAGED_BY, value: {{ quote . }} }
+            - { name: SYNCER_MANAGER_ROLE, value: {{ $setup.role | default "admin" }} }
+            {{- end }}
             {{- end }}
             - { name: SYNCER_CLUSTER_NAME, value: {{ quote .Values.clusterName }} } # HERE: another name at every site
             {{- with .Values.registry.addresses }}
@@ -130,6 +149,9 @@ spec:
             - { name: data, mountPath: /var/lib/syncer }
             {{- if .Values.config }}
             - { name: config, mountPath: /etc/syncer/config }
+            {{- end }}
+            {{- if $setup.secret }}
+            - { name: setup, mountPath: /etc/syncer/setup }
             {{- end }}
             {{- with .Values.volumeMounts }}
             {{- toYaml . | nindent 12 }}
