@@ -5,7 +5,10 @@ import type { ConfigEntry } from '../gen/syncer/control/v1/control.ts';
 import { isSetUp } from './presets.ts';
 
 /** Whether this is the first configuration of a site, and nobody has chosen its level. */
-export function isNewSite(entries: readonly Pick<ConfigEntry, 'key' | 'source'>[], hasPeers: boolean): boolean {
+export function isNewSite(
+  entries: readonly Pick<ConfigEntry, 'key' | 'source'>[],
+  hasPeers: boolean,
+): boolean {
   const level = entries.find(({ key }) => key === levelKey);
   return level?.source === 'default' && !isSetUp(entries) && !hasPeers;
 }

@@ -178,7 +178,11 @@ class Draft {
     const { joinAddresses: join, password } = this;
     const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
     const ofSite: readonly (readonly [string, unknown])[] = [
-      ...siteSettings({ isNew: isNewSite([...this.#entries.values()], hasPeers), kind: this.isWorkstation ? noRegistry : this.registryKind, kindInForce: this.inForce('registry.kind') }),
+      ...siteSettings({
+        isNew: isNewSite([...this.#entries.values()], hasPeers),
+        kind: this.isWorkstation ? noRegistry : this.registryKind,
+        kindInForce: this.inForce('registry.kind'),
+      }),
       ['clusterName', trimmed(this.site)],
     ];
     const ofRegistry: readonly (readonly [string, unknown])[] = this.isWorkstation

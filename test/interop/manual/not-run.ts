@@ -10,9 +10,7 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
     ],
     'They change the system, and need systemd. The release workflow installs the package.': [
       'sudo apt install',
-      'sudoedit',
-      'sudo systemctl enable',
-      'sudo syncer status',
+      'sudo syncer setup',
     ],
     'They need Podman and a built image. The release workflow starts the image.': [
       'podman load',

@@ -28,18 +28,16 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 
   async 'start/two-sites.md'(page, add) {
-    const startBoth = async (addTo: AddMachine) => {
-      const first = await withLab(addTo('10.0.0.10'), 'orders');
-      const second = await withLab(addTo('10.0.0.11'), 'payments');
-      await first.start(page.take('beijing'));
-      await second.start(page.take('shanghai'));
-      return [first, second] as const;
-    };
-    const [beijing, shanghai] = await startBoth(add);
-    await shanghai.run(`syncer join ${await invite(beijing, page.take('invite'))}`);
+    const addBoth = (addTo: AddMachine) =>
+      Promise.all([withLab(addTo('10.0.0.10'), 'orders'), withLab(addTo('10.0.0.11'), 'payments')]);
+    const [beijing, shanghai] = await addBoth(add);
+    await beijing.run(page.take('beijing'));
+    const code = await invite(beijing, page.take('invite'));
+    await shanghai.run(page.take('shanghai', { '44DG8-ZR000-…': code }));
     const [status, services] = [page.take('status'), page.take('services')];
-    // The second pair has no invitation.
-    for (const machine of [beijing, shanghai, ...(await startBoth(isolatedNetwork()))]) {
+    const withoutInvitation = await addBoth(isolatedNetwork());
+    for (const machine of withoutInvitation) await machine.start(page.take('daemon'));
+    for (const machine of [beijing, shanghai, ...withoutInvitation]) {
       await machine.until(status, /^● In sync with 1 site/);
       await machine.until(services, /orders.*payments|payments.*orders/);
     }
@@ -118,11 +116,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 
   async 'guides/several-machines.md'(page, add) {
-    const [hub, lab] = await twoSites(add, 'hub', 'lab-3');
+    const hub = await withLab(add('10.0.0.5'));
+    const lab = await withLab(add('10.0.0.7'), 'orders');
     const ops = add('10.0.0.20');
-    await ops.start(page.take('daemon'));
-    await ops.run(page.take('join', { '44DG8-ZR000-…': await invite(hub) }));
-    await lab.until(page.take('managers allow'), 'ops now manages');
+    await startSite(hub, 'hub');
+    await ops.run(page.take('none', { '44DG8-ZR000-…': await invite(hub) }));
+    const values = { 'sudo ': '', '10.3.0.5': lab.address, CODE: await invite(hub) };
+    expect(await lab.run(page.take('--managed-by', values))).toContain('ops now manages');
     await ops.until(page.take('sites'), 'lab-3 is in sync');
     expect(await ops.run(page.take('logs'))).toContain('ready');
     await ops.run(page.take('config set'));
