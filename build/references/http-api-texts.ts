@@ -147,6 +147,11 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   forceLeave: { en: 'Marks a failed member as left.', 'zh-CN': '将故障成员标记为已离开。' },
   keys: { en: 'Lists or changes the gossip keys.', 'zh-CN': '列出或更改 gossip 密钥。' },
   invite: { en: 'Creates an invitation code.', 'zh-CN': '生成邀请码。' },
+  invitations: {
+    en: 'Lists the open invitations of this site.',
+    'zh-CN': '列出本站点仍有效的邀请。',
+  },
+  revokeInvitation: { en: 'Revokes an invitation.', 'zh-CN': '撤销邀请。' },
   joinPool: { en: 'Joins a pool with an invitation code.', 'zh-CN': '用邀请码加入集群池。' },
   retire: {
     en: 'Plans, carries out or undoes the removal of the copies of a site that is gone.',

@@ -306,6 +306,7 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
     transport,
     gossip,
     calls,
+    queries: parts.replicaQueries,
     links: parts.links,
     rpcPort: parts.rpc.port,
     tokens: site.auth.tokens,

@@ -10,7 +10,7 @@ export const commands: readonly CommandEntry[] = [
   ...group('cli.help.group-first', [
     entry('setup', '[options]', async () => (await import('./setup/command.ts')).setupCommand),
     entry('daemon', '[options]', async () => (await import('./commands/daemon.ts')).daemonCommand),
-    entry('invite', '[options]', async () => (await import('./commands/pool.ts')).inviteCommand),
+    entry('invite', '[options]', async () => (await import('./fleet/invite.ts')).inviteCommand),
     entry(
       'join',
       '[options] <code...>',

@@ -35,6 +35,7 @@ it('applies an expulsion that became known while gossip was starting', async () 
     transport: transportOf(pool),
     calls: gossip as never,
     gossip: gossip as never,
+    queries: { answer: () => undefined, query: async () => ({ responses: [] }) },
     rpcPort: 2,
     tokens,
     closeSite: (site) => void closed.push(site),

@@ -1,5 +1,6 @@
 // What people do with a closed pool: invite, join, expel, secure.
 
+import { isIPv6 } from 'node:net';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type {
   ExpelRequest,
@@ -12,14 +13,17 @@ import type {
   SecureRequest,
   SecureResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
+import { maxUses } from '../../proto/text/invite-code.ts';
 import type { Config } from '../config/schema.ts';
 import { asNeighbour } from './directory/addresses.ts';
 import type { Directory } from './directory/directory.ts';
 import type { Member } from './directory/types.ts';
 import type { GossipPool } from './gossip/pool.ts';
-import { hostPort, isWildcard } from '../support/address.ts';
+import { hostPort, isWildcard, readAddress } from '../support/address.ts';
 import type { Links } from './links/links.ts';
 import type { MemberCalls } from './member-calls.ts';
+import type { ReplicaQueries } from './replica-queries.ts';
+import { serveInvitations, type SiteInvitations } from './site-invitations.ts';
 import type { Transport } from './transport/transport.ts';
 import type { Endpoint } from './transport/types.ts';
 import { createPool } from './trust/enrolment.ts';
@@ -40,12 +44,10 @@ import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** The members of the pool, and everything that changes them (docs/concepts/security.md). */
 export interface PoolAdmin {
+  readonly invitations: SiteInvitations;
   view(): Pool;
-  /** Rejects with `invite.no-address`, or `pool.…` if there is no pool to invite to. */
-  invite(
-    request: Pick<InviteRequest, 'forMs' | 'addresses'>,
-    kind?: InvitationKind,
-  ): Promise<InviteResponse>;
+  /** Rejects with `invite.…`, or `pool.…` if there is no pool to invite to. */
+  invite(request: InviteRequest, kind?: InvitationKind): Promise<InviteResponse>;
   /** Joins a pool and restarts the daemon, or learns a new address of its own pool. Rejects with `invite.…` or `pool.in-another`. */
   join(
     request: JoinPoolRequest,
@@ -64,6 +66,7 @@ export interface PoolAdminOptions {
   readonly transport: Transport;
   readonly gossip: Pick<GossipPool, 'join' | 'setKeys'>;
   readonly calls: Pick<MemberCalls, 'forceLeave'>;
+  readonly queries: ReplicaQueries;
   /** Only in a closed pool, and not at every compatibility level. */
   readonly links?: Pick<Links, 'rejoin'> | undefined;
   readonly rpcPort: number;
@@ -228,9 +231,11 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     expelled: pool?.roster.expelledSites.filter((name) => !pool.roster.isFormerName(name)) ?? [],
     certificateEndsMs: pool?.certificate.endMs,
     used: pool && { invitations: [...pool.inviter.usedInvitations] },
+    ...(pool && limitsOf(pool)),
   });
 
   if (pool !== undefined && ring !== undefined) {
+    pool.inviter.seenSyncers = () => directory.syncers().map(({ info }) => info);
     exchange = startExchange(pool, acquaintances, { ...parts, paths: parts.transport.paths });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
@@ -238,7 +243,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     stops.push(shareTokens(pool, parts.tokens, otherSites, parts));
     const applyStatements = (news: readonly Statement[]): void => {
       for (const one of news) {
-        if (one.kind !== 'expel') continue;
+        if (one.kind !== 'expel' || !pool.roster.rights.mayExpel(one.by, one.root)) continue;
         const site = pool.siteOfExpelled(one);
         if (pool.roster.isFormerName(site)) continue;
         logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
@@ -256,7 +261,12 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   return {
     view,
-    async invite({ forMs = defaultValidityMs, addresses }, kind) {
+    invitations: serveInvitations(() => pool ?? begun, directory.node, parts.queries),
+    async invite({ forMs = defaultValidityMs, addresses, uses = 1, limited, ownSite }, kind) {
+      // A replica has the rights of its site.
+      if (ownSite === true && limited === true)
+        throw new SyncerError('invite.mixed-options', { option: 'own-site', other: 'limited' });
+      if (uses < 1 || uses > maxUses) throw wrongArgument('uses', String(uses), `1 … ${maxUses}`);
       if (!(forMs >= 60_000 && forMs <= maxValidityMs)) {
         throw wrongArgument('for_ms', String(forMs), '1m … 365d');
       }
@@ -267,7 +277,12 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (known === undefined && open.length > 0) {
         throw new SyncerError('pool.others-are-open', { sites: [...new Set(open)].join(', ') });
       }
-      const invited = (known ?? found(true)).inviter.invite(reachable, forMs, kind);
+      const invited = (known ?? found(true)).inviter.invite(reachable, forMs, {
+        ...kind,
+        ...(ownSite === true && { isForOwnSite: true }),
+        ...(uses > 1 && { uses }),
+        ...(limited === true && { isLimited: true }),
+      });
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
     async join({ code, leavePool = false }, asReplica) {
@@ -332,9 +347,21 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
 }
 
+function limitsOf({ roster, root }: ClosedPool): Pick<Pool, 'limited'> {
+  const names = [...roster.limitedSites];
+  if (names.length === 0) return {};
+  const related = [...roster.rights.relatedTo(root)].flatMap((one) => roster.siteOf(one) ?? []);
+  return { limited: { names, related: names.filter((name) => related.includes(name)) } };
+}
+
+/** Throws `request.wrong-argument` for what nobody could dial. */
 function withPort(text: string, port: number): string {
   const hasPort = /^(\[.*\]|[^:]*):\d+$/.test(text);
-  return hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
+  const address = hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
+  const { host, port: given } = readAddress(address);
+  const isHost = isIPv6(host) || /^[\w.-]{1,230}$/.test(host);
+  if (isHost && Number(given) > 0 && Number(given) < 65_536) return address;
+  throw wrongArgument('--addr', text, `sync.example.com, 203.0.113.7:${port}`);
 }
 
 /** Addresses of this machine that other machines may reach, the best first. */

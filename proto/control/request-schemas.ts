@@ -1,6 +1,7 @@
 // The parts from which requests.ts builds the bodies of the HTTP API.
 
 import * as z from 'zod';
+import { maxUses } from '../text/invite-code.ts';
 import type { HeldSelection, ProbeAddressResponse } from '../gen/syncer/control/v1/control.ts';
 import type { ProbeResult } from '../probes/result.ts';
 import { parametersOf } from '../status/health.ts';
@@ -76,3 +77,17 @@ export const probe = (kind: string) => ({
 
 export const endMove = { dryRun: z.boolean(), force: z.boolean() };
 export const except = z.array(name).max(1000).optional();
+
+export const invitation = z.strictObject({
+  forMs: z.number().positive().optional(),
+  addresses: z.array(name).max(8).optional(),
+});
+
+export const siteInvitation = invitation.extend({
+  uses: z.int().min(1).max(maxUses).optional(),
+  limited: z.boolean().optional(),
+});
+
+export function withAddresses<Given extends z.output<typeof invitation>>(given: Given) {
+  return { ...given, addresses: given.addresses ?? [] };
+}

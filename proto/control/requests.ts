@@ -14,6 +14,7 @@ import {
   endMove,
   except,
   heldPage,
+  invitation,
   mapped,
   name,
   page,
@@ -22,6 +23,8 @@ import {
   selection,
   selectionMessage,
   sharing,
+  siteInvitation,
+  withAddresses,
 } from './request-schemas.ts';
 import { local, managed, type RequestSpec } from './request-spec.ts';
 
@@ -294,7 +297,12 @@ export const requests = {
 
   invite: {
     ...managed('administrator'),
-    routes: { invite: mapped(empty.schema, () => ({ addresses: [] })) },
+    routes: { invite: mapped(siteInvitation, withAddresses) },
+  },
+  listInvitations: { ...managed('viewer'), routes: { invitations: empty } },
+  revokeInvitation: {
+    ...managed('administrator'),
+    routes: { revokeInvitation: body({ id: name }) },
   },
   joinPool: {
     ...local('administrator'),
@@ -322,7 +330,7 @@ export const requests = {
   getReplicaSetup: { ...managed('viewer'), routes: { replicaSetup: empty } },
   inviteReplicas: {
     ...managed('administrator'),
-    routes: { inviteReplicas: mapped(empty.schema, () => ({ addresses: [] })) },
+    routes: { inviteReplicas: mapped(invitation, withAddresses) },
   },
   switchToCluster: { ...managed('administrator'), routes: { switchToCluster: empty } },
   cancelReplicas: { ...managed('administrator'), routes: { cancelReplicas: empty } },

@@ -32,6 +32,8 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   leave: ({ forMs }) => (forMs === undefined ? slow() : 1_800_000),
   forceLeave: slow,
   keys: slow,
+  listInvitations: slow,
+  revokeInvitation: slow,
   joinPool: slow,
   expel: slow,
   renameSite: slow,

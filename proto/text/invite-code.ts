@@ -1,5 +1,8 @@
 // What the daemon and the page both know of the code of `syncer invite`: its letters, and how long it is.
 
+/** How many machines one code can admit. Members accept 1,000 statements of one syncer, and it needs some to expel. */
+export const maxUses = 500;
+
 /** Without I, L, O and U, which are mistaken for others (Crockford's base 32). */
 export const codeLetters = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 

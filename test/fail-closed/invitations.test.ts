@@ -1,6 +1,8 @@
-import { linkSync, renameSync } from 'node:fs';
+import { linkSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
+import { makeSiteKey } from '../../daemon/mesh/trust/site-key.ts';
+import { consentText } from '../../daemon/mesh/trust/statement.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
 import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
@@ -154,4 +156,80 @@ it('a founder that is restored from before its first guest learns from that gues
   await b.exchangeWith(a);
   await expect.poll(() => a.admits(b), { timeout: 30_000 }).toBe(true);
   expect(await present(code)).toBe('invite.used');
+});
+
+it('admits as many machines as it was made for, across a restart and at the same moment', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite({ uses: 3 });
+  const b = await new Machine('b').join(code);
+  expect(await present(code, 'b')).toBe('invite.name-taken');
+  await (await a.start()).exchangeWith(b);
+  expect(a.pool.inviter.openInvitations('a')).toMatchObject([{ uses: 3, usedBy: ['b'] }]);
+  const outcomes = await Promise.all(['c', 'd', 'e'].map((site) => present(code, site)));
+  expect(outcomes.sort()).toEqual(['invite.used', 'ok', 'ok']);
+  expect(a.pool.inviter.openInvitations('a')).toEqual([]);
+});
+
+it('keeps a partly used invitation revoked after a restart, and void after a restore', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite({ uses: 3 });
+  await present(code, 'b');
+  const restore = backUp(a.dataDir);
+  a.pool.inviter.revoke(a.pool.inviter.openInvitations('a')[0]!.id, 'a');
+  await a.start();
+  expect(await present(code)).toBe('invite.revoked');
+  restore();
+  await a.start();
+  expect(await present(code)).toBe('invite.ended');
+});
+
+it('lets a limited member neither invite nor expel, and be no replica of its inviter', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite({ isLimited: true });
+  expect(await outcomeOf(() => new Machine('a').join(code, true))).toBe('invite.name-taken');
+  const b = await new Machine('b').join(code);
+  expect(await outcomeOf(() => b.invite())).toBe('pool.limited');
+  expect(await outcomeOf(() => b.pool.expel('a', false))).toBe('pool.limited');
+});
+
+it('admits either older versions or limited members, whichever comes first', async () => {
+  const [a] = await closedPool('a');
+  const joinAsOlder = (code: string) => {
+    const key = makeSiteKey();
+    const about = {
+      site: 'old',
+      node: 'old',
+      root: key.root,
+      consent: key.sign(consentText('old')),
+    };
+    const secret = Buffer.from(readCode(code).secret);
+    return outcomeOf(() => a.pool.inviter.admit({ ...about, secret, replica: false }, ''));
+  };
+  const limited = a.invite({ isLimited: true });
+  expect(await joinAsOlder(limited)).toBe('invite.too-old');
+  expect(await joinAsOlder(a.invite())).toBe('ok');
+  expect(await present(limited)).toBe('invite.older-sites');
+  a.pool.expel('old', false);
+  expect(await present(limited)).toBe('ok');
+  expect(await joinAsOlder(a.invite())).toBe('invite.too-old');
+});
+
+it('admits nobody with a limited invitation whose limit a downgrade has dropped', async () => {
+  const [a] = await closedPool('a');
+  const code = a.invite({ isLimited: true });
+  const file = a.file('pool.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/,\s*"isLimited": true/, ''));
+  await a.start();
+  expect(await present(code)).toBe('invite.unknown');
+});
+
+it('lets a limited member admit its own replica, which the others accept as limited', async () => {
+  const [a] = await closedPool('a');
+  const b = await new Machine('b').join(a.invite({ isLimited: true }));
+  const code = b.invite({ isForOwnSite: true });
+  expect(await outcomeOf(() => new Machine('c').join(code, true))).toBe('invite.own-site-only');
+  const replica = await new Machine('b').join(code, true);
+  await b.exchangeWith(a);
+  expect(await a.admits(replica)).toBe(true);
+  expect(a.pool.roster.rights.isLimited(replica.pool.root)).toBe(true);
 });

@@ -18,6 +18,7 @@ import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { callPool } from '../../daemon/mesh/trust/call.ts';
 import type { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
 import { startExchange } from '../../daemon/mesh/trust/exchange.ts';
+import type { InvitationKind } from '../../daemon/mesh/trust/invitations.ts';
 import { joinPool } from '../../daemon/mesh/trust/join.ts';
 import type { Neighbour } from '../../daemon/mesh/trust/pool-file.ts';
 import { handleRestore } from '../../daemon/store/data-dir/restore.ts';
@@ -116,8 +117,8 @@ export class Machine {
     return new Machine(this.site, copyOf(this.dataDir)).start();
   }
 
-  invite(): string {
-    return this.pool.inviter.invite([this.address.rpc], hourMs).code;
+  invite(kind?: InvitationKind): string {
+    return this.pool.inviter.invite([this.address.rpc], hourMs, kind).code;
   }
 
   async join(code: string, isReplica = false): Promise<this> {

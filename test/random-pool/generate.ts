@@ -179,10 +179,13 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
     hasCalls && isUninvited !== true && chance(0.9);
   // The last release warns about a workstation.
   const hasManager = isClosed && !sites.some(({ isReleased }) => isReleased) && chance(0.5);
+  // As “Add a machine” proposes. Sites that can be dialled stay full members, because recoveries need their invitations.
+  const withLimit = (site: SiteLayout): SiteLayout =>
+    hasManager && site.network !== undefined ? { ...site, isLimited: true } : site;
   return {
     isClosed,
     ...(hasManager && { hasManager }),
     ...(hasFastClock && { hasFastClock }),
-    sites: sites.map((site) => (mayCall(site) ? { ...site, hasCalls } : site)),
+    sites: sites.map(withLimit).map((site) => (mayCall(site) ? { ...site, hasCalls } : site)),
   };
 }

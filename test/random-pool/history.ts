@@ -29,6 +29,8 @@ export interface SiteLayout {
   readonly isReleased?: boolean;
   /** It knows the address of a closed pool, but has no invitation. */
   readonly isUninvited?: boolean;
+  /** It has joined as a limited member. */
+  readonly isLimited?: boolean;
 }
 
 export interface Layout {

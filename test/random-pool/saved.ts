@@ -45,6 +45,7 @@ const schema = z.strictObject({
       hasNoOwnService: flag,
       isReleased: flag,
       isUninvited: flag,
+      isLimited: flag,
     }),
   ),
   steps: z.array(

@@ -103,6 +103,7 @@ export function fixtureBackend(
     },
     poolAdmin: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
+      invitations: { openAt: async () => [], revokeAt: async () => [] },
       invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),
       join: async ({ code }) => {
         order(`join ${code}`);

@@ -240,9 +240,12 @@ async function prepareDirectory(run: MoveRun, second: Config, text: string): Pro
   if (existsSync(keyring)) copyFileSync(keyring, dataPath(second.dataDir, 'keyring.json'));
   if (run.parts.site.security.pool === undefined) return;
   const addresses = [run.localAddress('rpc')];
-  const { code } = await run.parts.poolAdmin.invite({ forMs: invitationMs, addresses });
+  const { code } = await run.parts.poolAdmin.invite(
+    { forMs: invitationMs, addresses },
+    { isForSuccessor: true },
+  );
   const { dataDir, clusterName: site, node } = second;
-  await joinPool(code, { dataDir, site, node, isReplica: false }, clock.nowMs());
+  await joinPool(code, { dataDir, site, node, isReplica: false, isSuccessor: true }, clock.nowMs());
 }
 
 /** Starts the second daemon, and waits until each hears the other. */

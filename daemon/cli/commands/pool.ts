@@ -1,18 +1,17 @@
-// `syncer invite`, `join`, `rename`, `expel` and `secure`: who belongs to the pool (docs/concepts/security.md).
+// `syncer join`, `rename`, `expel` and `secure`: who belongs to the pool (docs/concepts/security.md).
 
 import { setTimeout } from 'node:timers/promises';
-import { renderUnicodeCompact } from 'uqr';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { RuleLoss, State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { shellWord, wordsOf } from '../../../proto/text/typed-text.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { formatDuration } from '../../../proto/status/health.ts';
+import { mayExpel } from '../../../proto/status/limited.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
 import { probeInvitation } from '../../mesh/trust/invitation-probe.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { afterRestart } from '../after-restart.ts';
-import { dryRunOption, textOption, type CommandSpec } from '../command.ts';
-import { durationFrom } from '../duration.ts';
+import { dryRunOption, type CommandSpec } from '../command.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
 import { readGiven } from '../read-file.ts';
@@ -26,38 +25,6 @@ const connectedWithinMs = 30_000;
 const pollIntervalMs = 250;
 /** The most that a page of services can have. */
 const maxServices = 1000;
-
-export const inviteCommand: CommandSpec = {
-  name: 'invite',
-  about: 'cli.about.invite',
-  examples: ['syncer invite', 'syncer invite --for 3d --addr sync.example.com:30191'],
-  options: [
-    { flags: '--for <duration>', about: 'cli.option.invite-for' },
-    { flags: '--addr <host:port>', about: 'cli.option.invite-addr' },
-    { flags: '--qr', about: 'cli.option.invite-qr' },
-  ],
-  async run(session, _args, options) {
-    const validity = textOption(options, 'for');
-    const client = await session.connect();
-    const invitation = await client.call('invite', {
-      forMs: validity === undefined ? undefined : durationFrom('--for', validity),
-      addresses: [...wordsOf(textOption(options, 'addr') ?? '')],
-    });
-    if (invitation.restarts) (await afterRestart(session, client))?.close();
-    const { code, expiresMs, addresses } = invitation;
-    if (session.json) {
-      session.printJson({ code, expiresMs, addresses });
-      return;
-    }
-    const { t, words } = session;
-    session.paragraph(t('cli.say.invited', { until: words.time(expiresMs) }));
-    session.line();
-    session.line(`  syncer join ${code}`);
-    session.line();
-    if (options.qr === true) session.line(renderUnicodeCompact(code));
-    session.paragraph(t('cli.say.invited-at', { addresses: addresses.join(', ') }));
-  },
-};
 
 export const joinCommand: CommandSpec = {
   name: 'join',
@@ -181,7 +148,7 @@ export const expelCommand: CommandSpec = {
     { flags: '--yes', about: 'cli.option.yes' },
     dryRunOption,
   ],
-  exits: ['notFound'],
+  exits: ['notFound', 'permission'],
   async run(session, [site = ''], options) {
     const { t } = session;
     const client = await session.connect();
@@ -217,6 +184,8 @@ async function previewExpulsion(session: Session, site: string, removes: boolean
   if (![...pool.sites, ...(pool.workstations?.names ?? [])].includes(site)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
   }
+  if (!mayExpel({ pool, identity }, site))
+    throw new SyncerError('pool.limited', { site: identity?.cluster ?? '' });
   const losses = removes ? await countCopies(client, site) : [];
   if (session.json) {
     session.printJson({ site, dryRun: true, losses });

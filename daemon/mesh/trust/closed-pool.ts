@@ -212,7 +212,7 @@ export class ClosedPool {
 
   /**
    * Expels all syncers of a site, and changes the gossip key. That takes effect even if the disk refuses it: see
-   * `confirm`. Returns the sites that it had invited. Throws `request.not-found` or `pool.expel-itself`.
+   * `confirm`. Returns the sites that it had invited. Throws `request.not-found`, `pool.expel-itself` or `pool.limited`.
    */
   expel(site: string, removesCopies: boolean): readonly string[] {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
@@ -223,6 +223,8 @@ export class ClosedPool {
     if (roots.length === 0 && repeated !== undefined) return repeated;
     if (roots.length === 0)
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
+    if (!roots.every((root) => this.roster.rights.mayExpel(this.root, root)))
+      throw new SyncerError('pool.limited', { site: this.site });
     const atMs = this.#clock.nowMs();
     const expulsions = roots.map((root) =>
       signStatement<'expel'>(this.#key, {

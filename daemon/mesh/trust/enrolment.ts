@@ -36,7 +36,7 @@ export function newPool(
 ): StoredPool {
   const key = makeSiteKey();
   const consent = key.sign(consentText(site));
-  const first = admission(key, { site, node, root: key.root, atMs, consent });
+  const first = admission(key, { site, node, root: key.root, atMs, consent, knowsLimits: true });
   const closing = isClosed ? [signStatement<'close'>(key, { kind: 'close', atMs })] : [];
   const keys = [gossipKey === undefined ? newKey(0) : { number: 0, key: gossipKey }];
   const statements = [first, ...closing].map(({ signed }) => signed);

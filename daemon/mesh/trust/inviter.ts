@@ -1,7 +1,10 @@
 // Invites syncers to a closed pool, and admits those that bring an invitation.
 
 import { SyncerError } from '../../../proto/errors.ts';
-import type { UsedInvitation } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  OpenInvitation,
+  UsedInvitation,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {
   JoinRequest,
   JoinResponse,
@@ -11,11 +14,20 @@ import type {
 import type { Clock } from '../../support/clock.ts';
 import { writeCode } from './code.ts';
 import { hashOf, shortId, type InvitationKind, type Invitations } from './invitations.ts';
+import { requireNoOlderSites, type SeenSyncer } from './older-sites.ts';
 import type { PoolContent } from './pool-file.ts';
 import type { Roster } from './roster.ts';
-import { clockToleranceMs, hasSigned, readRoot, type SiteKey } from './site-key.ts';
+import { clockToleranceMs, hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
-import { admission, consentText, maxNameLength, type Statement } from './statement.ts';
+import {
+  admission,
+  consentText,
+  maxNameLength,
+  replicaText,
+  successionText,
+  type Admission,
+  type Statement,
+} from './statement.ts';
 
 /** Leaves room for a number within the longest name that gossip accepts. */
 const maxNodeNameLength = 120;
@@ -46,6 +58,8 @@ export interface InvitingPool {
 }
 
 export class Inviter {
+  /** Returns none until the daemon has started. */
+  seenSyncers = (): readonly SeenSyncer[] => [];
   readonly #pool: InvitingPool;
   readonly #site: string;
   readonly #roster: Roster;
@@ -70,16 +84,29 @@ export class Inviter {
     this.#unconfirmed.clear();
   }
 
-  /** Throws `invite.no-address` or `store.unwritable`. */
+  /** Throws `invite.…`, `pool.limited` or `store.unwritable`. */
   invite(addresses: readonly string[], forMs: number, kind: InvitationKind = {}): Invited {
     if (addresses.length === 0) throw new SyncerError('invite.no-address');
+    this.#requirePossible(kind);
     const expiresMs = this.#clock.nowMs() + forMs;
     const { secret, kept } = this.#invitations.make(expiresMs, kind);
     this.#pool.write({ invitations: [...kept] });
     this.#invitations.kept = kept;
     this.#pool.retryWrites();
     const code = writeCode({ addresses, root: this.#pool.key.id, secret });
-    return { code, id: shortId(hashOf(secret)), expiresMs };
+    return { code, id: shortId(hashOf(secret, kind)), expiresMs };
+  }
+
+  /** `node` is the name of this syncer. */
+  openInvitations(node: string): OpenInvitation[] {
+    return this.#invitations.open(node);
+  }
+
+  /** Returns the invitations with this id. They end even if the disk refuses: see `ClosedPool.confirm`. */
+  revoke(id: string, node: string): OpenInvitation[] {
+    const revoked = this.#invitations.revoke(id, node);
+    if (revoked.length > 0) this.#pool.save();
+    return revoked;
   }
 
   /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
@@ -113,10 +140,15 @@ export class Inviter {
     if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
       throw new SyncerError('invite.unknown');
     }
-    const invitation = this.#invitations.find(request.secret, root.id, address);
+    const isOlder = request.knowsLimits !== true;
+    const invitation = this.#invitations.find(request.secret, root.id, address, isOlder);
     if (this.#roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     requireSimilarClock(request.nowMs ?? nowMs, nowMs);
-    const { isForReplica = false, isByManager = false } = invitation;
+    const { isForReplica = false, isByManager = false, isLimited = false } = invitation;
+    if (isOlder && (isLimited || this.#roster.limitedSites.length > 0))
+      throw new SyncerError('invite.too-old', { site });
+    if (invitation.isForOwnSite === true && !(replica && site === this.#site))
+      throw new SyncerError('invite.own-site-only', { site: this.#site });
     // A member would get the settings without using up the invitation.
     if (
       isForReplica &&
@@ -139,13 +171,19 @@ export class Inviter {
       // An ordinary invitation admits a replica, too.
       ...(isByManager && site === this.#site && { isByManager }),
       ...(request.workstation === true && !replica && { isWorkstation: true }),
+      ...(isLimited && { isLimited }),
+      ...(!isOlder && { knowsLimits: true }),
+      ...this.#relationTo(root, request, invitation),
     });
     if (this.#roster.siteOf(root.id) === undefined) {
+      // A replica would share the tokens of this site, and so escape its limit.
+      if (site === this.#site && isLimited) throw new SyncerError('invite.name-taken', { site });
       if (site === this.#site && !replica) throw new SyncerError('invite.own-name', { site });
       if (site !== this.#site && this.#roster.rootsOf(site).length > 0) {
         throw new SyncerError('invite.name-taken', { site });
       }
       if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
+      this.#requirePossible(invitation);
       const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
       const statements = [...this.#roster.texts, statement.signed];
       try {
@@ -157,6 +195,37 @@ export class Inviter {
       this.#pool.adopt(statement);
     }
     return { ...this.#pool.welcome(), siteSettings };
+  }
+
+  get #isLimited(): boolean {
+    return this.#roster.rights.isLimited(this.#pool.key.id);
+  }
+
+  #requirePossible({
+    isForReplica,
+    isForOwnSite,
+    isForSuccessor,
+    isLimited,
+  }: InvitationKind): void {
+    if (this.#isLimited && ![isForReplica, isForOwnSite, isForSuccessor].includes(true))
+      throw new SyncerError('pool.limited', { site: this.#site });
+    if (isLimited !== true) return;
+    if (!this.#roster.isClosed) throw new SyncerError('invite.still-open');
+    requireNoOlderSites(this.#roster, this.#site, this.seenSyncers());
+  }
+
+  /** Returns the joiner's signature, without which the others would ignore an admission by a limited member. */
+  #relationTo(
+    root: Root,
+    { succession = '', replicaConsent = '' }: JoinRequest,
+    { isForSuccessor }: InvitationKind,
+  ): Pick<Admission, 'succession' | 'replicaConsent'> {
+    if (!this.#isLimited) return {};
+    const { id } = this.#pool.key;
+    if (isForSuccessor === true) {
+      if (hasSigned(root, successionText(id), succession)) return { succession };
+    } else if (hasSigned(root, replicaText(id), replicaConsent)) return { replicaConsent };
+    throw new SyncerError('pool.limited', { site: this.#site });
   }
 
   /** The joiner signs the name of its site, so it first has to learn that name from this error. */

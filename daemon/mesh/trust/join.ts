@@ -17,7 +17,7 @@ import { exchangeProofs } from './exchange.ts';
 import { findInviter } from './find-inviter.ts';
 import { hashOf } from './invitations.ts';
 import { joiningKey, type Neighbour } from './pool-file.ts';
-import { consentText } from './statement.ts';
+import { consentText, replicaText, successionText } from './statement.ts';
 import { pemOf, type Root } from './site-key.ts';
 
 const timeoutMs = 5_000;
@@ -35,6 +35,7 @@ export async function joinPool(
   place: EnrolmentTarget & {
     readonly isReplica: boolean;
     readonly isWorkstation?: boolean;
+    readonly isSuccessor?: boolean;
     readonly adopt?: AdoptSettings;
   },
   nowMs: number,
@@ -52,6 +53,9 @@ export async function joinPool(
     workstation: place.isWorkstation,
     consent: key.sign(consentText(site)),
     nowMs,
+    knowsLimits: true,
+    ...(replica && { replicaConsent: key.sign(replicaText(root.id)) }),
+    ...(place.isSuccessor === true && { succession: key.sign(successionText(root.id)) }),
     takesSettings: place.adopt !== undefined,
   };
   const to = {

@@ -1,6 +1,7 @@
 // Works out who belongs to the pool from all statements. A pure function of a set: the order in which they arrived
 // makes no difference.
 
+import { Rights } from './rights.ts';
 import type { RootId } from './site-key.ts';
 import type { Admission, Expulsion, Statement } from './statement.ts';
 
@@ -10,33 +11,36 @@ export interface MemberList {
   readonly expelled: ReadonlyMap<RootId, Expulsion>;
   /** The statements that count, also those about roots that were expelled later. */
   readonly counted: readonly Statement[];
+  readonly rights: Omit<Rights, 'add'>;
   /** Whether a member has closed the pool. */
   readonly isClosed: boolean;
 }
 
+type Counting = Pick<MemberList, 'counted' | 'rights'>;
+
 /**
- * A statement counts if its signer was admitted, in a chain back to the founder, and if no valid expulsion of the
+ * A statement counts if its signer has the right to it, in a chain back to the founder, and if no valid expulsion of the
  * signer excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
  * of them count: in doubt, a member is out.
  */
 export function evaluateStatements(founder: RootId, heard: readonly Statement[]): MemberList {
   let possible = heard;
-  let certain: readonly Statement[];
+  let certain: Counting;
   for (;;) {
     certain = counting(founder, heard, expulsionsOf(possible));
-    const next = counting(founder, heard, expulsionsOf(certain));
+    const next = counting(founder, heard, expulsionsOf(certain.counted)).counted;
     if (next.length === possible.length) break;
     possible = next;
   }
   const expelled = new Map(expulsionsOf(possible).map((one) => [one.root, one]));
-  const admissions = certain
+  const admissions = certain.counted
     .filter((one) => one.kind === 'admit')
     .filter(({ admits }) => admits !== undefined && !expelled.has(admits.id));
   return {
     admissions,
     expelled,
-    counted: certain,
-    isClosed: certain.some(({ kind }) => kind === 'close'),
+    ...certain,
+    isClosed: certain.counted.some(({ kind }) => kind === 'close'),
   };
 }
 
@@ -49,8 +53,8 @@ function counting(
   founder: RootId,
   heard: readonly Statement[],
   expulsions: readonly Expulsion[],
-): readonly Statement[] {
-  const admitted = new Set([founder]);
+): Counting {
+  const rights = new Rights(founder);
   const counted = new Set<Statement>();
   const isVoid = (statement: Statement): boolean =>
     expulsions.some(
@@ -62,10 +66,10 @@ function counting(
   for (let before = -1; counted.size > before;) {
     before = counted.size;
     for (const one of heard) {
-      if (counted.has(one) || !admitted.has(one.by) || isVoid(one)) continue;
+      if (counted.has(one) || isVoid(one) || !rights.allows(one)) continue;
       counted.add(one);
-      if (one.admits !== undefined) admitted.add(one.admits.id);
+      if (one.kind === 'admit') rights.add(one);
     }
   }
-  return heard.filter((one) => counted.has(one));
+  return { counted: heard.filter((one) => counted.has(one)), rights };
 }

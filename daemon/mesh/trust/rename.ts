@@ -23,6 +23,7 @@ export function renameStatements(
     consent: next.sign(consentText(about.site)),
     succession: next.sign(successionText(old.id)),
     isRename: true,
+    knowsLimits: true,
   });
   const expulsions = roster.rootIds
     .filter((root) => roster.siteOf(root) === roster.siteOf(old.id))

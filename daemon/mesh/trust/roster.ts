@@ -60,6 +60,15 @@ export class Roster {
     return [...new Set(names)].filter((name) => !this.has(name));
   }
 
+  get rights(): MemberList['rights'] {
+    return this.#list.rights;
+  }
+
+  get limitedSites(): readonly string[] {
+    const limited = [...this.#sites].filter(([root]) => this.rights.isLimited(root));
+    return [...new Set(limited.map(([, site]) => site))];
+  }
+
   get identities(): SiteIdentities {
     return this.#identities;
   }

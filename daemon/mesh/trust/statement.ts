@@ -33,6 +33,12 @@ const payloadSchema = z.discriminatedUnion('kind', [
     isRename: z.literal(true).optional(),
     /** It has no registry. A member changes that by admitting itself again, with a later date. */
     isWorkstation: z.boolean().optional(),
+    /** It may neither invite nor expel other sites (`rights.ts`). */
+    isLimited: z.literal(true).optional(),
+    /** The root's signature under `replicaText`, without which a limited signer could claim the replica of another site. */
+    replicaConsent: z.string().max(200).optional(),
+    /** It has joined with a version that enforces limits. */
+    knowsLimits: z.literal(true).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date
@@ -91,6 +97,11 @@ export function successionText(predecessor: RootId): string {
   return `succeeds ${predecessor}`;
 }
 
+/** What a root signs to be a replica of the site of another one. */
+export function replicaText(inviter: RootId): string {
+  return `is a replica of ${inviter}`;
+}
+
 /** Returns the statement, signed with `key`. */
 export function signStatement<Kind extends Payload['kind']>(
   key: SiteKey,
@@ -123,10 +134,11 @@ export function readStatement(signed: SignedText): Statement | undefined {
     const id = hash('sha256', text, 'hex').slice(0, 32);
     const admits = words.kind === 'admit' ? readRoot(Buffer.from(words.root, 'base64')) : undefined;
     if (words.kind === 'admit') {
-      const { site, consent, by, succession } = words;
+      const { site, consent, by, succession, replicaConsent } = words;
       const isWanted =
         admits &&
         hasSigned(admits, consentText(site), consent) &&
+        (replicaConsent === undefined || hasSigned(admits, replicaText(by), replicaConsent)) &&
         (succession === undefined || hasSigned(admits, successionText(by), succession));
       if (isWanted !== true) return undefined;
     }

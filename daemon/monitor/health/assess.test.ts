@@ -22,6 +22,14 @@ describe('conditions', () => {
     expect(codes({})).toEqual([]);
   });
 
+  it('warn of an older version only beside a limited member', () => {
+    const members = [poolMember('sh-1', 'shanghai')];
+    const pool = { standing: 'closed', sites: ['shanghai', 'lab'], expelled: [], expelledBy: '' };
+    const limited = { names: ['lab'], related: [] };
+    expect(codes({}, { members, pool })).toEqual([]);
+    expect(codes({}, { members, pool: { ...pool, limited } })).toEqual(['pool-limits-ignored']);
+  });
+
   it('say that another site takes nothing from here, beside that all of it is here', () => {
     const facts = input({}, { pausedThere: [{ cluster: 'shanghai', sinceMs: nowMs }] });
     const conditions = assess(facts);

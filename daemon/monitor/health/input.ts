@@ -56,7 +56,7 @@ export interface HealthInput {
   readonly config?: ConfigStatus;
   /** Who may take part in the pool, if known. */
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> &
-    Partial<Pick<Pool, 'sites' | 'workstations'>>;
+    Partial<Pick<Pool, 'sites' | 'workstations' | 'limited'>>;
   readonly storage?: StorageState;
   readonly webhooks?: readonly FailingWebhook[];
   /** Only while this daemon runs that of the new site of a move. */

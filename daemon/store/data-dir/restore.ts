@@ -76,6 +76,6 @@ type Invitation = ContentOf<'pool.json'>['invitations'][number];
 
 /** It is stored as expired, which released versions understand, too. */
 function voided(invitation: Invitation, nowMs: number): Invitation {
-  if (invitation.usedBy !== undefined) return invitation;
+  if (invitation.usedBy !== undefined && (invitation.uses ?? 1) === 1) return invitation;
   return { ...invitation, endsMs: Math.min(invitation.endsMs, nowMs), isOver: true };
 }

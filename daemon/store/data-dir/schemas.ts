@@ -57,6 +57,7 @@ export const schemas = {
 
   'pool.json': z.lazy(() => {
     const poolKey = z.object({ number: z.int().min(0), key: z.string() });
+    const joiner = z.object({ site: z.string(), root: z.string() });
     const neighbour = z.object({
       site: z.string(),
       gossip: z.string(),
@@ -86,7 +87,18 @@ export const schemas = {
           isForReplica: z.boolean().optional(),
           /** A manager has made it, and may use it itself. */
           isByManager: z.boolean().optional(),
-          usedBy: z.object({ site: z.string(), root: z.string() }).optional(),
+          /** It is for another syncer of this site, which has the settings already. */
+          isForOwnSite: z.boolean().optional(),
+          /** It is for the new site of a move. */
+          isForSuccessor: z.boolean().optional(),
+          isLimited: z.boolean().optional(),
+          /** With `isOver`, which is all that earlier versions read. */
+          isRevoked: z.boolean().optional(),
+          /** How many syncers it admits, if not one. */
+          uses: z.int().min(1).optional(),
+          usedBy: joiner.optional(),
+          /** Those after the first. */
+          alsoUsedBy: z.array(joiner).optional(),
         }),
       ),
       /** Where the others were last seen, for a syncer that was away. */

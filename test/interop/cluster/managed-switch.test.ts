@@ -85,7 +85,22 @@ it('switches to three syncers and back from afar', { tags: 'etcd', timeout: 600_
   await poll(() => remote.call('switchToCluster', {}), patience.timeout, 1_000);
   await expect.poll(phase, patience).toBe('replica');
 
+  const invite = <Result>(node: string, ...flags: string[]) =>
+    ask<Result>(ops.dataDir, 'invite', '--at', `lab/${node}`, ...flags);
+  const { id } = await invite<{ id: string }>('second', '--uses', '2', '--limited');
+  await expect
+    .poll(() => invite('first', '--list'), patience)
+    .toMatchObject({
+      invitations: [{ id, node: 'second', uses: 2, limited: true }],
+      missingReplicas: [],
+    });
+  await invite('third', '--revoke', id);
+  expect(await invite('second', '--list')).toMatchObject({ invitations: [] });
+
   await Promise.all([second.stop(), third.stop()]);
+  await expect(remote.call('revokeInvitation', { id })).rejects.toMatchObject({
+    code: 'invite.replica-away',
+  });
   await setAndRestart(remote, first, 'notify.language', 'zh-CN');
   await expect.poll(cluster, patience).toMatchObject({ mode: 'cluster', oneMayFail: false });
   await setAndRestart(remote, first, 'mode', 'single');

@@ -138,9 +138,11 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
     ).values()) {
       // The second daemon of a move restarts when the first one joins.
       await first!.syncer.untilRunning();
-      await admit(syncer, first!.syncer, '--leave-pool');
-      for (const replica of replicas) await admit(first!.syncer, replica.syncer, '--leave-pool');
+      await admit(syncer, first!.syncer, { join: 'join --leave-pool' });
+      for (const replica of replicas)
+        await admit(first!.syncer, replica.syncer, { join: 'join --leave-pool' });
     }
+    other.isLimited = false;
     for (const machine of other.machines) machine.hasLostKey = false;
   }
 }
@@ -177,9 +179,10 @@ async function joinAgain({
   if (inviter === undefined) return;
   const there = pool.machine(inviter).syncer;
   changeIdentity(site);
-  if (inviting !== site) site.hasNewKey = true;
+  if (inviting !== site) Object.assign(site, { hasNewKey: true, isLimited: false });
   if (inviting !== site && condition.remedy.includes('expel this site')) {
     await there.run(`expel ${registry} --yes`);
   }
-  if (await admit(there, syncer)) own.hasLostKey = false;
+  const invite = site.isLimited ? 'invite --own-site' : 'invite';
+  if (await admit(there, syncer, { invite })) own.hasLostKey = false;
 }

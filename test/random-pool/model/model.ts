@@ -83,6 +83,8 @@ export interface Site {
   /** The name of a machine, as last seen. */
   leader: string;
   isReleased: boolean;
+  /** Until it joins again. */
+  isLimited: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
   membership: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
@@ -160,6 +162,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
     leader: id,
     isReleased: layout.isReleased === true,
+    isLimited: layout.isLimited === true,
     membership: layout.isUninvited === true ? 'uninvited' : 'member',
     expulsion: undefined,
     decisions,

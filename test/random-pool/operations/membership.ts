@@ -39,8 +39,31 @@ export const membership: Operations = {
       if (other.expulsion?.removesCopies === true) {
         for (const { recent } of model.sites) (recent.retired ??= []).push(other.id);
       }
-      Object.assign(other, { membership: 'member', expulsion: undefined, hasNewKey: true });
+      Object.assign(other, {
+        membership: 'member',
+        expulsion: undefined,
+        hasNewKey: true,
+        isLimited: false,
+      });
       changeIdentity(other);
+    },
+  },
+  'revoke-invitation': {
+    requests: ['invite', 'revokeInvitation'],
+    weight: 0.5,
+    choices: ({ model, site, machine }) =>
+      when(model.isClosed && isMember(site) && !site.isReleased && !machine.hasLostKey),
+    mustBeRefused: ({ site }) => site.isLimited,
+    async run({ pool, site, syncer }) {
+      const { isOk, json } = await syncer.run('invite --uses 2');
+      if (!isOk) return 'refused';
+      if (!(await syncer.run(`invite --revoke ${json.id}`)).isOk) return 'unknown';
+      const open = (await syncer.read('listInvitations', {}))?.invitations ?? [];
+      if (open.some(({ id }) => id === json.id)) {
+        const detail = `${syncer.name} still lists the invitation ${json.id}`;
+        pool.recorder.fail({ kind: 'undone:revocation', sites: [site.id], detail });
+      }
+      return 'done';
     },
   },
   expel: {
@@ -54,6 +77,7 @@ export const membership: Operations = {
       const leavesTwo = model.sites.filter(isMember).length > 2;
       return when(model.isClosed && isMember(site) && !machine.hasLostKey && leavesTwo, choices);
     },
+    mustBeRefused: ({ site }) => site.isLimited,
     async run({ syncer, other, value }) {
       // A site that is moving has two names, each with its own key.
       const replies = [];

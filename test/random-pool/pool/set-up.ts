@@ -41,9 +41,11 @@ export async function setUp(pool: Pool): Promise<void> {
   const members = sites.filter(isMember);
   await Promise.all(members.map(start));
   if (!isClosed) return;
-  const [hub, ...guests] = members.map((site) => pool.machine(site).syncer);
+  const [hub, ...guests] = members;
   for (const guest of guests) {
-    if (!(await admit(hub!, guest))) throw new Inconclusive(`${guest.name} could not join`);
+    const invite = guest.isLimited ? 'invite --limited --uses 2' : 'invite';
+    if (!(await admit(pool.machine(hub!).syncer, pool.machine(guest).syncer, { invite })))
+      throw new Inconclusive(`${guest.name} could not join`);
   }
   if (pool.model.hasManager) await addWorkstation(pool, members);
   for (const site of sites.filter(hasReplicas)) {
@@ -107,12 +109,10 @@ function rulesOf({ decisions, hasUsedCalls }: Site): object {
 export async function admit(
   inviter: Console,
   guest: Console,
-  ...flags: string[]
+  { invite = 'invite', join = 'join' } = {},
 ): Promise<boolean> {
-  const { isOk, json } = await inviter.run('invite');
-  return (
-    isOk && (await guest.run(['join', json.code, ...flags].join(' '))).json?.site !== undefined
-  );
+  const { isOk, json } = await inviter.run(invite);
+  return isOk && (await guest.run(`${join} ${json.code}`)).json?.site !== undefined;
 }
 
 /** Goes from one syncer to three. Returns false if the site refuses to begin with that. */

@@ -1,7 +1,7 @@
 // Who belongs to the pool, and what is done about that.
 
 import type { PoolAdmin } from '../../../daemon/mesh/pool-admin.ts';
-import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { OpenInvitation, Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { ownSiteName } from './sites.ts';
 import type { Situation } from './situation.ts';
 
@@ -21,18 +21,27 @@ export function poolAdminOf(
     expelled: [],
   };
   let made = 0;
+  const maker = `${ownSiteName}-1`;
+  const open = new Map<string, OpenInvitation>();
   return {
     view: () => pool,
-    invite: async () => ({
-      code,
-      id: String(++made),
-      expiresMs: clock.nowMs() + 86_400_000,
-      addresses: ['10.0.0.10:30191'],
-      restarts: false,
-    }),
+    invitations: {
+      openAt: async (node) => (node === maker ? [...open.values()] : []),
+      async revokeAt(_node, id) {
+        const found = open.get(id);
+        open.delete(id);
+        return found === undefined ? [] : [found];
+      },
+    },
+    async invite({ uses = 1, limited = false }) {
+      const [id, expiresMs] = [String(++made), clock.nowMs() + 86_400_000];
+      open.set(id, { id, node: maker, expiresMs, uses, usedBy: [], limited, replica: false });
+      return { code, id, expiresMs, addresses: ['10.0.0.10:30191'], restarts: false };
+    },
     // There is no second daemon, so this one also plays the site that uses its last invitation.
     async join() {
       const use = { id: String(made), site: 'xian', node: 'xian-1', usedMs: clock.nowMs() };
+      open.delete(use.id);
       pool = { ...pool, used: { invitations: [use] } };
       return { site: 'shanghai', sites: ['shanghai', 'beijing'] };
     },

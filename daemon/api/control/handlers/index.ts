@@ -5,6 +5,7 @@ import { accessHandlers } from './access.ts';
 import { daemonHandlers } from './daemon.ts';
 import { fleetHandlers } from './fleet.ts';
 import { heldHandlers } from './held.ts';
+import { invitationHandlers } from './invitations.ts';
 import { moveHandlers } from './move.ts';
 import { poolHandlers } from './pool.ts';
 import { siteHandlers } from './site.ts';
@@ -22,6 +23,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...syncHandlers(backend, serve),
     ...heldHandlers(backend, serve),
     ...moveHandlers(backend, serve),
+    ...invitationHandlers(backend, serve),
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),
     ...fleetHandlers(backend, serve),

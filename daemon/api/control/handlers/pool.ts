@@ -72,11 +72,6 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
         primaryKeys: { ...outcome.primaryKeys },
       };
     }),
-    invite: serve.unary(async (request, _signal, by) => {
-      const invitation = await backend.poolAdmin.invite(request, { isByManager: isManager(by) });
-      audit(backend, by, 'invited', because('invited'));
-      return invitation;
-    }),
     joinPool: serve.unary(async (request, _signal, by) => {
       const joined = await backend.guide.join(request);
       const { site, newAddress: address } = joined;

@@ -84,6 +84,16 @@ export interface InviteRequest {
     | undefined;
   /** What others dial, `host:port`; none: the addresses of this machine. */
   addresses: string[];
+  /** How many machines it admits; absent: one. */
+  uses?:
+    | number
+    | undefined;
+  /** They can neither invite nor expel. A daemon without `ListInvitations` ignores this and `uses`. */
+  limited?:
+    | boolean
+    | undefined;
+  /** It admits only replicas that have the settings of this site already. A limited member can make it too. */
+  ownSite?: boolean | undefined;
 }
 
 export interface InviteResponse {
@@ -95,6 +105,35 @@ export interface InviteResponse {
   restarts: boolean;
   /** As in `Pool.used`. */
   id?: string | undefined;
+}
+
+export interface ListInvitationsRequest {
+}
+
+export interface ListInvitationsResponse {
+  invitations: OpenInvitation[];
+  /** Syncers of this site that did not answer, and may have more. */
+  missingReplicas: string[];
+}
+
+/** Without its code, which is not stored. */
+export interface OpenInvitation {
+  id: string;
+  /** The syncer that has made it, and that the code leads to. */
+  node: string;
+  createdMs?: number | undefined;
+  expiresMs: number;
+  /** How many machines it admits in all. */
+  uses: number;
+  /** The sites that have joined with it. */
+  usedBy: string[];
+  limited: boolean;
+  /** It is for another syncer of this site. */
+  replica: boolean;
+}
+
+export interface RevokeInvitationRequest {
+  id: string;
 }
 
 export interface JoinPoolRequest {
@@ -186,7 +225,17 @@ export interface Pool {
     | UsedInvitations
     | undefined;
   /** Members without a registry, if there are any. A closed pool also lists those that are switched off. */
-  workstations?: Workstations | undefined;
+  workstations?:
+    | Workstations
+    | undefined;
+  /** Members that can neither invite nor expel, if there are any. */
+  limited?: LimitedMembers | undefined;
+}
+
+export interface LimitedMembers {
+  names: string[];
+  /** Of these: this site, its predecessors and its successors. A limited member may expel no others. */
+  related: string[];
 }
 
 export interface Workstations {
@@ -1908,7 +1957,7 @@ export interface RemoveReplicaResponse {
 }
 
 function createBaseInviteRequest(): InviteRequest {
-  return { forMs: undefined, addresses: [] };
+  return { forMs: undefined, addresses: [], uses: undefined, limited: undefined, ownSite: undefined };
 }
 
 export const InviteRequest: MessageFns<InviteRequest> = {
@@ -1918,6 +1967,15 @@ export const InviteRequest: MessageFns<InviteRequest> = {
     }
     for (const v of message.addresses) {
       writer.uint32(18).string(v!);
+    }
+    if (message.uses !== undefined) {
+      writer.uint32(24).uint32(message.uses);
+    }
+    if (message.limited !== undefined) {
+      writer.uint32(32).bool(message.limited);
+    }
+    if (message.ownSite !== undefined) {
+      writer.uint32(40).bool(message.ownSite);
     }
     return writer;
   },
@@ -1951,6 +2009,30 @@ export const InviteRequest: MessageFns<InviteRequest> = {
             message.addresses.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.uses = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.limited = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.ownSite = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1970,6 +2052,9 @@ export const InviteRequest: MessageFns<InviteRequest> = {
     const message = createBaseInviteRequest();
     message.forMs = object.forMs ?? undefined;
     message.addresses = object.addresses?.map((e) => e) || [];
+    message.uses = object.uses ?? undefined;
+    message.limited = object.limited ?? undefined;
+    message.ownSite = object.ownSite ?? undefined;
     return message;
   },
 };
@@ -2073,6 +2158,310 @@ export const InviteResponse: MessageFns<InviteResponse> = {
     message.addresses = object.addresses?.map((e) => e) || [];
     message.restarts = object.restarts ?? false;
     message.id = object.id ?? undefined;
+    return message;
+  },
+};
+
+function createBaseListInvitationsRequest(): ListInvitationsRequest {
+  return {};
+}
+
+export const ListInvitationsRequest: MessageFns<ListInvitationsRequest> = {
+  encode(_: ListInvitationsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListInvitationsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListInvitationsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ListInvitationsRequest>): ListInvitationsRequest {
+    return ListInvitationsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<ListInvitationsRequest>): ListInvitationsRequest {
+    const message = createBaseListInvitationsRequest();
+    return message;
+  },
+};
+
+function createBaseListInvitationsResponse(): ListInvitationsResponse {
+  return { invitations: [], missingReplicas: [] };
+}
+
+export const ListInvitationsResponse: MessageFns<ListInvitationsResponse> = {
+  encode(message: ListInvitationsResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.invitations) {
+      OpenInvitation.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.missingReplicas) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListInvitationsResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListInvitationsResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.invitations.push(OpenInvitation.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.missingReplicas.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ListInvitationsResponse>): ListInvitationsResponse {
+    return ListInvitationsResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ListInvitationsResponse>): ListInvitationsResponse {
+    const message = createBaseListInvitationsResponse();
+    message.invitations = object.invitations?.map((e) => OpenInvitation.fromPartial(e)) || [];
+    message.missingReplicas = object.missingReplicas?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseOpenInvitation(): OpenInvitation {
+  return { id: "", node: "", createdMs: undefined, expiresMs: 0, uses: 0, usedBy: [], limited: false, replica: false };
+}
+
+export const OpenInvitation: MessageFns<OpenInvitation> = {
+  encode(message: OpenInvitation, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.node !== "") {
+      writer.uint32(18).string(message.node);
+    }
+    if (message.createdMs !== undefined) {
+      writer.uint32(25).double(message.createdMs);
+    }
+    if (message.expiresMs !== 0) {
+      writer.uint32(33).double(message.expiresMs);
+    }
+    if (message.uses !== 0) {
+      writer.uint32(40).uint32(message.uses);
+    }
+    for (const v of message.usedBy) {
+      writer.uint32(50).string(v!);
+    }
+    if (message.limited !== false) {
+      writer.uint32(56).bool(message.limited);
+    }
+    if (message.replica !== false) {
+      writer.uint32(64).bool(message.replica);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenInvitation {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOpenInvitation();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.createdMs = reader.double();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.expiresMs = reader.double();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.uses = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.usedBy.push(reader.string());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.limited = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.replica = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<OpenInvitation>): OpenInvitation {
+    return OpenInvitation.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OpenInvitation>): OpenInvitation {
+    const message = createBaseOpenInvitation();
+    message.id = object.id ?? "";
+    message.node = object.node ?? "";
+    message.createdMs = object.createdMs ?? undefined;
+    message.expiresMs = object.expiresMs ?? 0;
+    message.uses = object.uses ?? 0;
+    message.usedBy = object.usedBy?.map((e) => e) || [];
+    message.limited = object.limited ?? false;
+    message.replica = object.replica ?? false;
+    return message;
+  },
+};
+
+function createBaseRevokeInvitationRequest(): RevokeInvitationRequest {
+  return { id: "" };
+}
+
+export const RevokeInvitationRequest: MessageFns<RevokeInvitationRequest> = {
+  encode(message: RevokeInvitationRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RevokeInvitationRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRevokeInvitationRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RevokeInvitationRequest>): RevokeInvitationRequest {
+    return RevokeInvitationRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RevokeInvitationRequest>): RevokeInvitationRequest {
+    const message = createBaseRevokeInvitationRequest();
+    message.id = object.id ?? "";
     return message;
   },
 };
@@ -2738,6 +3127,7 @@ function createBasePool(): Pool {
     certificateEndsMs: undefined,
     used: undefined,
     workstations: undefined,
+    limited: undefined,
   };
 }
 
@@ -2766,6 +3156,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.workstations !== undefined) {
       Workstations.encode(message.workstations, writer.uint32(410).fork()).join();
+    }
+    if (message.limited !== undefined) {
+      LimitedMembers.encode(message.limited, writer.uint32(418).fork()).join();
     }
     return writer;
   },
@@ -2847,6 +3240,14 @@ export const Pool: MessageFns<Pool> = {
             message.workstations = Workstations.decode(reader, reader.uint32());
             continue;
           }
+          case 52: {
+            if (tag !== 418) {
+              break;
+            }
+
+            message.limited = LimitedMembers.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2876,6 +3277,76 @@ export const Pool: MessageFns<Pool> = {
     message.workstations = (object.workstations !== undefined && object.workstations !== null)
       ? Workstations.fromPartial(object.workstations)
       : undefined;
+    message.limited = (object.limited !== undefined && object.limited !== null)
+      ? LimitedMembers.fromPartial(object.limited)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseLimitedMembers(): LimitedMembers {
+  return { names: [], related: [] };
+}
+
+export const LimitedMembers: MessageFns<LimitedMembers> = {
+  encode(message: LimitedMembers, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.related) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LimitedMembers {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLimitedMembers();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.related.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<LimitedMembers>): LimitedMembers {
+    return LimitedMembers.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LimitedMembers>): LimitedMembers {
+    const message = createBaseLimitedMembers();
+    message.names = object.names?.map((e) => e) || [];
+    message.related = object.related?.map((e) => e) || [];
     return message;
   },
 };
@@ -19531,6 +20002,29 @@ export const ControlServiceService = {
     responseSerialize: (value: InviteResponse): Buffer => Buffer.from(InviteResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): InviteResponse => InviteResponse.decode(value),
   },
+  /** The invitations of all syncers of this site that can still be used. */
+  listInvitations: {
+    path: "/syncer.control.v1.ControlService/ListInvitations" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListInvitationsRequest): Buffer =>
+      Buffer.from(ListInvitationsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListInvitationsRequest => ListInvitationsRequest.decode(value),
+    responseSerialize: (value: ListInvitationsResponse): Buffer =>
+      Buffer.from(ListInvitationsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListInvitationsResponse => ListInvitationsResponse.decode(value),
+  },
+  /** Ends an invitation of any syncer of this site. Sites that have joined with it stay. */
+  revokeInvitation: {
+    path: "/syncer.control.v1.ControlService/RevokeInvitation" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeInvitationRequest): Buffer =>
+      Buffer.from(RevokeInvitationRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeInvitationRequest => RevokeInvitationRequest.decode(value),
+    responseSerialize: (value: OpenInvitation): Buffer => Buffer.from(OpenInvitation.encode(value).finish()),
+    responseDeserialize: (value: Buffer): OpenInvitation => OpenInvitation.decode(value),
+  },
   /** Takes this syncer into the pool that has invited it. */
   joinPool: {
     path: "/syncer.control.v1.ControlService/JoinPool" as const,
@@ -19988,6 +20482,10 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   keys: handleUnaryCall<KeysRequest, KeysResponse>;
   /** Makes an invitation into the pool, and begins a closed one where this syncer is in none. */
   invite: handleUnaryCall<InviteRequest, InviteResponse>;
+  /** The invitations of all syncers of this site that can still be used. */
+  listInvitations: handleUnaryCall<ListInvitationsRequest, ListInvitationsResponse>;
+  /** Ends an invitation of any syncer of this site. Sites that have joined with it stay. */
+  revokeInvitation: handleUnaryCall<RevokeInvitationRequest, OpenInvitation>;
   /** Takes this syncer into the pool that has invited it. */
   joinPool: handleUnaryCall<JoinPoolRequest, JoinPoolResponse>;
   /** Takes a site out of the pool for good. */
@@ -20744,6 +21242,38 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: InviteResponse) => void,
+  ): ClientUnaryCall;
+  /** The invitations of all syncers of this site that can still be used. */
+  listInvitations(
+    request: ListInvitationsRequest,
+    callback: (error: ServiceError | null, response: ListInvitationsResponse) => void,
+  ): ClientUnaryCall;
+  listInvitations(
+    request: ListInvitationsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListInvitationsResponse) => void,
+  ): ClientUnaryCall;
+  listInvitations(
+    request: ListInvitationsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListInvitationsResponse) => void,
+  ): ClientUnaryCall;
+  /** Ends an invitation of any syncer of this site. Sites that have joined with it stay. */
+  revokeInvitation(
+    request: RevokeInvitationRequest,
+    callback: (error: ServiceError | null, response: OpenInvitation) => void,
+  ): ClientUnaryCall;
+  revokeInvitation(
+    request: RevokeInvitationRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: OpenInvitation) => void,
+  ): ClientUnaryCall;
+  revokeInvitation(
+    request: RevokeInvitationRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: OpenInvitation) => void,
   ): ClientUnaryCall;
   /** Takes this syncer into the pool that has invited it. */
   joinPool(

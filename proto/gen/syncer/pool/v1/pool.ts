@@ -43,7 +43,16 @@ export interface JoinRequest {
     | boolean
     | undefined;
   /** It has no registry. */
-  workstation?: boolean | undefined;
+  workstation?:
+    | boolean
+    | undefined;
+  /** Its version ignores what a limited member may not do. */
+  knowsLimits?:
+    | boolean
+    | undefined;
+  /** Signed by that root: it is a replica of the inviter, or its successor. A limited inviter admits nobody else. */
+  replicaConsent?: string | undefined;
+  succession?: string | undefined;
 }
 
 export interface JoinResponse {
@@ -188,6 +197,9 @@ function createBaseJoinRequest(): JoinRequest {
     nowMs: undefined,
     takesSettings: undefined,
     workstation: undefined,
+    knowsLimits: undefined,
+    replicaConsent: undefined,
+    succession: undefined,
   };
 }
 
@@ -219,6 +231,15 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     }
     if (message.workstation !== undefined) {
       writer.uint32(72).bool(message.workstation);
+    }
+    if (message.knowsLimits !== undefined) {
+      writer.uint32(80).bool(message.knowsLimits);
+    }
+    if (message.replicaConsent !== undefined) {
+      writer.uint32(90).string(message.replicaConsent);
+    }
+    if (message.succession !== undefined) {
+      writer.uint32(98).string(message.succession);
     }
     return writer;
   },
@@ -308,6 +329,30 @@ export const JoinRequest: MessageFns<JoinRequest> = {
             message.workstation = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.knowsLimits = reader.bool();
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.replicaConsent = reader.string();
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.succession = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -334,6 +379,9 @@ export const JoinRequest: MessageFns<JoinRequest> = {
     message.nowMs = object.nowMs ?? undefined;
     message.takesSettings = object.takesSettings ?? undefined;
     message.workstation = object.workstation ?? undefined;
+    message.knowsLimits = object.knowsLimits ?? undefined;
+    message.replicaConsent = object.replicaConsent ?? undefined;
+    message.succession = object.succession ?? undefined;
     return message;
   },
 };
