@@ -6,6 +6,7 @@
   import { judgeFleet, type FleetSite } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
+  import AddMachine from '../add-machine/AddMachine.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -58,6 +59,7 @@
   const ticked = $derived(managed.filter(({ name }) => chosen.has(name)));
   let proposal = $state.raw<Proposal>();
   const propose = (next: Proposal): void => void (proposal = next);
+  let isAdding = $state(false);
   let isExplaining = $state(false);
 
   function matches(site: FleetSite): boolean {
@@ -113,10 +115,18 @@
   {/snippet}
   {#snippet actions()}
     {#if sites.length > 0}
-      <Button does="invite" icon={Plus} onclick={() => (isExplaining = true)}>
+      <Button does="invite" onclick={() => (isExplaining = true)}>
         {t('ui.fleet.add')}
       </Button>
     {/if}
+    <Button
+      does="invite"
+      kind={sites.length === 0 ? 'main' : 'plain'}
+      icon={Plus}
+      onclick={() => (isAdding = true)}
+    >
+      {t('ui.add.title')}
+    </Button>
   {/snippet}
 
   {#if isKnown && isWorkstation(daemonState.state)}<Conditions conditions={ownProblems} />{/if}
@@ -159,6 +169,7 @@
 </Page>
 
 {#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
+{#if isAdding}<AddMachine onclose={() => (isAdding = false)} />{/if}
 {#if isExplaining}
   <Dialog ofSeveralSites title={t('ui.fleet.add')} oncancel={() => (isExplaining = false)}>
     <GrantSteps />

@@ -25,6 +25,8 @@
     onconfirm?: () => void;
     oncancel: () => void;
     children: Snippet;
+    /** More buttons, before the one that closes it. */
+    actions?: Snippet;
   }
   const {
     title,
@@ -39,6 +41,7 @@
     onconfirm,
     oncancel,
     children,
+    actions,
   }: Props = $props();
   const { t } = language;
   let dialog = $state<HTMLDialogElement>();
@@ -94,6 +97,7 @@
       />
     {/if}
     <footer>
+      {@render actions?.()}
       {#if verb === undefined}
         <Button onclick={oncancel}>{t('ui.do.close')}</Button>
       {:else}
@@ -139,6 +143,7 @@
   }
   footer {
     display: flex;
+    flex-wrap: wrap;
     justify-content: end;
     gap: var(--space-2);
   }

@@ -22,3 +22,20 @@ export function whileVisible(start: () => () => void): () => void {
     stop = undefined;
   };
 }
+
+/** Repeats `work`, with a pause after each end of it. Returns a function that ends this. */
+export function repeatWhileVisible(pauseMs: number, work: () => Promise<void>): () => void {
+  return whileVisible(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isStopped = false;
+    const run = async (): Promise<void> => {
+      await work();
+      if (!isStopped) timer = setTimeout(() => void run(), pauseMs);
+    };
+    void run();
+    return () => {
+      isStopped = true;
+      clearTimeout(timer);
+    };
+  });
+}

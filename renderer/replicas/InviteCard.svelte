@@ -9,6 +9,8 @@
 <script lang="ts">
   import Copy from '@lucide/svelte/icons/copy';
   import type { ReplicaSetup } from '../../proto/gen/syncer/control/v1/replicas.ts';
+  import { setupLine } from '../add-machine/setup-line.ts';
+  import SetupLine from '../add-machine/SetupLine.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import StateBadge from '../components/StateBadge.svelte';
@@ -19,7 +21,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
   import { siteSize } from './view.ts';
-  import { formatRoute } from '../lib/router.svelte.ts';
+  import { formatRoute, router } from '../lib/router.svelte.ts';
 
   interface Props {
     title: string;
@@ -40,6 +42,12 @@
       open.includes(made?.ids[at] ?? '') ? [{ code, number: at + 1 }] : [],
     ),
   );
+
+  $effect(() => {
+    // New codes would end those that are on their way to a machine.
+    if (router.takes('invite') && missing > 0 && open.length === 0 && setup.obstacle === '')
+      void invite();
+  });
 
   async function invite(): Promise<void> {
     isBusy = true;
@@ -74,13 +82,13 @@
       <p class="second">{t('ui.replicas.invite-about')}</p>
       {#each codes as { code, number } (code)}
         <div class="code note" role="group" aria-label={t('ui.replicas.code', { number })}>
-          <code>{code}</code>
+          <SetupLine line={setupLine({ code })} />
           <div class="tools">
-            <Button size="low" icon={Copy} onclick={() => void copyText(code, t)}>
+            <Button size="low" icon={Copy} onclick={() => void copyText(setupLine({ code }), t)}>
               {t('ui.do.copy')}
             </Button>
-            <Button size="low" kind="quiet" onclick={() => void copyText(`syncer join ${code}`, t)}>
-              {t('ui.replicas.copy-command')}
+            <Button size="low" kind="quiet" onclick={() => void copyText(code, t)}>
+              {t('ui.replicas.copy-code')}
             </Button>
           </div>
         </div>
@@ -118,9 +126,5 @@
     display: flex;
     flex-direction: column;
     gap: 6px;
-  }
-  code {
-    overflow-wrap: anywhere;
-    user-select: all;
   }
 </style>

@@ -4,7 +4,7 @@ import { onMount } from 'svelte';
 import { getHost } from '../lib/context.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { Resource } from '../lib/resource.svelte.ts';
-import { whileVisible } from '../lib/visibility.ts';
+import { repeatWhileVisible } from '../lib/visibility.ts';
 import { syncerRows, type SiteSyncers, type SyncerRow } from './view.ts';
 
 /** The state does not report a change of etcd or of a check. */
@@ -29,21 +29,7 @@ export function followSyncers(): FollowedSyncers {
     return { setup, cluster: await daemon.cluster({}) };
   });
 
-  onMount(() =>
-    whileVisible(() => {
-      let timer: ReturnType<typeof setTimeout> | undefined;
-      let isStopped = false;
-      const ask = async (): Promise<void> => {
-        await resource.refresh();
-        if (!isStopped) timer = setTimeout(() => void ask(), intervalMs);
-      };
-      void ask();
-      return () => {
-        isStopped = true;
-        clearTimeout(timer);
-      };
-    }),
-  );
+  onMount(() => repeatWhileVisible(intervalMs, () => resource.refresh()));
 
   return {
     resource,

@@ -3,6 +3,7 @@
   import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
   import { callDialogs } from '../calls/dialogs.svelte.ts';
   import { callsActions } from '../calls/view.ts';
+  import { mayExpel } from '../../proto/status/limited.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import type { MenuItem } from '../components/menu.ts';
@@ -62,8 +63,10 @@
       })),
       {
         ...opening('expel', t('ui.expel.do')),
-        hint: t('ui.site.expel-hint', { possible: isClosed }),
-        disabled: !isClosed,
+        hint: mayExpel(current, name)
+          ? t('ui.site.expel-hint', { possible: isClosed })
+          : t('invitations.limited-about'),
+        disabled: !isClosed || !mayExpel(current, name),
         does: 'expel',
       },
       {

@@ -4,6 +4,7 @@
   import LockOpen from '@lucide/svelte/icons/lock-open';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
+  import { isLimited } from '../../proto/status/limited.ts';
   import { ownRouteText, ownSyncers, type SiteState } from '../../proto/status/site-state.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
@@ -53,6 +54,9 @@
     {@const Icon = encryption === 'none' ? LockOpen : Lock}
     <li><Icon size={13} />{t(`ui.site.encryption.${encryption}`)}</li>
   {/if}
+  {#if isLimited(current, name)}<li title={t('invitations.limited-about')}>
+      {t('ui.add.limited')}
+    </li>{/if}
   {#if route !== undefined}
     {@const text = renderText(route, t, 0)}
     <li>

@@ -1,10 +1,14 @@
 <!-- All sites, those with a problem first, and then this site with its replicas. -->
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
+  import Server from '@lucide/svelte/icons/server';
   import { isErrorCode } from '../../proto/errors.ts';
   import { withReports } from '../../proto/status/fleet.ts';
   import { siteStates } from '../../proto/status/site-state.ts';
   import { having } from '../../proto/status/conditions.ts';
+  import { isLimited } from '../../proto/status/limited.ts';
+  import AddMachine from '../add-machine/AddMachine.svelte';
+  import OpenInvitations from '../add-machine/OpenInvitations.svelte';
   import { fleet } from '../all-sites/fleet.svelte.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
   import Button from '../components/Button.svelte';
@@ -33,7 +37,9 @@
 
   const { t } = language;
   let inviting = $state(false);
+  let isAdding = $state(false);
   $effect(() => {
+    if (access.may('invite') && router.takes('add-machine')) isAdding = true;
     if (access.may('invite') && router.takes('invite')) inviting = true;
   });
 
@@ -116,7 +122,12 @@
     </p>
   {/snippet}
   {#snippet actions()}
-    {#if pool?.standing !== 'own'}
+    {#if pool?.standing !== 'own' && openInvitation(current) === ''}
+      <Button does="invite" icon={Server} onclick={() => (isAdding = true)}>
+        {t('ui.add.title')}
+      </Button>
+    {/if}
+    {#if pool?.standing !== 'own' && !isLimited(current)}
       <Button
         does="invite"
         kind={isAlone && pool?.standing !== 'open' ? 'main' : 'plain'}
@@ -156,6 +167,7 @@
       </Card>
     {/if}
     {#if mayJoin && access.may('joinPool')}<JoinPool isMember={isCutOff} />{/if}
+    {#if pool?.standing === 'closed' || pool?.standing === 'closing'}<OpenInvitations />{/if}
     <OwnSite {current} />
     {#if otherMembers.length > 0}<MemberTable
         members={otherMembers}
@@ -165,6 +177,7 @@
   {/if}
 </Page>
 
+{#if isAdding}<AddMachine onclose={() => (isAdding = false)} />{/if}
 {#if inviting}
   <InviteDialog address={openInvitation(current)} onclose={() => (inviting = false)} />
 {/if}

@@ -3,6 +3,7 @@
 import { pauseChoices } from '../../proto/control/pause-choices.ts';
 import type { ControlMethod } from '../../proto/control/requests.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { isLimited } from '../../proto/status/limited.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import { callDialogs } from '../calls/dialogs.svelte.ts';
 import { callsActions } from '../calls/view.ts';
@@ -20,6 +21,7 @@ import { isOffered } from '../shell/navigation.ts';
 /** Actions that begin on a page, each with the request that it needs. */
 const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Route['query']?])[] = [
   ['invite', 'invite', 'clusters', { do: 'invite' }],
+  ['add-machine', 'invite', 'clusters', { do: 'add-machine' }],
   ['diagnose', 'runDiagnostics', 'diagnostics'],
   ['bundle', undefined, 'diagnostics', { do: 'bundle' }],
   ['rules', 'applyRules', 'rules'],
@@ -32,7 +34,8 @@ const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Rout
 export function actionsOf(host: Host, state: State | undefined): readonly Result[] {
   const opening = onPages
     .filter(([, method, page]) => isOffered(page) && (method === undefined || isPossible(method)))
-    .filter(([name]) => name !== 'invite' || state?.pool?.standing !== 'own')
+    .filter(([, method]) => method !== 'invite' || state?.pool?.standing !== 'own')
+    .filter(([name]) => name !== 'invite' || !isLimited(state))
     .map(([name, , page, query]) =>
       action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
     );

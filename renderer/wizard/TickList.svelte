@@ -2,12 +2,11 @@
 <script lang="ts">
   import { formatDuration } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
-  import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import type { Tick, TickId } from '../../proto/setup/checklist.ts';
   import { start } from './start.svelte.ts';
-  import { toneLabel } from './tone-label.ts';
+  import TickRow from './TickRow.svelte';
 
   interface Props {
     ticks: readonly Tick[];
@@ -27,15 +26,7 @@
   {#each ticks as { id, tone, text, remedy } (id)}
     {@const query = tone === 'bad' || tone === 'warn' ? answers[id] : undefined}
     {@const tookMs = start.tookMs[id]}
-    <li class="row" data-tick={id} data-tone={tone}>
-      <Sign {tone} size={18} />
-      <div class="words">
-        <h2 class="medium">
-          {t(`ui.wizard.line.${id}`)}<span class="spoken">: {toneLabel(tone)}</span>
-        </h2>
-        <p class="small" class:quiet={remedy === ''} class:toned={remedy !== ''}>{text}</p>
-        {#if remedy !== ''}<p class="small second">{remedy}</p>{/if}
-      </div>
+    <TickRow {id} title={t(`ui.wizard.line.${id}`)} {tone} {text} {remedy}>
       {#if query !== undefined}
         <Button size="low" href={formatRoute({ page: 'wizard', query })}>
           {t('ui.wizard.change')}
@@ -45,28 +36,12 @@
       {:else if tone === 'good' && tookMs !== undefined}
         <span class="small quiet num">{formatDuration(tookMs, t)}</span>
       {/if}
-    </li>
+    </TickRow>
   {/each}
 </ul>
 
 <style>
   ul {
     padding: 0;
-  }
-  li {
-    gap: var(--space-3);
-    min-height: 56px;
-    padding: var(--space-2) var(--space-4);
-  }
-  li + li {
-    border-top: 1px solid var(--line);
-  }
-  .words {
-    flex: 1;
-    min-width: 0;
-  }
-  h2 {
-    font: var(--type-body);
-    font-weight: 500;
   }
 </style>

@@ -1,0 +1,223 @@
+<!-- Asks what a new machine is to be, and makes its invitation at a site that it can reach. -->
+<script lang="ts">
+  import { isBefore040 } from '../../proto/compatibility.ts';
+  import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { DaemonClient } from '../../proto/ipc/contract.ts';
+  import { syncerVersions } from '../../proto/status/fleet.ts';
+  import { loginsIn } from '../../proto/text/registry-address.ts';
+  import { withoutOuterBlanks, wordsOf } from '../../proto/text/typed-text.ts';
+  import Choice from '../components/Choice.svelte';
+  import Dialog from '../components/Dialog.svelte';
+  import Notice from '../components/Notice.svelte';
+  import Segmented from '../components/Segmented.svelte';
+  import Switch from '../components/Switch.svelte';
+  import TextField from '../components/TextField.svelte';
+  import { getHost } from '../lib/context.ts';
+  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { daemonAt } from '../lib/host.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { managedSites } from '../lib/managed-sites.svelte.ts';
+  import { describeOrderFailure } from '../lib/order.ts';
+  import { formatRouteAt } from '../lib/router.svelte.ts';
+  import { target } from '../lib/target.ts';
+  import { ownSite, shownSite } from '../manage/names.ts';
+  import { invitersOf, isRegistryAddress, nameProblem } from './answers.ts';
+  import Arrival from './Arrival.svelte';
+
+  const { onclose }: { onclose: () => void } = $props();
+  const { t } = language;
+  const { daemon } = getHost();
+  const id = $props.id();
+  const kinds = ['site', 'syncers'] as const;
+
+  let kind = $state<(typeof kinds)[number]>('site');
+  const typed = $state({ name: '', registry: '', site: '', address: '' });
+  const wishes = $state({ limited: true, managed: true });
+  let isBusy = $state(false);
+  let error = $state.raw<unknown>();
+  let made = $state.raw<{ invitation: InviteResponse; inviter: DaemonClient }>();
+
+  const current = $derived(daemonState.state);
+  const name = $derived(withoutOuterBlanks(typed.name));
+  const registry = $derived(withoutOuterBlanks(typed.registry));
+  const addresses = $derived([...wordsOf(typed.address)]);
+  const sites = $derived(
+    invitersOf(shownSite(), current, target === undefined ? managedSites.sites : []).filter(
+      (one) => !(kind === 'site' ? one.isLimited : one.isWorkstation),
+    ),
+  );
+  const site = $derived(sites.find((one) => one.name === typed.site) ?? sites[0]);
+  const older = $derived.by(() => {
+    const versions = syncerVersions(current);
+    return (current?.pool?.sites ?? []).filter(
+      (one) => versions.has(one) && isBefore040({ version: versions.get(one) ?? '' }),
+    );
+  });
+  const limited = $derived(wishes.limited && older.length === 0);
+  const problem = $derived(nameProblem(name, current));
+  const isComplete = $derived(
+    name !== '' &&
+      problem === undefined &&
+      isRegistryAddress(registry) &&
+      (site?.dialsOut === false || addresses.length > 0),
+  );
+  const isBlocked = $derived(site === undefined || (kind === 'site' && !isComplete));
+
+  async function proceed(): Promise<void> {
+    if (site === undefined) return;
+    const at = site.name === shownSite() ? target : { site: site.name };
+    if (kind === 'syncers') {
+      location.hash = formatRouteAt(at, { page: 'replicas', query: { do: 'invite' } });
+      return;
+    }
+    const inviter = at === target ? daemon : daemonAt(at);
+    [isBusy, error] = [true, undefined];
+    try {
+      // A daemon before 0.4.0 refuses this request, but would ignore the limit.
+      await inviter.invitations({});
+      made = { inviter, invitation: await inviter.invite({ addresses, limited }) };
+    } catch (thrown) {
+      error = thrown;
+    }
+    isBusy = false;
+  }
+
+  function another(): void {
+    [made, typed.name, typed.registry] = [undefined, '', ''];
+  }
+</script>
+
+{#snippet remark(tone: 'bad' | 'warn', text: string)}<p class="small toned" data-tone={tone}>
+    {text}
+  </p>{/snippet}
+
+{#snippet siteChoice()}
+  <div class="choice">
+    <label class="medium" for={id}>{t(`ui.add.${kind}.at`)}</label>
+    <Choice
+      {id}
+      value={site?.name ?? ''}
+      options={sites.map((one) => ({ value: one.name, text: one.name }))}
+      onchange={(chosen: string) => ([typed.site, typed.address] = [chosen, ''])}
+    />
+  </div>
+{/snippet}
+
+{#if made !== undefined}
+  <Arrival
+    {...made}
+    {name}
+    {registry}
+    manager={wishes.managed ? ownSite() : ''}
+    onback={() => (made = undefined)}
+    onanother={another}
+    {onclose}
+  />
+{:else}
+  <Dialog
+    ofSeveralSites
+    title={t('ui.add.title')}
+    verb={t(`ui.add.${kind}.do`)}
+    busy={isBusy}
+    blocked={isBlocked}
+    onconfirm={() => void proceed()}
+    oncancel={onclose}
+  >
+    <div class="tools">
+      <Segmented
+        label={t('ui.add.title')}
+        value={kind}
+        options={kinds.map((value) => ({ value, text: t(`ui.add.${value}.kind`) }))}
+        onchange={(chosen: typeof kind) => (kind = chosen)}
+      />
+    </div>
+    <p class="second">{t(`ui.add.${kind}.${site === undefined ? 'nowhere' : 'about'}`)}</p>
+    {#if site !== undefined && kind === 'syncers'}
+      <div class="pair">{@render siteChoice()}</div>
+    {:else if site !== undefined}
+      <div class="pair">
+        <TextField label={t('ui.add.name')} flag="--cluster-name" bind:value={typed.name}>
+          {#if problem !== undefined}{@render remark('bad', t(`ui.add.problem.${problem}`))}{/if}
+        </TextField>
+        <TextField
+          label={t('ui.add.registry')}
+          flag="--sc-addr"
+          placeholder="10.3.0.5"
+          hint={t('ui.add.registry-hint')}
+          bind:value={typed.registry}
+        >
+          {#if registry !== '' && !isRegistryAddress(registry)}
+            {@render remark('bad', t('ui.add.problem.registry'))}
+          {:else if loginsIn(registry).length > 0}
+            {@render remark('warn', t('ui.add.problem.login'))}
+          {/if}
+        </TextField>
+        {@render siteChoice()}
+        <TextField
+          label={t('ui.add.address', { site: site.name })}
+          flag="--addr"
+          placeholder="sync.example.com:30191"
+          hint={site.dialsOut ? '' : t('ui.add.address-hint')}
+          bind:value={typed.address}
+        />
+      </div>
+      {#if site.dialsOut || site.isWorkstation}
+        <p class="note" data-tone="warn">
+          {t(`ui.add.problem.${site.dialsOut ? 'dials-out' : 'workstation'}`, { site: site.name })}
+        </p>
+      {/if}
+      <label class="row wish">
+        <Switch
+          checked={limited}
+          disabled={older.length > 0}
+          onchange={(is: boolean) => (wishes.limited = is)}
+        />
+        <span>
+          <span class="medium">{t('ui.add.limited')}</span>
+          <span class="small quiet">
+            {older.length === 0
+              ? t('invitations.limited-about')
+              : t('ui.add.problem.older', { sites: older.join(t('ui.app.list-separator')) })}
+          </span>
+        </span>
+      </label>
+      <label class="row wish">
+        <Switch checked={wishes.managed} onchange={(is: boolean) => (wishes.managed = is)} />
+        <span>
+          <span class="medium">{t('ui.add.managed', { manager: ownSite() })}</span>
+          <span class="small quiet">{t('ui.add.managed-about')}</span>
+        </span>
+      </label>
+      {#if error !== undefined}<Notice
+          tone="bad"
+          word={t('ui.state.failed')}
+          {...describeOrderFailure(error, t)}
+        />{/if}
+      <!-- Without it, Enter does not send a form with several fields. -->
+      <input type="submit" hidden />
+    {/if}
+  </Dialog>
+{/if}
+
+<style>
+  .pair {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(240px, 1fr));
+    gap: var(--space-4);
+  }
+  .choice {
+    display: grid;
+    align-content: start;
+    gap: 6px;
+  }
+  .choice :global(select) {
+    height: 36px;
+  }
+  .wish {
+    gap: var(--space-3);
+  }
+  .wish > span {
+    display: grid;
+    flex: 1;
+  }
+</style>

@@ -1,0 +1,127 @@
+<!-- The line for a new machine while its code works, and the steps of its arrival. -->
+<script lang="ts">
+  import Copy from '@lucide/svelte/icons/copy';
+  import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { DaemonClient } from '../../proto/ipc/contract.ts';
+  import { withCommandsAt } from '../../proto/text/commands-at.ts';
+  import Button from '../components/Button.svelte';
+  import Card from '../components/Card.svelte';
+  import Dialog from '../components/Dialog.svelte';
+  import { copyText } from '../lib/copy-text.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { formatTime } from '../lib/format.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { managedSites } from '../lib/managed-sites.svelte.ts';
+  import { describeOrderFailure } from '../lib/order.ts';
+  import { formatRouteAt } from '../lib/router.svelte.ts';
+  import { target } from '../lib/target.ts';
+  import TickRow from '../wizard/TickRow.svelte';
+  import { followInvitations } from './invitations.svelte.ts';
+  import { setupLine } from './setup-line.ts';
+  import SetupLine from './SetupLine.svelte';
+  import { arrivalSteps } from './steps.ts';
+
+  interface Props {
+    name: string;
+    registry: string;
+    manager: string;
+    invitation: InviteResponse;
+    inviter: DaemonClient;
+    onback: () => void;
+    onanother: () => void;
+    onclose: () => void;
+  }
+  const { name, registry, manager, invitation, inviter, onback, onanother, onclose }: Props =
+    $props();
+  const { t } = language;
+  const open = followInvitations(() => inviter);
+  let error = $state.raw<unknown>();
+
+  const line = $derived(setupLine({ code: invitation.code, name, registry, manager }));
+  const managed = $derived(managedSites.get(name));
+  const hasJoined = $derived(daemonState.state?.pool?.sites.includes(name) === true);
+  const hasEnded = $derived(
+    open.value?.missingReplicas.length === 0 &&
+      !open.value.invitations.some(({ id }) => id === invitation.id),
+  );
+  const steps = $derived.by(() => {
+    const { state: current, connection } = daemonState;
+    if (current === undefined) return [];
+    const facts = {
+      name,
+      manager,
+      managed,
+      state: current,
+      isOutdated: connection.state !== 'connected',
+    };
+    const found = arrivalSteps(facts, withCommandsAt(t, name));
+    // At a managed site, `t` has aimed the commands of a remedy at that site already.
+    return target === undefined ? found : found.map((step) => ({ ...step, remedy: '' }));
+  });
+  const isDone = $derived(hasJoined && steps.every(({ tone }) => tone === 'good'));
+
+  function revoke(): void {
+    inviter
+      .revokeInvitation({ id: invitation.id ?? '' })
+      .then(onback, (thrown: unknown) => (error = thrown));
+  }
+</script>
+
+<Dialog
+  ofSeveralSites
+  title={t(isDone ? 'ui.add.done' : 'ui.add.adding', { name })}
+  oncancel={onclose}
+>
+  {#if hasEnded && !hasJoined}
+    <p class="note" role="status">{t('ui.add.ended', { name })}</p>
+  {:else}
+    {#if !hasJoined}
+      <p class="second">{t('ui.add.paste')}</p>
+      <div class="note row">
+        <SetupLine {line} />
+        <Button kind="main" icon={Copy} onclick={() => void copyText(line, t)}>
+          {t('ui.do.copy')}
+        </Button>
+      </div>
+      <p class="small quiet">
+        {t('ui.invite.until', {
+          until: formatTime(invitation.expiresMs, clock.todayMs, language.locale),
+          addresses: invitation.addresses.join(t('ui.app.list-separator')),
+        })}
+      </p>
+    {/if}
+    <div aria-live="polite">
+      <Card>
+        <ul>
+          {#each steps as step (step.id)}<TickRow
+              {...step}
+              title={t(`ui.add.step.${step.id}`)}
+            />{/each}
+        </ul>
+      </Card>
+    </div>
+  {/if}
+  {#if error !== undefined}
+    <p class="note" data-tone="bad" role="alert">{describeOrderFailure(error, t).text}</p>
+  {/if}
+  {#snippet actions()}
+    {#if hasJoined}
+      <Button onclick={onanother}>{t('ui.add.another')}</Button>
+      {#if managed !== undefined}
+        <Button href={formatRouteAt({ site: name }, { page: 'overview', query: {} })}>
+          {t('ui.add.open', { name })}
+        </Button>
+      {/if}
+    {:else if hasEnded}
+      <Button onclick={onback}>{t('ui.wizard.back')}</Button>
+    {:else}
+      <Button does="revokeInvitation" onclick={revoke}>{t('ui.add.revoke')}</Button>
+    {/if}
+  {/snippet}
+</Dialog>
+
+<style>
+  ul {
+    padding: 0;
+  }
+</style>

@@ -1,0 +1,23 @@
+<!-- A command for copying. Lines break between its words, so that no flag is cut at a hyphen. -->
+<script lang="ts">
+  const { line }: { line: string } = $props();
+</script>
+
+<code>
+  {#each line.split(/(?<= )/) as word, at (at)}<span class:flag={word.startsWith('--')}>
+      {word}
+    </span>{/each}
+</code>
+
+<style>
+  code {
+    flex: 1;
+    min-width: 0;
+    overflow-wrap: anywhere;
+    white-space: pre-wrap;
+    user-select: all;
+  }
+  .flag {
+    white-space: pre;
+  }
+</style>

@@ -1,0 +1,25 @@
+// The line that sets up a new machine.
+
+import { shellWord } from '../../proto/text/typed-text.ts';
+
+export interface SetupAnswers {
+  readonly code: string;
+  /** Another syncer of a site needs only the code. */
+  readonly name?: string;
+  readonly registry?: string;
+  readonly manager?: string;
+}
+
+export function setupLine({ code, name = '', registry = '', manager = '' }: SetupAnswers): string {
+  const flags = {
+    '--cluster-name': name,
+    '--sc-addr': registry,
+    // The code may come from a stolen site, and the line is run as root.
+    '--invitation': code.replaceAll(/[^0-9A-Z-]/g, ''),
+    '--managed-by': manager,
+  };
+  const words = Object.entries(flags)
+    .filter(([, value]) => value !== '')
+    .map(([flag, value]) => `${flag}${value.startsWith('-') ? '=' : ' '}${shellWord(value)}`);
+  return `sudo syncer setup ${words.join(' ')}`;
+}

@@ -1,0 +1,123 @@
+// A workstation adds a machine through its hub: real daemons, and the shown line in a real shell.
+
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it, onTestFinished } from 'vitest';
+import { cleanEnvironment } from '../support/clean-environment.ts';
+import { startDaemon, type DaemonOptions } from '../support/daemon.ts';
+import { ask } from '../support/encrypted-site.ts';
+import { freePort } from '../support/free-port.ts';
+import { startRegistry } from '../support/registry.ts';
+import { syncerProgram } from '../support/syncer-program.ts';
+import { ensurePage } from '../web/page.ts';
+import { syncer } from '../web/ui-session.ts';
+import { axeFindings } from './flows/accessibility.ts';
+import { flowPatienceMs } from './flows/flows.ts';
+import { browserMissing, launchBrowser, shortVisitFlags } from './support/browser.ts';
+
+async function registry(): Promise<string> {
+  const started = await startRegistry('lab');
+  onTestFinished(() => started.close());
+  return started.url;
+}
+
+async function start(options: DaemonOptions): Promise<string> {
+  const daemon = await startDaemon({
+    ...options,
+    gossipPort: await freePort(),
+    rpcPort: await freePort(),
+  });
+  onTestFinished(async () => {
+    await daemon.stop();
+  });
+  return daemon.dataDir;
+}
+
+/** Runs the line as on a machine of its own, and returns its data directory. */
+async function paste(line: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'syncer-'));
+  const dataDir = join(folder, 'data');
+  onTestFinished(async () => {
+    await syncer(dataDir, 'stop');
+    rmSync(folder, { recursive: true });
+  });
+  const ports = `--bind-addr 127.0.0.1:${await freePort()} --rpc-addr 127.0.0.1:${await freePort()}`;
+  const script = `sudo() { "$@"; }; syncer() { "$NODE" "$PROGRAM" "$@" --data-dir "$DATA" ${ports}; }; ${line}`;
+  const env = {
+    ...cleanEnvironment(),
+    NODE: process.execPath,
+    PROGRAM: syncerProgram,
+    DATA: dataDir,
+  };
+  await promisify(execFile)('sh', ['-c', script], { env });
+  return dataDir;
+}
+
+it(
+  'sets up a limited, managed site with one line',
+  { tags: 'posix', timeout: 300_000 },
+  async ({ skip }) => {
+    skip(browserMissing() !== undefined, browserMissing());
+    ensurePage();
+    const [hub, ops] = await Promise.all([
+      start({ cluster: 'hub', registries: [await registry()] }),
+      start({
+        cluster: 'ops',
+        registries: [],
+        flags: ['--registry-kind', 'none', '--ui-addr', '127.0.0.1:0'],
+        wrap: (words) => words.toSpliced(words.indexOf('--sc-addr'), 2),
+      }),
+    ]);
+    const { code } = await ask<{ code: string }>(hub, 'invite', '--uses', '3');
+    await syncer(ops, 'join', code);
+    await syncer(hub, 'managers', 'allow', 'ops', '--role', 'admin', '--yes');
+    const browser = await launchBrowser(shortVisitFlags);
+    onTestFinished(() => browser.close());
+    const page = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+    page.setDefaultTimeout(flowPatienceMs);
+    const dialog = page.getByRole('dialog');
+    const press = (name: string) => page.getByRole('button', { name }).last().click();
+    const ticks = () => dialog.locator('[data-tick][data-tone=good]').count();
+    await page.goto(await syncer(ops, 'ui'));
+
+    const name = `Li's "$HOME" 实验室`;
+    await press('Add a machine');
+    await dialog.getByLabel('Public address of hub').fill('hub:99999');
+    await dialog.getByLabel('Name of the new site').fill('hub');
+    await dialog.getByText('The pool has a member with this name').waitFor();
+    await dialog.getByLabel('Name of the new site').fill(name);
+    await dialog.getByLabel('Address of its registry').fill(await registry());
+    await page.keyboard.press('Enter');
+    await dialog.getByText('cannot be hub:99999').waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await dialog.getByLabel('Public address of hub').clear();
+    await press('Show the line');
+    await press('Revoke and go back');
+    await press('Show the line');
+    const line = await dialog.locator('code', { hasText: 'sudo' }).innerText();
+    expect(await ticks()).toBe(0);
+
+    const machine = await paste(line);
+    await dialog.getByRole('heading', { name: `${name} is set up` }).waitFor();
+    expect(await ticks()).toBe(4);
+    await expect(syncer(machine, 'expel', 'hub')).rejects.toThrow('is a limited member');
+
+    await press('Add another');
+    await dialog.getByText('Second and third syncer').click();
+    await dialog.getByLabel('Site', { exact: true }).selectOption('hub');
+    await press('Show the lines');
+    await page.getByText('sudo syncer setup --invitation').nth(1).waitFor();
+
+    await page.getByRole('link', { name: 'Sites', exact: true }).first().click();
+    const row = page.getByRole('row', { name: '1/3 ops' });
+    await row.getByRole('button', { name: 'Revoke' }).click();
+    await dialog.getByRole('button', { name: 'Revoke' }).click();
+    await row.waitFor({ state: 'detached' });
+    expect(await ask(hub, 'invite', '--list')).toMatchObject({
+      invitations: [{ replica: true }, { replica: true }],
+    });
+  },
+);
