@@ -35,6 +35,7 @@ const others = {
   'no-tls': /wrong version number|packet length too long/,
   'no-common-tls': /alert (?:handshake failure|protocol version)|unsupported protocol/,
   clocks: /compare the clocks of both sites/,
+  'before-2020': /set the clocks to the real date, .* from 2020/,
   'other-program': /what answers there does not speak syncer\.replication\.v1/,
   unreadable: /unreadable answer/,
 };

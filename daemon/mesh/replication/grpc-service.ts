@@ -101,8 +101,15 @@ export function statusEnd(error: Pick<StatusObject, 'code' | 'details' | 'metada
   const isOfTime = /certificate (has expired|is not yet valid)/.test(reason);
   return {
     code: 'lost',
-    reason: isOfTime ? `${reason}; compare the clocks of both sites` : reason,
+    reason: isOfTime ? `${reason}; ${clockAdvice()}` : reason,
   };
+}
+
+/** Reads the system's clock, because TLS does. */
+function clockAdvice(): string {
+  return new Date().getUTCFullYear() < 2020
+    ? 'set the clocks to the real date, as keys from versions before 0.4.0 are only valid from 2020'
+    : 'compare the clocks of both sites';
 }
 
 /** Replaces other characters, because some clients do not undo gRPC's escaping. */

@@ -79,9 +79,14 @@ async function fetchRoot(
     throw new SyncerError('invite.other-site', { address, proxy: proxy ?? 'none' });
   }
   const { validFromDate: from, validToDate: to } = new X509Certificate(raw);
-  if (nowMs >= from.getTime() && nowMs <= to.getTime()) return { address, root, proxy };
   const here = new Date(nowMs).toISOString();
-  throw new SyncerError('invite.clock', { here, from: from.toISOString(), to: to.toISOString() });
+  if (nowMs < from.getTime() || nowMs > to.getTime())
+    throw new SyncerError('invite.clock', { here, from: from.toISOString(), to: to.toISOString() });
+  // The roots of versions before 0.4.0 begin in 2020.
+  const { validFromDate: rootFrom } = new X509Certificate(root.bytes);
+  if (nowMs < rootFrom.getTime())
+    throw new SyncerError('invite.before-root', { here, from: rootFrom.toISOString() });
+  return { address, root, proxy };
 }
 
 /** Reads the certificates that the other end shows, and hangs up. */

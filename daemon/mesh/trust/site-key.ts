@@ -63,7 +63,8 @@ function buildSiteKey(privateKey: KeyObject): SiteKey {
     publicKey,
     signer: privateKey,
     isRoot: true,
-    begin: new Date('2020-01-01T00:00:00Z'),
+    // Machines without a battery or NTP start in 1970.
+    begin: new Date(0),
     end: never,
   });
   return {
