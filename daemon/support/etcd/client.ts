@@ -242,19 +242,14 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     },
 
     async status() {
-      try {
-        const answer = await client.maintenance.status(within());
-        return {
-          version: answer.version,
-          dbBytes: Number(answer.dbSize),
-          usedBytes: Number(answer.dbSizeInUse),
-          memberId: answer.header.member_id,
-          leaderId: answer.leader,
-        };
-      } catch (error) {
-        if (!(error instanceof EtcdPermissionDeniedError)) throw error;
-        return { version: '', dbBytes: 0, usedBytes: 0, memberId: '', leaderId: '' };
-      }
+      const answer = await ifPermitted(client.maintenance.status(within()));
+      return {
+        version: answer?.version ?? '',
+        dbBytes: Number(answer?.dbSize ?? 0),
+        usedBytes: Number(answer?.dbSizeInUse ?? 0),
+        memberId: answer?.header.member_id ?? '',
+        leaderId: answer?.leader ?? '',
+      };
     },
 
     async moveLeader(toId) {
@@ -262,13 +257,11 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     },
 
     async isFull() {
-      try {
-        return (await alarms()).some(isNoSpace);
-      } catch (error) {
-        // Without these rights, the first rejected write will show it.
-        if (error instanceof EtcdPermissionDeniedError) return false;
-        throw error;
-      }
+      // A question for the alarms goes through etcd's log, so every member writes it to its disk. The status does not.
+      const status = await ifPermitted(client.maintenance.status(within()));
+      if (status !== undefined) return status.errors.some((one) => one.includes('NOSPACE'));
+      // Without these rights either, the first rejected write will show it.
+      return (await ifPermitted(alarms()))?.some(isNoSpace) === true;
     },
 
     async endFull() {
@@ -287,6 +280,16 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
 
     close: () => client.close(),
   };
+}
+
+/** Returns `undefined` if etcd's user lacks the permission for the call. */
+async function ifPermitted<Answer>(call: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof EtcdPermissionDeniedError) return undefined;
+    throw error;
+  }
 }
 
 /**
