@@ -1,21 +1,26 @@
 // How a replica gets its etcd member: from its disk, by bootstrapping a cluster over gossip (`bootstrap-paxos.ts`), or
 // by joining a running one. The result is on disk before etcd starts.
 
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { renameWithRetry, replaceFile } from '../../../proto/system/replace-file.ts';
+import { renameWithRetry } from '../../../proto/system/replace-file.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import { readTags } from '../../mesh/directory/tags.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
-import { readAddress } from '../../support/address.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { randomInt, type Random } from '../../support/random.ts';
+import type { Random } from '../../support/random.ts';
 import { admit, maxMembers } from './admission.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
 import type { EtcdCertificates } from './certificates.ts';
+import {
+  newIncarnation,
+  readFormation,
+  writeFormation,
+  type Formation,
+  type InitialCluster,
+} from './formation.ts';
 import { checkPeers, compatibleReplicas, isTlsUrl, peerUrlOf } from './peers.ts';
 import {
   exchangeMessages,
@@ -27,32 +32,11 @@ import {
   afterPrepare,
   answerPaxos,
   bootstrapQuorum,
-  initialAcceptorState,
   type FromReplica,
   type BootstrapPlan,
   type PaxosRequest,
   type AcceptorState,
 } from './bootstrap-paxos.ts';
-
-/** The initial cluster that etcd starts with. */
-export interface InitialCluster {
-  readonly initialCluster: BootstrapPlan;
-  readonly initialState: 'new' | 'existing';
-}
-
-/** The content of `formation.json`. Released versions read it too, so its field names are fixed. */
-interface StoredState {
-  /** Created with the data directory. A new value means that the old data is lost. */
-  readonly incarnation: string;
-  readonly founding: AcceptorState;
-  readonly formed: InitialCluster | undefined;
-  /** The etcd that last ran on the data, if known. */
-  readonly version?: string | undefined;
-  /** Its etcd member was removed or never started. It has to join, and may not bootstrap a cluster. */
-  readonly outside: boolean;
-  /** Its member listens with TLS. Nothing takes this back, except a person who deletes the directory. */
-  readonly tls?: boolean;
-}
 
 export interface BootstrapOptions {
   readonly cluster: string;
@@ -74,7 +58,6 @@ export interface BootstrapOptions {
   readonly signal: AbortSignal;
 }
 
-const fileName = 'formation.json';
 /**
  * How long two replicas wait for a third. A higher value starts more clusters with three members at once, which keep
  * their quorum when one fails. A cluster of two waits this long once.
@@ -109,15 +92,14 @@ export interface Bootstrap {
 /** Returns the bootstrap, which answers the other replicas from now on. */
 export function createBootstrap(options: BootstrapOptions): Bootstrap {
   const { cluster, node, pool, certificates, clock, logger, signal } = options;
-  const file = path.join(options.directory, fileName);
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
-  let stored = load(file, options.random);
+  let stored = readFormation(options.directory, options.random);
   let waitsFor = 'a second replica of this site';
   /** When replicas without data last asked our etcd in vain to admit them. */
   const notAdmitted = new Map<string, number>();
 
-  const store = (changed: Partial<StoredState>): void => {
-    replaceFile(file, JSON.stringify({ ...stored, ...changed }, undefined, 2));
+  const store = (changed: Partial<Formation>): void => {
+    writeFormation(options.directory, { ...stored, ...changed });
     stored = { ...stored, ...changed };
   };
   const encrypt = (): void => {
@@ -321,37 +303,10 @@ function hasAgreed({ accepted, decided }: AcceptorState, node: string): boolean 
   return JSON.stringify(accepted?.plan) === JSON.stringify(decided);
 }
 
-function newIncarnation(random: Random): string {
-  return Array.from({ length: 4 }, () => randomInt(random, 0x1_0000).toString(16)).join('-');
-}
-
 /** Returns at most three members, in the same order on every replica. */
 function planOf(replicas: readonly PoolMember[], tls: boolean): BootstrapPlan {
   return replicas
     .map((member) => ({ name: member.name, peerUrl: peerUrlOf(member, tls) }))
     .sort((left, right) => (left.name < right.name ? -1 : 1))
     .slice(0, maxMembers);
-}
-
-/** Returns the host by which the other etcd members know ours. `undefined` before the bootstrap. */
-export function storedPeerHost(
-  directory: string,
-  node: string,
-  random: Random,
-): string | undefined {
-  const { formed } = load(path.join(directory, fileName), random);
-  const own = formed?.initialCluster.find(({ name }) => name === node);
-  return own && readAddress(own.peerUrl).host;
-}
-
-function load(file: string, random: Random): StoredState {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8')) as StoredState;
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') {
-      const incarnation = newIncarnation(random);
-      return { incarnation, founding: initialAcceptorState, formed: undefined, outside: false };
-    }
-    throw new SyncerError('data-dir.unusable', { directory: file, reason: String(error) }, error);
-  }
 }

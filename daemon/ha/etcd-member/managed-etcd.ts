@@ -12,7 +12,8 @@ import { keepEncrypted, type EncryptionOptions, type EncryptionView } from './en
 import { memberAccess, startEtcdMember, type EtcdMember } from './member.ts';
 import { peerUrlOf } from './peers.ts';
 import { findEtcd } from './binary.ts';
-import { createBootstrap, storedPeerHost, type Bootstrap } from './bootstrap.ts';
+import { createBootstrap, type Bootstrap } from './bootstrap.ts';
+import { storedPeerHost } from './formation.ts';
 
 export interface ManagedEtcdOptions {
   readonly cluster: string;
