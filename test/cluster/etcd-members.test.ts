@@ -4,7 +4,8 @@
 // @module-tag etcd
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -18,6 +19,7 @@ import { writeTags } from '../../daemon/mesh/directory/tags.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
+import { damages } from '../support/etcd-damage.ts';
 import { freePort } from '../support/free-port.ts';
 import { poll } from '../support/poll.ts';
 
@@ -60,6 +62,7 @@ function memberOf(name: string): PoolMember {
 async function start(name: string, version?: string): Promise<Replica> {
   const directory = path.join(root, name);
   const self = { client: undefined as EtcdClient | undefined };
+  const stopping = new AbortController();
   alive.set(name, self);
   const pool = {
     answer: (_name: string, handler: Parameters<GossipPool['answer']>[1]) =>
@@ -85,7 +88,7 @@ async function start(name: string, version?: string): Promise<Replica> {
     replicas: () => [...alive.keys()].sort().map(memberOf),
     etcd: () => self.client,
     version: async () => version ?? (await findEtcd('etcd')).version,
-    signal: AbortSignal.timeout(90_000),
+    signal: stopping.signal,
   });
   await bootstrap.initialCluster();
   const member = await startEtcdMember(
@@ -95,8 +98,7 @@ async function start(name: string, version?: string): Promise<Replica> {
       name,
       listenHost: '127.0.0.1',
       token: 'west',
-      initialCluster: () => bootstrap.initialCluster(),
-      lost: (how) => bootstrap.lost(how),
+      bootstrap,
       failed: (error) => expect(error).toBeUndefined(),
       peerUrl: peerUrlOf(memberOf(name), false),
     },
@@ -110,6 +112,7 @@ async function start(name: string, version?: string): Promise<Replica> {
     client,
     bootstrap,
     async stop() {
+      stopping.abort();
       alive.delete(name);
       client.close();
       await member.stop();
@@ -135,6 +138,19 @@ async function reads(client: EtcdClient, value: string): Promise<void> {
     const { entry } = await client.get('/probe');
     return entry !== undefined && Buffer.from(entry.value).toString() === value ? true : undefined;
   }, 60_000);
+}
+
+const idOf = async (name: string): Promise<string | undefined> =>
+  (await running.get('one')!.client.members()).find((one) => one.name === name)?.id;
+
+/** Stops a replica once it knows that its member has data. Returns its directory, and the id of that member. */
+async function stopSettled(name: string) {
+  const replica = running.get(name)!;
+  await takesWrites(replica.client, 'before');
+  replica.bootstrap.noteRunning();
+  const id = await poll(() => idOf(name), 60_000);
+  await replica.stop();
+  return { id, directory: replica.directory, folder: path.join(replica.directory, 'member') };
 }
 
 describe('the etcd of a cluster', () => {
@@ -191,6 +207,63 @@ describe('the etcd of a cluster', () => {
     await expect(start('three', '3.99.0')).rejects.toMatchObject({ code: 'etcd.data-apart' });
     const again = await start('three');
     await reads(again.client, 'without three');
+  });
+
+  it('writes nothing to its log for the question whether it is full', async () => {
+    const { client, member } = running.get('one')!;
+    const entries = async () =>
+      /^etcd_server_proposals_committed_total (\d+)/m.exec(
+        await (await fetch(`${member.clientUrl}/metrics`)).text(),
+      )?.[1];
+    const before = Number(await entries());
+    for (let count = 0; count < 50; count += 1) expect(await client.isFull()).toBe(false);
+    // An election would write an entry too.
+    expect(Number(await entries()) - before).toBeLessThan(10);
+  });
+
+  it('keeps a member whose port is taken', async () => {
+    const { id, folder } = await stopSettled('three');
+    const other = createServer((socket) => socket.destroy()).listen(
+      ports.get('three'),
+      '127.0.0.1',
+    );
+    const { member, client } = await start('three');
+    expect(await poll(() => member.error, 60_000)).toContain('bind');
+    expect(member.damage).toBeUndefined();
+    other.close();
+    await reads(client, 'before');
+    expect([await idOf('three'), existsSync(`${folder}.removed`)]).toEqual([id, false]);
+  });
+
+  it('sets damaged data aside only when the others have a quorum', async () => {
+    const { id, folder } = await stopSettled('three');
+    await running.get('two')!.stop();
+    damages['empty-log'](folder);
+    const { member, client, directory } = await start('three');
+    const crashes = () =>
+      readFileSync(path.join(directory, 'etcd.log'), 'utf8').split(member.damage ?? '\0').length -
+      1;
+    const first = await poll(() => crashes() || undefined, 60_000);
+    // It has asked the others in between.
+    await poll(() => crashes() > first || undefined, 60_000);
+    expect(existsSync(`${folder}.removed`)).toBe(false);
+    await start('two');
+    await reads(client, 'before');
+    expect(await idOf('three')).not.toBe(id);
+    expect([member.damage, existsSync(`${folder}.removed`)]).toEqual([undefined, true]);
+  });
+
+  const faults = {
+    ...(process.env.TEST_NIGHTLY === '1' ? damages : { 'no-log': damages['no-log'] }),
+    'cut-formation': (folder: string) => truncateSync(path.join(folder, '../formation.json'), 40),
+  };
+  it.each(Object.entries(faults))('replaces a member after %s', async (_, damage) => {
+    const { id, folder, directory } = await stopSettled('three');
+    damage(folder);
+    await reads((await start('three')).client, 'before');
+    expect(await idOf('three')).not.toBe(id);
+    const folders = readdirSync(directory).filter((name) => name.startsWith('member'));
+    expect(folders).toEqual(['member', 'member.removed']);
   });
 
   it('takes back a replica that has lost its data directory', async () => {

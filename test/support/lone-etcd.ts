@@ -21,9 +21,14 @@ export async function startLoneEtcd(directory: string): Promise<EtcdMember> {
       listenHost: '127.0.0.1',
       token: 't',
       peerUrl,
-      initialCluster: () =>
-        Promise.resolve({ initialCluster: [{ name: 'alone', peerUrl }], initialState: 'new' }),
-      lost: () => undefined,
+      bootstrap: {
+        initialCluster: async () => ({
+          initialCluster: [{ name: 'alone', peerUrl }],
+          initialState: 'new',
+          tls: false,
+        }),
+        noteRunning: () => undefined,
+      },
       failed: () => undefined,
     },
     { clock: systemClock, random: systemRandom, logger: silentLogger },

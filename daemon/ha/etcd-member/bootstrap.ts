@@ -1,10 +1,8 @@
 // How a replica gets its etcd member: from its disk, by bootstrapping a cluster over gossip (`bootstrap-paxos.ts`), or
-// by joining a running one. The result is on disk before etcd starts.
+// by joining a running one, which also replaces a member whose data is damaged or lost.
 
 import { mkdirSync, rmSync } from 'node:fs';
-import path from 'node:path';
 import { SyncerError } from '../../../proto/errors.ts';
-import { renameWithRetry } from '../../../proto/system/replace-file.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import { readTags } from '../../mesh/directory/tags.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
@@ -21,6 +19,8 @@ import {
   type Formation,
   type InitialCluster,
 } from './formation.ts';
+import type { ExitReason } from './exit-reason.ts';
+import { hasData, memberFolder, setAside } from './member-data.ts';
 import { checkPeers, compatibleReplicas, isTlsUrl, peerUrlOf } from './peers.ts';
 import {
   exchangeMessages,
@@ -64,12 +64,17 @@ export interface BootstrapOptions {
  */
 const waitForThirdMs = 6_000;
 const pollIntervalMs = 500;
+const rejoinIntervalMs = 2_000;
 /** A replica that waits to be admitted asks again within this time. */
 const joinRetryMs = 30_000;
+/** A disk that damages each new member must not keep the others busy with replacing it. */
+const replacementLimit = { count: 3, withinMs: 3_600_000 };
 
 export interface Bootstrap {
   /** What `initialCluster` is waiting for. */
   readonly waitsFor: string;
+  /** Whether this replica has had a member, and waits for a new one. */
+  readonly isRejoining: boolean;
   /**
    * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
    * it is encrypted and this replica has no key. `undefined` if that is not so.
@@ -77,16 +82,13 @@ export interface Bootstrap {
   readonly permanentError: string | undefined;
   /**
    * Resolves when etcd may start. Rejects with `cluster.fourth-replica`, `etcd.apart` or
-   * `etcd.data-apart`, or if aborted.
+   * `etcd.data-apart`, or if aborted. `exit` says why its last run has ended.
    */
-  initialCluster(): Promise<InitialCluster & { readonly tls: boolean }>;
+  initialCluster(exit?: ExitReason): Promise<InitialCluster & { readonly tls: boolean }>;
   /** From its next start on, the member listens with TLS. Throws if that cannot be stored. */
   encrypt(): void;
-  /**
-   * Called if etcd could not start with its initial cluster. The next `initialCluster` asks the others again. With
-   * `removed`, its member was removed from the cluster and its data is useless.
-   */
-  lost(how: 'removed' | 'never-started'): void;
+  /** To be called while etcd runs, so that a later loss of its data is noticed. Throws if that cannot be stored. */
+  noteRunning(): void;
 }
 
 /** Returns the bootstrap, which answers the other replicas from now on. */
@@ -94,6 +96,10 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
   const { cluster, node, pool, certificates, clock, logger, signal } = options;
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
   let stored = readFormation(options.directory, options.random);
+  const folder = memberFolder(options.directory);
+  /** The incarnation that is to replace a damaged or lost member. */
+  let successor = newIncarnation(options.random);
+  let replacedAtMs: readonly number[] = [];
   let waitsFor = 'a second replica of this site';
   /** When replicas without data last asked our etcd in vain to admit them. */
   const notAdmitted = new Map<string, number>();
@@ -201,10 +207,10 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     return round;
   };
 
-  const join = async (): Promise<InitialCluster | undefined> => {
+  /** Asks the others once for a member, which takes their quorum. Returns whether they have admitted us. */
+  const join = async (incarnation: string): Promise<boolean> => {
     const self = options.replicas().find(({ name }) => name === node);
-    if (self === undefined) return undefined;
-    const { incarnation } = stored;
+    if (self === undefined) return false;
     const joiner = { name: node, peerUrl: peerUrlOf(self, stored.tls === true), incarnation };
     const answers = await ask({ cluster, join: joiner });
     for (const { answer: one } of answers) {
@@ -213,9 +219,41 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
       if (admission.type === 'refused') {
         throw new SyncerError('cluster.fourth-replica', { node, members: admission.members });
       }
-      return { initialCluster: admission.initialCluster, initialState: 'existing' };
+      setAside(folder);
+      const formed = {
+        initialCluster: admission.initialCluster,
+        initialState: 'existing',
+      } as const;
+      store({ incarnation, formed, version: undefined });
+      return true;
     }
-    return undefined;
+    return false;
+  };
+
+  /** Tries once. Until it succeeds, nothing changes on disk, so the member returns if its data does. */
+  const replaceMember = async (reason: string): Promise<void> => {
+    const nowMs = clock.monotonicMs();
+    replacedAtMs = replacedAtMs.filter((atMs) => nowMs - atMs < replacementLimit.withinMs);
+    if (replacedAtMs.length >= replacementLimit.count) return;
+    await check(await options.version());
+    if (!(await join(successor))) return;
+    successor = newIncarnation(options.random);
+    replacedAtMs = [...replacedAtMs, nowMs];
+    logger.warn({ reason }, `the etcd member of this replica is replaced: ${reason}`);
+  };
+
+  const isDataLost = (): boolean => stored.formed?.hasRun === true && !hasData(folder);
+
+  const handleExit = async ({ type, detail = '' }: ExitReason): Promise<void> => {
+    if (type === 'damaged') await replaceMember(`its data is damaged (${detail})`);
+    else if (type === 'removed' && hasData(folder)) {
+      const incarnation = newIncarnation(options.random);
+      store({ incarnation, version: undefined, formed: undefined, outside: true });
+    } else if (stored.formed?.initialState === 'existing' && !hasData(folder) && !isDataLost()) {
+      // It has never started. The members may have changed since its admission.
+      rmSync(folder, { recursive: true, force: true });
+      store({ formed: undefined, outside: true });
+    }
   };
 
   const bootstrap = async (): Promise<InitialCluster> => {
@@ -233,8 +271,7 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
         store({ formed: { initialCluster: decided, initialState: 'new' } });
       } else {
         // A running cluster may admit us.
-        const joined = await join();
-        if (joined !== undefined) store({ formed: joined });
+        await join(stored.incarnation);
       }
       if (stored.formed !== undefined) return stored.formed;
       const names = compatibleReplicas(options.replicas()).map(({ name }) => name);
@@ -257,6 +294,9 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     get waitsFor() {
       return waitsFor;
     },
+    get isRejoining() {
+      return stored.formed === undefined ? stored.outside : isDataLost();
+    },
     get permanentError() {
       if (lacksKey()) {
         return (
@@ -270,10 +310,16 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
       if (names.length < maxMembers - 1) return undefined;
       return (
         `${names.sort().join(', ')} came without the data of this etcd, which therefore has no quorum. ` +
-        `If that data is lost, stop this syncer, delete ${options.directory}, and start it again`
+        `If that data is lost, stop all replicas, delete ${options.directory} on each, and start them again`
       );
     },
-    async initialCluster() {
+    async initialCluster(exit) {
+      if (exit !== undefined) await handleExit(exit);
+      // An empty member under the old id could vote for one that lacks confirmed writes.
+      while (isDataLost()) {
+        await sleep(clock, rejoinIntervalMs, signal);
+        await replaceMember('its data is lost');
+      }
       const formed = stored.formed ?? (await bootstrap());
       if (formed.initialCluster.some(({ peerUrl }) => isTlsUrl(peerUrl))) encrypt();
       // The daemon keeps running, so that `syncer join` can give it a key. That restarts it.
@@ -284,15 +330,10 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
       return { ...formed, tls: stored.tls === true };
     },
     encrypt,
-    lost(how) {
-      if (how === 'removed') {
-        const member = path.join(options.directory, 'member');
-        rmSync(`${member}.removed`, { recursive: true, force: true });
-        renameWithRetry(member, `${member}.removed`);
-      }
-      const incarnation = how === 'removed' ? newIncarnation(options.random) : stored.incarnation;
-      const version = how === 'removed' ? undefined : stored.version;
-      store({ incarnation, version, formed: undefined, outside: true });
+    noteRunning() {
+      const { formed } = stored;
+      if (formed === undefined || formed.hasRun === true || !hasData(folder)) return;
+      store({ formed: { ...formed, hasRun: true } });
     },
   };
 }

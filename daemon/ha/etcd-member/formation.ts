@@ -13,6 +13,8 @@ import { initialAcceptorState, type AcceptorState, type BootstrapPlan } from './
 export interface InitialCluster {
   readonly initialCluster: BootstrapPlan;
   readonly initialState: 'new' | 'existing';
+  /** The member has had data, so it must never start without. */
+  readonly hasRun?: true;
 }
 
 /** Released versions read it too, so its field names are fixed. */
@@ -23,7 +25,7 @@ export interface Formation {
   readonly formed: InitialCluster | undefined;
   /** The etcd that last ran on the data, if known. */
   readonly version?: string | undefined;
-  /** Its etcd member was removed or never started. It has to join, and may not bootstrap a cluster. */
+  /** Its etcd member was removed, lost or never started. It has to join, and may not bootstrap a cluster. */
   readonly outside: boolean;
   /** Its member listens with TLS. Nothing takes this back, except a person who deletes the directory. */
   readonly tls?: boolean;
@@ -46,15 +48,19 @@ export function storedPeerHost(
   return own && readAddress(own.peerUrl).host;
 }
 
+/** Throws `data-dir.unusable`. After damage to the file, the replica has to join again. */
 export function readFormation(directory: string, random: Random): Formation {
   const file = path.join(directory, fileName);
+  const blank = (outside: boolean): Formation => {
+    const incarnation = newIncarnation(random);
+    return { incarnation, founding: initialAcceptorState, formed: undefined, outside };
+  };
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as Formation;
+    const content = JSON.parse(readFileSync(file, 'utf8')) as Partial<Formation> | null;
+    return { ...blank(true), ...content };
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') {
-      const incarnation = newIncarnation(random);
-      return { incarnation, founding: initialAcceptorState, formed: undefined, outside: false };
-    }
+    if (errorCode(error) === 'ENOENT') return blank(false);
+    if (error instanceof SyntaxError) return blank(true);
     throw new SyncerError('data-dir.unusable', { directory: file, reason: String(error) }, error);
   }
 }

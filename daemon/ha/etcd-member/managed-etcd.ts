@@ -45,6 +45,8 @@ export interface ManagedEtcd {
   readonly hasStarted: boolean;
   /** Why the member does not run or will never have a quorum. */
   readonly error: string | undefined;
+  /** Set while it waits to be replaced: etcd's error if its data is damaged, otherwise empty. */
+  readonly damage: string | undefined;
   /** What its first start waits for. */
   readonly waitsFor: string;
   readonly encryption: EncryptionView;
@@ -84,6 +86,10 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
     },
     get error() {
       return member?.error ?? bootstrap?.permanentError;
+    },
+    get damage() {
+      if (bootstrap?.permanentError !== undefined) return undefined;
+      return member?.damage ?? (bootstrap?.isRejoining === true ? '' : undefined);
     },
     get waitsFor() {
       return bootstrap?.waitsFor ?? 'starting';
@@ -127,8 +133,7 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
           token: cluster,
           program: () => program.file,
           tlsFlags: certificates && (() => certificates.prepareStart(program.version)),
-          initialCluster: () => created.initialCluster(),
-          lost: (how) => created.lost(how),
+          bootstrap: created,
         },
         options,
       );

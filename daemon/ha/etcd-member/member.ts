@@ -1,12 +1,13 @@
 // The etcd member of a replica: a process with its data under the data directory. It is restarted
 // when it ends, and always ends with the daemon.
 
-import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
+import { SyncerError } from '../../../proto/errors.ts';
 import { bracketed } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { every, type Clock, type Timer } from '../../support/clock.ts';
 import type { EtcdAccess } from '../../support/etcd/client.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
@@ -14,7 +15,10 @@ import { clientUrlFile, clientUrlOf } from './client-url.ts';
 import { clientTls, ownServerName } from './certificates.ts';
 import { isTlsUrl, withScheme } from './peers.ts';
 import { spawnEtcd, type EtcdProcess } from './process.ts';
-import type { BootstrapPlan } from './bootstrap-paxos.ts';
+import type { Bootstrap } from './bootstrap.ts';
+import { exitReasonOf, type ExitReason } from './exit-reason.ts';
+import { EtcdLog, tryTo } from './log.ts';
+import { hasData, memberFolder } from './member-data.ts';
 
 export interface EtcdMemberSettings {
   /** The path of etcd, which may change between starts. */
@@ -28,17 +32,8 @@ export interface EtcdMemberSettings {
   readonly tlsFlags?: (() => readonly string[]) | undefined;
   /** The address on which it listens for the other members. */
   readonly listenHost: string;
-  /** The cluster to start with, called before each start. etcd uses it only if it has no data. */
-  readonly initialCluster: () => Promise<{
-    readonly initialCluster: BootstrapPlan;
-    /** `new` bootstraps the cluster, `existing` joins one that has added this member. */
-    readonly initialState: 'new' | 'existing';
-    /** Whether it listens for the other members with TLS. */
-    readonly tls?: boolean;
-  }>;
-  /** Called if it cannot start with its initial cluster (`Bootstrap.lost`). */
-  readonly lost: (how: 'removed' | 'never-started') => void;
-  /** Called if it will not start, because `initialCluster` has rejected. */
+  readonly bootstrap: Pick<Bootstrap, 'initialCluster' | 'noteRunning'>;
+  /** Called if it will not start, because `initialCluster` has refused it. */
   readonly failed: (error: unknown) => void;
   readonly token: string;
 }
@@ -48,6 +43,8 @@ export interface EtcdMember {
   readonly clientUrl: string;
   /** Why it does not run. `undefined` if it runs. */
   readonly error: string | undefined;
+  /** etcd's error, if it does not run because its data is damaged. */
+  readonly damage: string | undefined;
   /** Whether it was last started with TLS on its peer port. */
   readonly isEncrypted: boolean;
   /** Ends it at once, and starts it with its present configuration. */
@@ -55,11 +52,10 @@ export interface EtcdMember {
   stop(): Promise<void>;
 }
 
-/** A larger log file is emptied at the next start. */
-const maxLogBytes = 16 * 1024 * 1024;
-
-/** What etcd logs when the member itself was removed, and not another one. */
-const removedPattern = /has been permanently removed from the cluster|ID removed/i;
+/** How often the size of the log and the presence of data are checked. */
+const checkEveryMs = 1_000;
+/** An etcd that has run for this long has read its data. */
+const startMs = 10_000;
 
 /** Returns the access to the member that runs in `directory`. Throws if none has ever run there. */
 export function memberAccess(directory: string): EtcdAccess {
@@ -76,7 +72,9 @@ export async function startEtcdMember(
   const { clock, logger } = context;
   // Even on loopback, it must be closed to the other users of this machine.
   const scheme = settings.tlsFlags === undefined ? 'http' : 'https';
-  const logFile = path.join(settings.directory, 'etcd.log');
+  const { bootstrap } = settings;
+  const log = new EtcdLog(path.join(settings.directory, 'etcd.log'));
+  const urlFile = path.join(settings.directory, clientUrlFile);
   const restartDelay = backoff({ initialMs: 200, maxMs: 10_000, factor: 2 }, context.random);
   let running: EtcdProcess | undefined;
   let stopped = false;
@@ -85,21 +83,22 @@ export async function startEtcdMember(
   let lastError: string | undefined;
   let timer: Timer | undefined;
   let startedMs = 0;
-  /** Where the log of this run begins. */
-  let logStart = 0;
+  /** Kept during the next attempt, which may end in the same way. */
+  let lastExit: ExitReason | undefined;
 
-  let cluster = await settings.initialCluster();
+  let cluster = await bootstrap.initialCluster();
   // Only now: during the wait for a second replica, another program could take the port.
   const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
 
   const start = (): void => {
     if (stopped) return;
     startedMs = clock.monotonicMs();
-    logStart = boundLog(logFile);
+    if (!existsSync(urlFile)) writeFileSync(urlFile, clientUrl, { mode: 0o600 });
+    log.beginRun();
     const run = spawnEtcd(
       settings.program(),
       [...buildArguments(settings, cluster, clientUrl), ...(settings.tlsFlags?.() ?? [])],
-      { log: logFile, pid: path.join(settings.directory, 'etcd.pid') },
+      { log: log.file, pid: path.join(settings.directory, 'etcd.pid') },
     );
     running = run;
     void run.ended.then((how) => (run === replaced ? undefined : ended(how)));
@@ -110,12 +109,13 @@ export async function startEtcdMember(
     running = undefined;
     if (stopped) return;
     if (clock.monotonicMs() - startedMs > 30_000) restartDelay.reset();
-    const output = readLog(logFile, logStart);
-    lastError = `${how}: ${lastLoggedError(output) ?? `see ${logFile}`}`;
-    logger.warn({ log: logFile }, `etcd does not run: ${lastError}`);
-    const hasData = existsSync(path.join(settings.directory, 'member', 'member', 'wal'));
-    if (hasData && removedPattern.test(output)) settings.lost('removed');
-    else if (!hasData && cluster.initialState === 'existing') settings.lost('never-started');
+    lastExit = exitReasonOf(log.readRun());
+    retry(`${how}: ${lastExit.detail ?? `see ${log.file}`}`);
+  };
+
+  const retry = (error: string): void => {
+    lastError = error;
+    logger.warn({ log: log.file }, `etcd does not run: ${error}`);
     timer = clock.after(restartDelay.nextMs(), () => void restart());
   };
 
@@ -123,33 +123,38 @@ export async function startEtcdMember(
   const restart = async (): Promise<void> => {
     replaced = running;
     try {
-      const next = await settings.initialCluster();
+      const next = await bootstrap.initialCluster(running === undefined ? lastExit : undefined);
       await running?.stop('KILL');
       running = undefined;
       cluster = next;
-    } catch (error) {
-      if (!stopped) settings.failed(error);
-      return;
-    }
-    try {
+      if (!hasData(memberFolder(settings.directory))) lastExit = undefined;
       start();
     } catch (error) {
+      if (stopped) return;
+      if (error instanceof SyncerError) settings.failed(error);
       // A full disk must neither end the daemon, nor let etcd start with outdated roots.
-      lastError = String(error);
-      logger.warn({}, `etcd does not run: ${lastError}`);
-      timer = clock.after(restartDelay.nextMs(), () => void restart());
+      else retry(String(error));
     }
   };
 
-  writeFileSync(path.join(settings.directory, clientUrlFile), clientUrl, { mode: 0o600 });
+  rmSync(urlFile, { force: true });
   start();
+  const checks = every(clock, checkEveryMs, () => {
+    log.rotate();
+    if (running === undefined) return;
+    tryTo(() => bootstrap.noteRunning());
+    if (clock.monotonicMs() - startedMs > startMs) lastExit = undefined;
+  });
   return {
     clientUrl,
     get error() {
       return lastError;
     },
+    get damage() {
+      return lastExit?.type === 'damaged' ? lastExit.detail : undefined;
+    },
     get isEncrypted() {
-      return cluster.tls === true;
+      return cluster.tls;
     },
     async restart() {
       // Otherwise it is about to start anyway.
@@ -158,6 +163,7 @@ export async function startEtcdMember(
     async stop() {
       stopped = true;
       timer?.cancel();
+      checks.cancel();
       await running?.stop();
     },
   };
@@ -165,11 +171,7 @@ export async function startEtcdMember(
 
 function buildArguments(
   settings: EtcdMemberSettings,
-  {
-    initialCluster,
-    initialState,
-    tls = false,
-  }: Awaited<ReturnType<EtcdMemberSettings['initialCluster']>>,
+  { initialCluster, initialState, tls }: Awaited<ReturnType<Bootstrap['initialCluster']>>,
   clientUrl: string,
 ): readonly string[] {
   const { name, directory, peerUrl, listenHost, token } = settings;
@@ -177,7 +179,7 @@ function buildArguments(
   const isListedTls = initialCluster.some((one) => one.name === name && isTlsUrl(one.peerUrl));
   const host = bracketed(listenHost);
   return [
-    ...['--name', name, '--data-dir', path.join(directory, 'member')],
+    ...['--name', name, '--data-dir', memberFolder(directory)],
     ...['--listen-peer-urls', withScheme(`http://${host}:${port}`, tls)],
     ...['--initial-advertise-peer-urls', withScheme(peerUrl, isListedTls)],
     ...['--listen-client-urls', clientUrl, '--advertise-client-urls', clientUrl],
@@ -190,42 +192,6 @@ function buildArguments(
     ...['--auto-compaction-mode', 'periodic', '--auto-compaction-retention', '1h'],
     ...['--logger', 'zap', '--log-outputs', 'stderr'],
   ];
-}
-
-/** Empties a log that is too large, and returns its size. */
-function boundLog(file: string): number {
-  try {
-    if (statSync(file).size > maxLogBytes) truncateSync(file);
-    return statSync(file).size;
-  } catch {
-    // There is no log yet.
-    return 0;
-  }
-}
-
-/** Returns the log of the last run, at most its last 256 KiB. The reason may be in its first lines. */
-function readLog(file: string, start: number): string {
-  try {
-    return readFileSync(file).subarray(start).toString('utf8').slice(-262_144);
-  } catch {
-    return '';
-  }
-}
-
-/** Returns the newest error in a log of etcd. */
-function lastLoggedError(log: string): string | undefined {
-  for (const line of log.trimEnd().split('\n').reverse()) {
-    try {
-      const { level, msg, error } = JSON.parse(line) as Record<string, string | undefined>;
-      const isError = level === 'fatal' || level === 'panic' || level === 'error';
-      if (isError || msg === 'server error') {
-        return `${msg ?? ''}${error === undefined ? '' : `: ${error}`}`;
-      }
-    } catch {
-      // Half a line, or a stack trace.
-    }
-  }
-  return undefined;
 }
 
 function freePort(): Promise<number> {

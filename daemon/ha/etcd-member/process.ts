@@ -2,6 +2,7 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
+import { tryTo } from './log.ts';
 
 export interface EtcdProcess {
   /** Resolves with the reason, once the process has ended and its log is complete. */
@@ -82,15 +83,6 @@ function spawnDirectly(program: string, args: readonly string[], files: Files): 
   }
   tryTo(() => writeFileSync(files.pid, String(child.pid ?? '')));
   return child;
-}
-
-/** A log or a pid file that cannot be written, as on a full disk, must not end the daemon. */
-function tryTo(write: () => void): void {
-  try {
-    write();
-  } catch {
-    // etcd reports a full disk by itself.
-  }
 }
 
 /** Not the daemon's own environment, because etcd takes settings from every ETCD_ variable. */
