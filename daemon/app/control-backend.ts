@@ -105,7 +105,7 @@ export function controlBackend(
         members: directory.members(),
         pool: membership.view,
         etcd: parts.replicas?.view().etcd,
-        spare: parts.replicas?.view().spare,
+        replicas: parts.replicas?.view(),
       }),
       callFiles:
         servesCalls() || engine.importedCalls() !== undefined

@@ -6,8 +6,17 @@ export type EtcdProblem =
   /** Its members are not bootstrapped yet, which takes two replicas. */
   | { readonly type: 'forming'; readonly replicas: number }
   | { readonly type: 'quorum'; readonly answering: number; readonly members: number }
+  /** Our member waits to be replaced. `detail` is etcd's error, or empty if it has no data. */
+  | { readonly type: 'damaged'; readonly detail: string }
   /** `detail` is the error of etcd or of the connection. */
   | { readonly type: 'away'; readonly detail: string };
+
+/** The parts of an answering etcd that have stopped answering. */
+export interface MembersDown {
+  /** Running replicas if the members are ours, otherwise endpoints. */
+  readonly names: readonly string[];
+  readonly areOwn: boolean;
+}
 
 export interface ClusterFacts {
   readonly leader: string | undefined;
@@ -50,6 +59,8 @@ export type FaultTolerance =
   | { readonly type: 'yes' }
   /** One more syncer may fail. What the etcd can lose is unknown, because it is not ours. */
   | { readonly type: 'foreign' }
+  /** That etcd does not answer at the endpoints `detail`. */
+  | { readonly type: 'endpoints'; readonly detail: string }
   /** Something is missing already. */
   | { readonly type: 'already' }
   | { readonly type: 'alone' }
@@ -66,11 +77,15 @@ export function assessFaultTolerance(facts: {
   /** Our own etcd members. `undefined` if the etcd is not ours. */
   readonly etcd: { readonly answering: number; readonly members: number } | undefined;
   readonly hasTimedOut?: boolean | undefined;
+  /** The endpoints of an etcd that is not ours that have stopped answering. */
+  readonly down?: readonly string[] | undefined;
 }): FaultTolerance {
-  const { problem, replicas, etcd } = facts;
+  const { problem, replicas, etcd, down = [] } = facts;
   if (problem !== undefined) return { type: 'already' };
   if (replicas < 2) return { type: 'alone' };
-  if (etcd === undefined) return { type: 'foreign' };
+  if (etcd === undefined) {
+    return down.length === 0 ? { type: 'foreign' } : { type: 'endpoints', detail: down.join(', ') };
+  }
   const canSpareOne = (answering: number): boolean => answering - 1 > etcd.members / 2;
   if (canSpareOne(etcd.answering)) return { type: 'yes' };
   if (facts.hasTimedOut === true && canSpareOne(Math.min(replicas, etcd.members)))

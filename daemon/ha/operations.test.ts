@@ -5,10 +5,19 @@ import { silentLogger } from '../support/logger.ts';
 import { VirtualClock } from '../support/virtual-clock.fixture.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient, EtcdMemberEntry } from '../support/etcd/client.ts';
+import type { EtcdView } from './etcd-member/maintenance.ts';
 import { LeaderChanges } from './leader-changes.ts';
 import { createOperations } from './operations.ts';
 
-function setUp(more: { readonly leader?: string; readonly dead?: readonly string[] } = {}) {
+function setUp(
+  more: {
+    readonly leader?: string;
+    readonly dead?: readonly string[];
+    readonly etcd?: Partial<EtcdView>;
+    readonly damage?: string;
+    readonly ownsEtcd?: boolean;
+  } = {},
+) {
   const clock = new VirtualClock();
   const calls: string[] = [];
   const names = ['one', 'two', 'three'];
@@ -87,8 +96,10 @@ function setUp(more: { readonly leader?: string; readonly dead?: readonly string
       members,
       version: '3.4.23',
       dbBytes: 1,
+      ...more.etcd,
     }),
-    ownsEtcd: true,
+    ownsEtcd: more.ownsEtcd ?? true,
+    memberDamage: () => more.damage,
     startupDetail: () => 'starting',
     clock,
     logger: silentLogger,
@@ -123,6 +134,33 @@ describe('the operations of a cluster', () => {
       ['three', 'failed', false, 'started'],
       ['two', 'alive', true, 'started'],
     ]);
+  });
+
+  it('names a running replica whose member is down', () => {
+    const etcd = { answering: 2, silent: ['two'], down: ['two'] };
+    const view = setUp({ leader: 'one', etcd }).operations.view();
+    expect(view.replicas.map((one) => one.etcd)).toEqual(['started', 'started', 'silent']);
+    expect(view.membersDown).toEqual({ names: ['two'], areOwn: true });
+  });
+
+  it('promises no spare machine while an endpoint of an existing etcd is down', () => {
+    const { operations } = setUp({
+      leader: 'one',
+      ownsEtcd: false,
+      etcd: { down: ['http://e:1'] },
+    });
+    expect(operations.view().spare).toEqual({ type: 'endpoints', detail: 'http://e:1' });
+  });
+
+  it('claims nothing about the others while its own data is damaged', () => {
+    const etcd = { error: 'refused', members: [] };
+    const view = setUp({ leader: 'one', etcd, damage: 'crc mismatch' }).operations.view();
+    expect(view.replicas.map((one) => one.etcd)).toEqual(['damaged', 'unknown', 'unknown']);
+    expect(view).toMatchObject({
+      leader: undefined,
+      problem: { reason: { type: 'damaged' } },
+      etcd: { state: 'away', detail: 'crc mismatch' },
+    });
   });
 
   it.each(['one', 'two'])(

@@ -23,6 +23,7 @@ import {
   type ClusterProblem,
   type EtcdProblem,
   type FaultTolerance,
+  type MembersDown,
 } from './diagnosis.ts';
 import type { EtcdView } from './etcd-member/maintenance.ts';
 
@@ -34,8 +35,8 @@ export interface ReplicaRow {
   readonly status: string;
   readonly self: boolean;
   readonly leads: boolean;
-  /** Its etcd member. `added`: it never ran. `foreign`: the etcd is not ours. */
-  readonly etcd: 'started' | 'added' | 'none' | 'foreign';
+  /** Its etcd member. `added`: it never ran. `silent`: it does not answer, although the replica runs. `foreign`: the etcd is not ours. */
+  readonly etcd: 'started' | 'added' | 'silent' | 'damaged' | 'none' | 'unknown' | 'foreign';
   /** The version of its syncer. Empty if it is not in the pool, or too old to publish it. */
   readonly version: string;
 }
@@ -56,6 +57,7 @@ export interface ClusterView {
   readonly mapping: MappingState;
   /** Why nobody leads, or why the leader may not write. */
   readonly problem: ClusterProblem | undefined;
+  readonly membersDown?: MembersDown | undefined;
   /** Whether one more machine may fail now. */
   readonly spare: FaultTolerance;
   /** How long nobody has led. `undefined` if somebody leads, or etcd was not asked yet. */
@@ -101,6 +103,8 @@ export interface OperationsOptions {
   readonly startupDetail: () => string;
   /** Why our own etcd does not run. `undefined` if it runs, as far as is known. */
   readonly memberError: () => string | undefined;
+  /** See `ManagedEtcd.damage`. */
+  readonly memberDamage: () => string | undefined;
   readonly encryption: () => EncryptionView;
   readonly mapping: () => MappingState;
   /** The syncer in single mode that runs beside the replicas. */
@@ -127,7 +131,11 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
 
   const view = (): ClusterView => {
     const etcd = options.etcdView();
-    const leader = options.leadership()?.leader;
+    const trouble = etcdProblem(etcd);
+    const isDamaged = trouble?.type === 'damaged';
+    // The others go on without this replica, and may have another leader by now.
+    const leader = isDamaged ? undefined : options.leadership()?.leader;
+    const down = trouble === undefined ? (etcd?.down ?? []) : [];
     const members = etcd?.members ?? [];
     const known = options.replicas();
     const names = new Set([
@@ -138,7 +146,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       leader: leader?.node,
       single: options.single(),
       goSyncers: options.goSyncers?.(),
-      etcd: etcdProblem(etcd),
+      etcd: trouble,
       foreign: options.leadership()?.foreign,
       isRegistryReachable: options.reach().own,
       reachableFromOthers: options.reach().others,
@@ -146,35 +154,25 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
         .map(({ name }) => name)
         .filter((name) => name !== node && name !== options.single()),
     });
-    const unstarted = members.filter(({ name }) => name === '').map(({ peerUrls }) => peerUrls[0]);
     return {
       leader,
       replicas: [...names].sort().map((name): ReplicaRow => {
         const at = known.find((one) => one.name === name);
         const tags = at === undefined ? undefined : readTags(at);
-        const isUnstarted =
-          at !== undefined &&
-          unstarted.some((url) => url?.endsWith(`:${tags?.clusterPort ?? 0}`) === true);
-        const isMember = members.some((one) => one.name === name);
         return {
           node: name,
           address: at === undefined || tags === undefined ? '' : hostPort(at.address, tags.rpcPort),
           status: at?.status ?? 'absent',
           self: name === node,
           leads: leader?.node === name,
-          etcd: !options.ownsEtcd
-            ? 'foreign'
-            : isMember
-              ? 'started'
-              : isUnstarted
-                ? 'added'
-                : 'none',
+          etcd: memberState(name, tags?.clusterPort),
           version: tags?.version ?? '',
         };
       }),
       etcd: {
-        state: etcd === undefined ? 'forming' : etcd.error === undefined ? 'answering' : 'away',
-        detail: etcd === undefined ? options.startupDetail() : (etcd.error ?? ''),
+        ...(isDamaged
+          ? { state: 'away', detail: trouble.detail || 'its member has no data' }
+          : etcdState(etcd)),
         version: etcd?.version ?? '',
         members: members.length,
         bytes: etcd?.dbBytes ?? 0,
@@ -182,7 +180,9 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       encryption: options.encryption(),
       mapping: options.mapping(),
       problem,
+      membersDown: down.length === 0 ? undefined : { names: down, areOwn: options.ownsEtcd },
       spare: assessFaultTolerance({
+        down,
         problem,
         hasTimedOut: etcd?.hasTimedOut,
         replicas: alive().length,
@@ -195,18 +195,40 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
     };
   };
 
+  const etcdState = (etcd: EtcdView | undefined): Pick<ClusterView['etcd'], 'state' | 'detail'> => {
+    if (etcd === undefined) return { state: 'forming', detail: options.startupDetail() };
+    if (etcd.error === undefined) return { state: 'answering', detail: '' };
+    return { state: 'away', detail: options.memberError() ?? etcd.error };
+  };
+
+  const memberState = (name: string, port = 0): ReplicaRow['etcd'] => {
+    if (!options.ownsEtcd) return 'foreign';
+    const etcd = options.etcdView();
+    const problem = etcdProblem(etcd)?.type;
+    const members = etcd?.members ?? [];
+    if (name === node && problem === 'damaged') return 'damaged';
+    if (members.length === 0 && problem !== 'forming') return name === node ? 'silent' : 'unknown';
+    if (members.some((one) => one.name === name)) {
+      return etcd?.silent?.includes(name) === true ? 'silent' : 'started';
+    }
+    const unstarted = members.filter((one) => one.name === '').flatMap(({ peerUrls }) => peerUrls);
+    return unstarted.some((url) => url.endsWith(`:${port}`)) ? 'added' : 'none';
+  };
+
   const etcdProblem = (etcd: EtcdView | undefined): EtcdProblem | undefined => {
+    if (etcd !== undefined && etcd.error === undefined) return undefined;
+    const damage = options.memberDamage();
+    if (damage !== undefined) return { type: 'damaged', detail: damage };
     if (etcd === undefined) {
       return options.ownsEtcd && !options.etcdRuns() && options.memberError() === undefined
         ? { type: 'forming', replicas: alive().length }
         : { type: 'away', detail: options.startupDetail() };
     }
-    if (etcd.error === undefined) return undefined;
     const members = etcd.members.length;
     const { answering = members } = etcd;
     return answering <= members / 2 && members > 0
       ? { type: 'quorum', answering, members }
-      : { type: 'away', detail: options.memberError() ?? etcd.error };
+      : { type: 'away', detail: etcdState(etcd).detail };
   };
 
   const remove: ClusterOperations['remove'] = async (name, rejoin) => {

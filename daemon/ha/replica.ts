@@ -129,6 +129,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     const maintenance = startMaintenance({
       etcd,
       own: isMember,
+      replicas: () => peers?.aliveReplicas.map(({ name }) => name) ?? [],
       leads: () => election?.leadership.leads === true,
       certificates: managed?.certificates,
       clock,
@@ -214,6 +215,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       etcd: () => connection?.etcd,
       etcdView: () => connection?.maintenance.view,
       ownsEtcd: managed !== undefined,
+      memberDamage: () => managed?.damage,
       memberError: () => managed?.error,
       startupDetail: () => managed?.error ?? managed?.waitsFor ?? 'starting',
       etcdRuns: () => managed?.hasStarted === true,

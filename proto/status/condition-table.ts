@@ -183,6 +183,7 @@ export const conditionTable = {
     'no-leader':        ['error',   'all',    'stops',    _,        _,       'own', ['syncers'], { headline: 'no_leader' }],
     'etcd-away':        ['error',   'all',    'stops',    _,        _,       'own', ['syncers'], { headline: 'etcd', step: 'replica' }],
     'replica-failed':   ['warning', 'all',    'degrades', _,        _,       'own', ['syncers'], { notice: 'peers' }],
+    'etcd-member-down': ['warning', 'strict', 'degrades', _,        _,       'own', ['syncers']],
     'leader-unstable':  ['warning', 'strict', 'degrades', _,        _,       'own', ['syncers'], { headline: 'leader_unstable' }],
     'waits-for-single': ['info',    'all',    'stops',    _,        _,       'own', ['syncers']],
     'follower-view':    ['info',    'all',    _,          _,        _,       'own', ['syncers'], { headline: 'leader_silent' }],

@@ -84,7 +84,7 @@ describe('the verdict', () => {
     ],
     ['paused | Import is paused | resume', { peers: [a], conditions: [conditionOf('paused-all')] }],
     [
-      'bad | No syncer leads this site | syncers',
+      'bad | No leader of this site is known | syncers',
       { peers: [a], conditions: [conditionOf('no-leader')] },
     ],
     [

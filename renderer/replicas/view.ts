@@ -12,6 +12,7 @@ export const roleTones = {
   leads: 'good',
   ready: 'good',
   runs: 'warn',
+  noEtcd: 'warn',
   waits: 'good',
   joining: 'busy',
   away: 'silent',
@@ -56,6 +57,7 @@ function roleOf(cluster: ClusterState, { node, status, leads, etcd }: Replica): 
   if (status !== 'alive') return 'away';
   const single = awaitedSingle(cluster);
   if (single !== undefined) return node === single ? 'alone' : 'waits';
+  if (etcd === 'silent' || etcd === 'damaged') return 'noEtcd';
   if (cluster.trouble !== undefined) return 'runs';
   if (leads) return 'leads';
   return etcd === 'started' || etcd === 'foreign' ? 'ready' : 'joining';

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { Etcd3, Range } from 'etcd3';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/client.ts';
+import { createEtcdEndpoints } from '../../daemon/ha/etcd-member/endpoints.ts';
 import { startMaintenance } from '../../daemon/ha/etcd-member/maintenance.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -85,11 +86,12 @@ it('continues with a new token when somebody changes the users of etcd', async (
 });
 
 it('reports that the database is full, and makes room if it is allowed to', async () => {
-  const asRoot = createEtcdClient({ endpoints: [endpoint], user: 'root', password: 'secret' });
+  const asRoot = createEtcdEndpoints({ endpoints: [endpoint], user: 'root', password: 'secret' });
   const maintain = (own: boolean) =>
     startMaintenance({
       etcd: asRoot,
       own,
+      replicas: () => [],
       leads: () => false,
       clock: systemClock,
       random: systemRandom,

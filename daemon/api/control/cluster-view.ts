@@ -41,13 +41,14 @@ export function viewCluster(backend: ControlBackend): ClusterState {
     trouble:
       problem === undefined ? undefined : leadCondition(cluster, problem, leaderlessMs, nowMs).text,
     ...viewTolerance(view),
-    oneMayFailText: textOf('health.spare', { answering: 0, members: 0, ...spare }),
+    oneMayFailText: textOf('health.spare', { answering: 0, members: 0, detail: '', ...spare }),
   };
 }
 
 export function viewTolerance({
   spare: { type },
 }: ClusterView): Pick<ClusterState, 'oneMayFail' | 'toleranceUnknown'> {
-  if (type === 'unknown') return { oneMayFail: false, toleranceUnknown: true };
+  if (type === 'unknown' || type === 'endpoints')
+    return { oneMayFail: false, toleranceUnknown: true };
   return { oneMayFail: type === 'yes' || type === 'foreign' };
 }

@@ -105,14 +105,15 @@ async function remove(session: Session, node: string, rejoin: boolean): Promise<
  */
 function roleOf(
   { t }: Session,
-  { trouble }: ClusterState,
+  { trouble, leader, etcd }: ClusterState,
   { node, status, leads }: Replica,
 ): string {
   const isAwaited =
     trouble?.key.endsWith('.waits-for-single') === true &&
     trouble.arguments.some(({ value }) => value?.$case === 'text' && value.text === node);
   if (isAwaited) return 'single';
-  if (status !== 'alive') return '–';
+  const isUnknown = leader === undefined && etcd?.state !== 'answering';
+  if (status !== 'alive' || isUnknown) return '–';
   return t('cli.say.cluster-role', { role: leads ? 'leads' : 'follows' });
 }
 

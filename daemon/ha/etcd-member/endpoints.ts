@@ -3,11 +3,24 @@
 
 import { createEtcdClient, type EtcdAccess, type EtcdClient } from '../../support/etcd/client.ts';
 
+export interface EtcdEndpoints extends EtcdClient {
+  /** Returns the endpoints that do not answer, unless all of etcd's `members` answer at the others. */
+  silentEndpoints(members: number): Promise<readonly string[]>;
+}
+
 /** Returns the client. It connects at the first call. */
-export function createEtcdEndpoints(access: EtcdAccess): EtcdClient {
-  return rotating(
-    access.endpoints.map((endpoint) => createEtcdClient({ ...access, endpoints: [endpoint] })),
-  );
+export function createEtcdEndpoints(access: EtcdAccess): EtcdEndpoints {
+  const { endpoints } = access;
+  const clients = endpoints.map((one) => createEtcdClient({ ...access, endpoints: [one] }));
+  return {
+    ...rotating(clients),
+    async silentEndpoints(members) {
+      if (clients.length < 2) return [];
+      const answers = await Promise.all(clients.map((one) => one.status().catch(() => undefined)));
+      const answering = new Set(answers.flatMap((answer) => answer?.memberId ?? []));
+      return answering.size < members ? endpoints.filter((_, at) => answers[at] === undefined) : [];
+    },
+  };
 }
 
 function rotating(clients: readonly EtcdClient[]): EtcdClient {

@@ -41,8 +41,10 @@ async function run(leads: boolean, leaderId: string, refuses = '') {
       defragment: async () => undefined,
       isFull: async () => false,
       endFull: async () => undefined,
+      silentEndpoints: async () => [],
     },
     own: true,
+    replicas: () => ['one', 'two', 'three'],
     leads: () => leads,
     clock: systemClock,
     random: systemRandom,
@@ -55,11 +57,11 @@ async function run(leads: boolean, leaderId: string, refuses = '') {
   // Wait long enough to notice a move that should not happen.
   if (!isDue) await new Promise((resolve) => setTimeout(resolve, 50));
   maintenance.stop();
-  return { moved, answering: maintenance.view.answering };
+  return { moved, answering: maintenance.view.answering, silent: maintenance.view.silent };
 }
 
 it("moves etcd's lead to an answering member that is not beside our leader", async () => {
-  expect(await run(true, '1')).toEqual({ moved: ['3'], answering: 3 });
+  expect(await run(true, '1')).toEqual({ moved: ['3'], answering: 3, silent: ['two'] });
   expect((await run(true, '1', '3')).moved).toEqual(['4']);
   expect((await run(true, '3')).moved).toEqual([]);
   expect((await run(false, '1')).moved).toEqual([]);

@@ -6,8 +6,9 @@ import { grpcReason } from '../../support/grpc-reason.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import type { EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
+import type { EtcdMemberEntry } from '../../support/etcd/client.ts';
 import type { EtcdCertificates } from './certificates.ts';
+import type { EtcdEndpoints } from './endpoints.ts';
 import { reachableMembers } from './peers.ts';
 import { peerTimeoutMs } from './version.ts';
 
@@ -19,6 +20,10 @@ export interface EtcdView {
   readonly answering: number | undefined;
   /** Whether more may answer than that: on a busy machine, the check of a healthy member times out too. */
   readonly hasTimedOut?: boolean;
+  /** The running replicas whose member does not answer. */
+  readonly silent?: readonly string[];
+  /** Those of them that are silent for longer than a restart takes. Of an etcd that is not ours: such endpoints. */
+  readonly down?: readonly string[];
   /** From the last answer. */
   readonly members: readonly EtcdMemberEntry[];
   readonly version: string;
@@ -32,6 +37,7 @@ export interface Maintenance {
 
 /** How often etcd is asked for its members. */
 const pollIntervalMs = 2_000;
+const downAfterPolls = 5;
 /** How often our leader checks whether etcd's leader is on the same machine. */
 const leaderCheckMs = 500;
 const noMember = { memberId: '', leaderId: '' };
@@ -53,12 +59,21 @@ const makeRoomEveryMs = 60_000;
 /** Maintains etcd until stopped. `own` means that the member is ours, so that we maintain its file. */
 export function startMaintenance(options: {
   readonly etcd: Pick<
-    EtcdClient,
-    'get' | 'members' | 'status' | 'moveLeader' | 'defragment' | 'isFull' | 'endFull'
+    EtcdEndpoints,
+    | 'get'
+    | 'members'
+    | 'status'
+    | 'moveLeader'
+    | 'defragment'
+    | 'isFull'
+    | 'endFull'
+    | 'silentEndpoints'
   >;
   readonly own: boolean;
   /** Of our own member in a closed pool. */
   readonly certificates?: Pick<EtcdCertificates, 'peerTls'> | undefined;
+  /** The names of the running replicas. */
+  readonly replicas: () => readonly string[];
   readonly leads: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
@@ -83,10 +98,22 @@ export function startMaintenance(options: {
 
   const reached = (members: readonly EtcdMemberEntry[], deadline?: AbortSignal) =>
     reachableMembers(members, options.certificates?.peerTls, deadline);
+  /** For how many polls in a row each member or endpoint has not answered. */
+  let misses = new Map<string, number>();
+  const countMisses = (silent: readonly string[]): readonly string[] => {
+    misses = new Map(silent.map((name) => [name, (misses.get(name) ?? 0) + 1]));
+    return [...misses].flatMap(([name, count]) => (count >= downAfterPolls ? name : [])).sort();
+  };
   const countAnswering = async (members: readonly EtcdMemberEntry[]) => {
     if (!own || members.length === 0) return { answering: undefined };
     const deadline = AbortSignal.timeout(peerTimeoutMs);
-    return { answering: (await reached(members, deadline)).length, hasTimedOut: deadline.aborted };
+    const answering = await reached(members, deadline);
+    const silent = options
+      .replicas()
+      .filter((node) => !answering.some(({ name }) => name === node));
+    const down = countMisses(silent);
+    const hasTimedOut = deadline.aborted;
+    return { answering: answering.length, hasTimedOut, silent: hasTimedOut ? down : silent, down };
   };
 
   const poll = async (): Promise<void> => {
@@ -102,6 +129,7 @@ export function startMaintenance(options: {
       const reason = isFull ? quotaMessage : undefined;
       if (isFull && reason !== view.error) logger.error({ dbBytes }, quotaMessage);
       view = {
+        ...view,
         error: reason,
         ...(await countAnswering(members)),
         members,
@@ -111,6 +139,7 @@ export function startMaintenance(options: {
       if (namesOf(members) !== before) {
         logger.info({ members, version }, `the members of etcd: ${namesOf(members)}`);
       }
+      if (!own) view = { ...view, down: countMisses(await etcd.silentEndpoints(members.length)) };
       const factor = fragmentationFactor[leads() ? 'leader' : 'follower'];
       if (own && clock.monotonicMs() >= defragmentAtMs) {
         defragmentAtMs = clock.monotonicMs() + defragmentEveryMs;

@@ -1,7 +1,7 @@
 // The input and output of a self-check. Each check is one file under `checks/`.
 
 import type { SyncerAddress } from '../../mesh/directory/addresses.ts';
-import type { FaultTolerance } from '../../ha/diagnosis.ts';
+import type { ClusterView } from '../../ha/operations.ts';
 import type { Member, Routes } from '../../mesh/directory/types.ts';
 import type { PingResult } from '../../mesh/member-calls.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
@@ -126,7 +126,7 @@ export interface CheckContext {
         readonly pool?: Pick<PoolView, 'conflicts' | 'sharedRegistries'>;
         /** `undefined` outside cluster mode. */
         readonly etcd: EtcdSeen | undefined;
-        readonly spare?: FaultTolerance | undefined;
+        readonly replicas?: Pick<ClusterView, 'spare' | 'problem' | 'membersDown'> | undefined;
       }
     | undefined;
 }

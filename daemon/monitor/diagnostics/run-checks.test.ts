@@ -77,7 +77,7 @@ describe('the self-checks', () => {
       sync: syncStatus(),
       members: [],
       etcd: { state: 'answering', detail: '', version: '3.6.1', members },
-      spare: { type: 'members', answering: 2, members },
+      replicas: { spare: { type: 'members', answering: 2, members }, problem: undefined },
     } as const;
     const etcd = { own: true, place: 'etcd', probe: async () => '3.6.1' };
     expect((await check('etcd', { etcd, running })).status).toBe(status);

@@ -312,6 +312,11 @@ describe('conditions', () => {
       /something at \/k that no syncer/,
       /\/k/,
     ],
+    [
+      { code: 'no-leader', reason: { type: 'damaged', detail: '' } },
+      /^It is not known here .* damaged or lost/,
+      /损坏或丢失/,
+    ],
     [electing, /an election is under way/, /正在选举/],
     [{ code: 'etcd-away', leader: 'bj-2', reason: quorum }, /^bj-2 was the leader when/, /bj-2/],
     [{ code: 'waits-for-single', single: 'bj-3' }, /^bj-3 of this site/, /bj-3/],
@@ -348,6 +353,10 @@ describe('conditions', () => {
     expect(codes({}, { lead: { ...lead, leaderlessMs: 6_000 } })).toEqual(['no-leader']);
     const unstable = { ...lead, frequentChanges: { count: 11, withinMs: 600_000 } };
     expect(codes({}, { lead: unstable })).toEqual(['leader-unstable']);
+    const membersDown = { names: ['bj-2'], areOwn: true };
+    expect(codes({}, { lead: { ...lead, problem: undefined, membersDown } })).toEqual([
+      'etcd-member-down',
+    ]);
   });
 
   it('have a text and a remedy without holes in both languages, the worst first', () => {

@@ -1,7 +1,7 @@
 // Problems with the leader of a cluster of replicas, and with the encryption of their etcd.
 
 import type { EncryptionView } from '../../ha/etcd-member/encryption.ts';
-import type { ClusterProblem, NoLeaderReason } from '../../ha/diagnosis.ts';
+import type { ClusterProblem, MembersDown, NoLeaderReason } from '../../ha/diagnosis.ts';
 import type { FrequentChanges } from '../../ha/leader-changes.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
@@ -14,6 +14,7 @@ export interface LeadView {
   /** How long there has been no leader, if known. */
   readonly leaderlessMs: number | undefined;
   readonly frequentChanges?: FrequentChanges | undefined;
+  readonly membersDown?: MembersDown | undefined;
   readonly encryption?: EncryptionView;
 }
 
@@ -22,7 +23,18 @@ const electionMs = 5_000;
 
 /** Returns the conditions of the leadership. A normal change of leader causes none. */
 export function leadConditions(view: LeadView, nowMs: number): readonly Condition[] {
-  return [...presentConditions(view, nowMs), ...unstableConditions(view)];
+  return [
+    ...presentConditions(view, nowMs),
+    ...memberConditions(view),
+    ...unstableConditions(view),
+  ];
+}
+
+function memberConditions({ membersDown }: LeadView): readonly Condition[] {
+  const values = { own: membersDown?.areOwn === true ? 'yes' : 'no' };
+  return (
+    membersDown?.names.map((subject) => condition('etcd-member-down', { subject, values })) ?? []
+  );
 }
 
 function unstableConditions({ cluster: subject, frequentChanges }: LeadView): readonly Condition[] {
@@ -97,6 +109,7 @@ function valuesOf(reason: NoLeaderReason): Readonly<Record<string, TextValue>> {
     case 'forming':
     case 'quorum':
     case 'away':
+    case 'damaged':
     case 'go':
     case 'foreign': {
       const { type: _, ...values } = reason;

@@ -3,6 +3,7 @@
 
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { errorMessageKeys, SyncerError } from '../../../../proto/errors.ts';
+import type { ClusterView } from '../../../ha/operations.ts';
 import { fail, ok, skipped, warn } from '../check.ts';
 import type { Check, CheckFinding, EtcdSeen } from '../check.ts';
 
@@ -10,11 +11,8 @@ export const etcd: Check = {
   id: 'etcd',
   async run({ etcd: wanted, running }) {
     if (wanted === undefined) return skipped('doctor.text.etcd-none');
-    if (running?.spare?.type === 'members') {
-      const { answering, members } = running.spare;
-      if (answering < members)
-        return warn('doctor.text.etcd-partly', 'doctor.remedy.etcd-partly', { answering, members });
-    }
+    const missing = running?.replicas && missingMembers(running.replicas);
+    if (missing !== undefined) return missing;
     if (running?.etcd !== undefined) return seenBy(running.etcd);
     try {
       const version = await wanted.probe();
@@ -36,6 +34,27 @@ export const etcd: Check = {
     }
   },
 };
+
+function missingMembers({
+  problem,
+  membersDown,
+  spare,
+}: Pick<ClusterView, 'problem' | 'membersDown' | 'spare'>): CheckFinding | undefined {
+  if (problem?.code === 'no-leader' && problem.reason.type === 'damaged') {
+    const values = { reason: 'damaged', detail: problem.reason.detail || 'none' };
+    return fail('doctor.text.etcd-damaged', 'health.remedy.no-leader', values);
+  }
+  if (membersDown !== undefined) {
+    const values = {
+      subject: membersDown.names.join(', '),
+      own: membersDown.areOwn ? 'yes' : 'no',
+    };
+    return warn('health.text.etcd-member-down', 'health.remedy.etcd-member-down', values);
+  }
+  if (spare.type !== 'members' || spare.answering >= spare.members) return undefined;
+  const { answering, members } = spare;
+  return warn('doctor.text.etcd-partly', 'doctor.remedy.etcd-partly', { answering, members });
+}
 
 function seenBy({ state, detail, version, members }: EtcdSeen): CheckFinding {
   switch (state) {

@@ -1905,7 +1905,7 @@ export interface Replica {
   status: string;
   self: boolean;
   leads: boolean;
-  /** Its etcd member: `started`, `added`, `none`; `foreign`: etcd is not the replicas' own. */
+  /** Its etcd member: `started`, `added`, `silent`, `damaged`, `none`, `unknown`; `foreign`: etcd is not the replicas' own. */
   etcd: string;
   /** The version of its syncer; empty: unknown. */
   version: string;
