@@ -86,13 +86,15 @@ await build({
   external: [...Object.keys(manifest.dependencies), '@grpc/proto-loader'],
   plugins: [lazyCatalogues, lazyImports, smallerUndici],
   logLevel: 'warning',
-  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts and registry/plugin/.
+  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts, registry/plugin/
+  // and the chart.
   entryPoints: {
     index: 'daemon/index.ts',
     'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
     'sqlite-worker': 'daemon/store/sqlite/worker.ts',
     'rules-worker': 'daemon/config/rules-worker.ts',
     gateway: 'daemon/calls/gateway/main.ts',
+    'etcd-pod': 'daemon/ha/etcd-member/pod/main.ts',
     'driver-worker': 'daemon/registry/plugin/driver-worker.ts',
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',
     'driver-kit/index': 'daemon/driver-kit/index.ts',

@@ -158,9 +158,12 @@ it.each(['one.yaml', 'three.yaml', 'registry.yaml', 'openshift.yaml'])(
       (document) => document.toJS() as Resource,
     );
     const containers = resources.flatMap(({ spec }) => spec?.template?.spec.containers ?? []);
-    // The program beside the syncer that the image has (build/package/stage.ts).
+    // The programs beside the syncer that the image has (build/package/stage.ts).
     for (const { command } of containers) {
-      if (command !== undefined) expect(command).toEqual([`${application}/etcd/etcd`]);
+      if (command === undefined) continue;
+      expect(command.filter((word) => word.startsWith('/'))).toEqual(
+        ['node/node', 'daemon/etcd-pod.js', 'etcd/etcd'].map((file) => `${application}/${file}`),
+      );
     }
     const variables = containers
       .flatMap(({ env = [] }) => env)

@@ -77,6 +77,7 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/index.js',
     'daemon/sqlite-worker.js',
     'daemon/rules-worker.js',
+    'daemon/etcd-pod.js',
     'daemon/gateway.js',
     'daemon/driver-worker.js',
     'daemon/describe-worker.js',

@@ -2,11 +2,12 @@
 // with the arguments and variables that it reads back from the server.
 
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { chart, manifestFile, manifests, renderManifest } from '../../../build/helm/manifests.ts';
 import schema from '../../../build/helm/chart/values.schema.json' with { type: 'json' };
+import { application } from '../../../build/package/headless/image.ts';
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };
 import { levels } from '../../../proto/compatibility.ts';
@@ -21,6 +22,7 @@ import {
   withClosedPools,
 } from '../../support/released-program.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
+import { syncerProgram } from '../../support/syncer-program.ts';
 import { isolatedNetwork, type Machine } from '../manual/machines.ts';
 import { openPage, wordsOf } from '../manual/page.ts';
 import { invite, startSite, withLab } from '../manual/sites.ts';
@@ -33,10 +35,18 @@ interface Probe {
   readonly httpGet: { readonly path: string; readonly port: string };
 }
 interface Container extends Partial<Record<`${'startup' | 'liveness' | 'readiness'}Probe`, Probe>> {
+  readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly env: readonly { readonly name: string; readonly value?: string }[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
 }
+
+/** Returns what stands for a file of the image here. */
+const outsideImage = (word: string): string =>
+  word
+    .replace(`${application}/node/node`, process.execPath)
+    .replace(`${application}/daemon`, dirname(syncerProgram))
+    .replace(`${application}/etcd/`, '');
 
 const required = {
   clusterName: 'beijing',
@@ -75,17 +85,17 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
 
   /** Starts the container of a pod on a machine, and waits until its probes succeed. */
   async function runPod(machine: Machine, pod: string, namespace: string): Promise<void> {
-    const { env, args, ports, ...probes } = await containerOf(pod, namespace);
+    const { env, command = ['syncer', 'daemon'], args = [], ports, ...probes } = await containerOf(pod, namespace);
     const ofImage = { SYNCER_METRICS_ADDR: '0.0.0.0:30193' };
     const variables = Object.entries({ ...ofImage, ...env }).map((pair) => pair.join('='));
     const words = [
       ...variables,
-      ...(args === undefined ? ['syncer', 'daemon'] : ['etcd', ...args]),
+      ...command.map(outsideImage), ...args,
     ];
     const line = words
       .map((word) => shellWord(word.replace('/var/lib/syncer', machine.home)))
       .join(' ');
-    await machine.start(`env ${line}`, /"ready"|ready to serve client/);
+    await machine.start(`env ${line}`, /"ready"|serving client traffic/);
     for (const probe of [probes.startupProbe, probes.livenessProbe, probes.readinessProbe]) {
       if (probe === undefined) continue;
       const port = ports.find(({ name }) => name === probe.httpGet.port)?.containerPort;
