@@ -98,6 +98,7 @@ spec:
   # Other sites have to reach it. The address that it gets goes into SYNCER_ADVERTISE_ADDR below.
   # Load balancers of some clouds, and all before Kubernetes 1.24, cannot mix TCP and UDP. Then use "type: NodePort"
   # with "nodePort: 30190" for both gossip ports and "nodePort: 30191" for rpc, and the address of a node.
+  # Without Helm, delete the Service before that change: a patch reaches only one of the two gossip ports.
   type: LoadBalancer
   selector: { app: syncer }
   ports:
@@ -114,6 +115,7 @@ metadata:
 spec:
   serviceName: syncer
   replicas: 1
+  # "kubectl apply" does not replace a pod that is not ready. After a correction: kubectl delete pod syncer-0
   selector:
     matchLabels: { app: syncer }
   template:

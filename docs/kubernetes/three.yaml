@@ -81,7 +81,13 @@ spec:
       containers:
         - name: etcd
           image: servicecenter-syncer:0.4.0
-          command: [/usr/lib/servicecenter-syncer/etcd/etcd]
+          # The script replaces a member whose data is damaged or lost. An image before 0.4.0 runs etcd without it.
+          command:
+            - /usr/lib/servicecenter-syncer/node/node
+            - --eval
+            - 'const [, script, ...etcd] = process.argv; fs.existsSync(script) ? import(script) : process.execve(etcd[0], etcd, process.env)'
+            - /usr/lib/servicecenter-syncer/daemon/etcd-pod.js
+            - /usr/lib/servicecenter-syncer/etcd/etcd
           args:
             - --name=$(POD)
             - --data-dir=/var/lib/syncer/etcd

@@ -19,6 +19,7 @@ import {
   releasedFolder,
   releasedMissing,
   second,
+  third,
   withClosedPools,
 } from '../../support/released-program.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
@@ -52,7 +53,7 @@ const required = {
   clusterName: 'beijing',
   registry: { addresses: ['http://service-center:30100'] },
 };
-const skipped = skipNote(clusterMissing('kubectl', 'helm') ?? releasedMissing(second));
+const skipped = skipNote(clusterMissing('kubectl', 'helm', 'helm3') ?? releasedMissing(second));
 const noMachines = skipNote(hostsUnavailable());
 
 describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
@@ -277,6 +278,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     });
     const values = { ...required, storageClassName: 'fast' };
     await install('more', values);
+    onTestFinished(async () => void (await site.helm(['uninstall', 'more', '-n', 'more'])));
     await install('more', {
       ...values,
       serviceMonitor: { enabled: true, labels: { release: 'prometheus' } },
@@ -296,12 +298,75 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     expect(await field('service more -n more', '..nodePort')).toBe('30190 30190 30191');
   });
 
+  // Without nodes, no pod becomes ready, as with a wrong image.
+  describe.each(['helm', 'helm3'] as const)('an upgrade with %s', (helm) => {
+    const released = (): string => releasedFolder('build/helm/chart', third);
+    let releases = 0;
+    function newRelease() {
+      const name = `${helm}-${(releases += 1)}`;
+      const run = (words: string[], values?: object) => site[helm]([...words, '-n', name], values);
+      onTestFinished(async () => void (await run(['uninstall', name])));
+      const words = ['upgrade', '--install', '--create-namespace', '-f', '-', name];
+      const read = (kind: string, path: string) => field(`${kind} -n ${name}`, `.items[*].${path}`);
+      return {
+        name,
+        read,
+        upgrade: (from: string, values: object) => run([...words, from], { ...required, ...values }),
+        rollBack: () => run(['rollback', name]),
+        /** Waits until the controller has seen this many pods of a StatefulSet, all with this tag. */
+        async hasPods(count: number, tag: string, app = name) {
+          await expect
+            .poll(async () => [await read(`pods -l app=${app}`, '.image'), await read(`sts -l app=${app}`, 'status.replicas')], patience)
+            .toEqual([`servicecenter-syncer:${tag} `.repeat(count).trim(), String(count)]);
+        },
+      };
+    }
+
+    it.each([1, 3])('replaces %i pods of the released chart that never became ready', async (replicas) => {
+      const { name, read, upgrade, hasPods } = newRelease();
+      const app = replicas === 1 ? name : `${name}-etcd`;
+      await upgrade(released(), { replicas, image: { tag: 'wrong' } });
+      await hasPods(replicas, 'wrong', app);
+      const volumes = await read(`pvc -l app=${app}`, 'metadata.uid');
+      await upgrade(chart, { replicas, image: { tag: 'right' } });
+      await hasPods(replicas, 'right', app);
+      expect(await read(`pvc -l app=${app}`, 'metadata.uid')).toBe(volumes);
+    });
+
+    it('replaces the pod of a new release, also in a rollback', async () => {
+      const { upgrade, hasPods, rollBack } = newRelease();
+      for (const tag of ['first', 'second']) {
+        await upgrade(chart, { image: { tag } });
+        await hasPods(1, tag);
+      }
+      await rollBack();
+      await hasPods(1, 'first');
+      await expect(upgrade(chart, { replicas: 3 })).rejects.toThrow('replicas cannot change to 3');
+    });
+
+    it('keeps a released StatefulSet that is ready, and sets all node ports', async () => {
+      const { name, read, upgrade, hasPods } = newRelease();
+      await upgrade(released(), { image: { tag: 'old' } });
+      await hasPods(1, 'old');
+      const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+      await kubectl(`patch pod ${name}-0 -n ${name} --subresource status -p '${JSON.stringify({ status })}'`);
+      await expect.poll(() => read('sts', 'status.readyReplicas'), patience).toBe('1');
+      const id = await read('sts', 'metadata.uid');
+      await upgrade(chart, { service: { type: 'NodePort' } });
+      expect(await read('sts', 'metadata.uid')).toBe(id);
+      expect(await read('services', '.nodePort')).toBe('30190 30190 30191');
+      await upgrade(chart, { service: { type: 'ClusterIP' } });
+      expect(await read('services', 'spec.ports[*].name')).toBe('gossip gossip-udp rpc');
+      expect(await read('services', '.nodePort')).toBe('');
+    });
+  });
+
   it.each(manifests)('generates a $name that applies over the released ones', async (manifest) => {
     const apply = async (file: string) =>
       (await site.kubectl(['apply', '-o', 'name', '-f', file])).trim().split('\n');
     for (const commit of manifest.name === 'openshift.yaml'
-      ? [second]
-      : [withClosedPools, second]) {
+      ? [second, third]
+      : [withClosedPools, second, third]) {
       const before = await apply(join(releasedFolder('docs/kubernetes', commit), manifest.name));
       expect(await apply(manifestFile(manifest))).toEqual(expect.arrayContaining(before));
       await kubectl('delete services,statefulsets --all-namespaces -l app=syncer');

@@ -13,6 +13,7 @@ import { kubeconfigOf } from './fixture.ts';
 const variables = {
   kubectl: 'KUBECTL_BIN',
   helm: 'HELM_BIN',
+  helm3: 'HELM3_BIN',
   coredns: 'COREDNS_BIN',
   'kube-proxy': 'KUBE_PROXY_BIN',
 } as const;
@@ -47,6 +48,7 @@ export interface ClusterClients {
   readonly folder: string;
   readonly kubectl: Command;
   readonly helm: Command;
+  readonly helm3: Command;
   close(): Promise<void>;
 }
 
@@ -70,6 +72,7 @@ export async function clientsOf({ port }: Pick<ApiServer, 'port'>): Promise<Clus
     folder,
     kubectl: command('kubectl'),
     helm: command('helm'),
+    helm3: command('helm3'),
     close: () => rm(folder, { recursive: true, force: true }),
   };
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: kubernetes.sh PORT [--controllers] [options of kube-apiserver]    runs an API server, without nodes
-#        kubernetes.sh --install [kubectl|helm|coredns|kube-proxy]         prints the path of the server, or of that program
-# --controllers also runs kube-controller-manager, with the controllers that handle Services, namespaces and Deployments.
+#        kubernetes.sh --install [kubectl|helm|helm3|coredns|kube-proxy]   prints the path of the server, or of that program
+# --controllers also runs kube-controller-manager, with the controllers that handle Services, namespaces and workloads.
 # Its etcd (from the PATH) listens on PORT+1 and PORT+2. The certificate is self-signed. The token `syncer-admin` may do
 # everything, and `syncer-none` nothing.
 # KUBE_APISERVER_BIN names an installed release. Without it, micromamba installs conda-forge's build.
@@ -18,6 +18,7 @@ if [ "${1:-}" = --install ]; then
   case ${2:-} in
     kubectl) installed "kubectl-$version" "kubernetes-client=$version" kubectl && exit ;;
     helm) installed helm-4.2.0 kubernetes-helm=4.2.0 helm && exit ;;
+    helm3) installed helm-3.19 kubernetes-helm=3.19 helm && exit ;;
     coredns) installed coredns-1.8.4 coredns=1.8.4 coredns && exit ;;
     kube-proxy) installed "kubernetes-$version" "kubernetes-server=$version" kube-proxy && exit ;;
   esac
@@ -32,7 +33,7 @@ shift
 controllers=
 if [ "${1:-}" = --controllers ]; then
   controllers=endpoint,endpointslice,endpointslicemirroring,garbagecollector,namespace,resourcequota,serviceaccount
-  controllers+=,deployment,replicaset
+  controllers+=,deployment,replicaset,statefulset
   shift
 fi
 clients=http://127.0.0.1:$((port + 1))

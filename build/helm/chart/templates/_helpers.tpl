@@ -8,6 +8,18 @@
 {{- if eq (int .Values.replicas) 3 }}true{{ end -}}
 {{- end }}
 
+{{/*
+Not empty if a single syncer gets the policy Parallel, which also replaces a pod that is not ready. Kubernetes refuses to
+change the policy, so that takes a cluster in which this StatefulSet is new or has it already. "helm template" sees none.
+*/}}
+{{- define "syncer.mayBeParallel" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if eq .spec.podManagementPolicy "Parallel" }}true{{ end }}
+{{- else }}
+{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "syncer.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}

@@ -17,7 +17,8 @@
 {{- end }}
 {{- /* One syncer and three differ in immutable fields, so the upgrade would fail halfway. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- if ne (eq .spec.podManagementPolicy "Parallel") (eq (int $.Values.replicas) 3) }}
+{{- $hasThree := and (eq .spec.podManagementPolicy "Parallel") (contains "SYNCER_ETCD_ADDR" (toJson .spec.template)) }}
+{{- if ne $hasThree (eq (int $.Values.replicas) 3) }}
 {{- fail (printf "replicas cannot change to %v in an upgrade. Uninstall the release, and install it again: the copies and the volumes stay" $.Values.replicas) }}
 {{- end }}
 {{- end }}

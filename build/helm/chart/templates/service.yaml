@@ -15,6 +15,7 @@ spec:
   # Other sites have to reach it. The address that it gets goes into SYNCER_ADVERTISE_ADDR below.
   # Load balancers of some clouds, and all before Kubernetes 1.24, cannot mix TCP and UDP. Then use "type: NodePort"
   # with "nodePort: 30190" for both gossip ports and "nodePort: 30191" for rpc, and the address of a node.
+  # Without Helm, delete the Service before that change: a patch reaches only one of the two gossip ports.
   type: {{ .Values.service.type }}
   {{- end }}
   selector: { app: {{ .Release.Name }} }

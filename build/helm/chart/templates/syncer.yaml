@@ -42,6 +42,10 @@ spec:
   podManagementPolicy: Parallel
   # An update waits this long after each one, until it has read the registry and can lead.
   minReadySeconds: 15
+  {{- else if include "syncer.mayBeParallel" . }}
+  podManagementPolicy: Parallel
+  {{- else }}
+  # "kubectl apply" does not replace a pod that is not ready. After a correction: kubectl delete pod {{ $name }}-0
   {{- end }}
   selector:
     matchLabels: { app: {{ $name }} }
