@@ -222,6 +222,7 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     keyProofs: parts.keyProofs,
     registrySample: () => engine.registrySample,
     joinAddresses: config.gossip.join,
+    otherAddresses: (): readonly string[] => addressBook.insteadOf(config.gossip.join),
     askGossipAddress: gossipAddressClient((host) => parts.transport.credentials(host, tags.tls)),
     connector: replication,
     followGoSites: (sites) => goSites.follow(sites),

@@ -78,6 +78,28 @@ async function getsAnotherHostName(context: TestContext, machines: Pair): Promis
   await allAreAlive(context, machines);
 }
 
+/** Each knows only one address of the other, which is now its own. */
+async function swapAddresses(context: TestContext, machines: Pair, pool: (typeof pools)[number]) {
+  const [laptop, server] = machines;
+  const joinFlags = ['--join-addr', `${laptop.address}:30190`];
+  const swap = (): void => {
+    const { address } = laptop;
+    laptop.changeAddress(server.address);
+    server.changeAddress(address);
+  };
+  // Until the addresses are stored.
+  await laptop.clock.pass(3_000);
+  for (const { daemon } of machines) await daemon.stop('SIGKILL');
+  swap();
+  await server.start(pool === 'open' ? joinFlags : []);
+  await laptop.start(pool === 'open' ? anyAddress : []);
+  await allAreAlive(context, machines);
+  await changesCross(machines);
+  swap();
+  await allAreAlive(context, machines);
+  await changesCross(machines);
+}
+
 describe('a laptop', () => {
   it.for(pools)(
     'changes its address without failing, sleeps, and loses nothing, in a pool that is %s',
@@ -88,6 +110,16 @@ describe('a laptop', () => {
       await changesItsAddress(context, machines);
       await sleepsAndWakesElsewhere(context, machines);
       if (pool === 'closed') await getsAnotherHostName(context, machines);
+      context.expect(await missing()).toEqual([]);
+    },
+  );
+
+  it.for(pools)(
+    'swaps addresses with the server, in a power cut and while they run, in a pool that is %s',
+    async (pool, context) => {
+      const machines = await startPool(context, pool);
+      const missing = await watchInstances(machines);
+      await swapAddresses(context, machines, pool);
       context.expect(await missing()).toEqual([]);
     },
   );

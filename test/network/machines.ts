@@ -33,7 +33,7 @@ export interface Machine {
   /** Runs `ip` on this machine. */
   ip(words: string): void;
   /** Replaces its address by another one of the subnet, as DHCP does. */
-  changeAddress(): void;
+  changeAddress(to?: string): void;
   /** Registers one more instance in its registry: of its own service, `of-SITE`, or of a new one. */
   readonly register: (serviceName?: string) => Promise<void>;
   /** Returns the data directories in its home directory. */
@@ -154,9 +154,9 @@ export async function createMachine(
       });
     },
     ip: (words) => void execFileSync('ip', ['-n', host.name, ...words.split(' ')]),
-    changeAddress() {
+    changeAddress(to) {
       machine.ip(`addr del ${address}/24 dev eth0`);
-      address = address.replace(/\d+$/, (last) => String(Number(last) + 50));
+      address = to ?? address.replace(/\d+$/, (last) => String(Number(last) + 50));
       machine.ip(`addr add ${address}/24 dev eth0`);
     },
     register,

@@ -4,11 +4,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Successions } from '../../model/succession.ts';
 import { readJson, writeJson } from '../../store/data-dir/json.ts';
+import { readAddress } from '../../support/address.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
-import { asNeighbour, listAddresses, updatedNeighbours, type SiteAddresses } from './addresses.ts';
+import {
+  afterSwap,
+  asNeighbour,
+  listAddresses,
+  updatedNeighbours,
+  withOwnHost,
+  withSwapped,
+  type OwnHosts,
+  type SiteAddresses,
+} from './addresses.ts';
 import type { Directory } from './directory.ts';
 import type { Syncer } from './types.ts';
 
@@ -41,6 +51,7 @@ export class AddressBook {
   readonly #stops: readonly (() => void)[];
   #stored: SiteAddresses;
   #storedSuccessions: Successions;
+  #storedHosts: OwnHosts;
   #timer: Timer | undefined;
 
   constructor(options: AddressBookOptions) {
@@ -48,6 +59,7 @@ export class AddressBook {
     this.#options = options;
     this.#stored = storedAddresses(dataDir);
     this.#storedSuccessions = storedSuccessions(dataDir);
+    this.#storedHosts = readJson(dataDir, 'sites.json')?.own;
     const storeSoon = (): void =>
       void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
     this.#stops = [
@@ -88,11 +100,25 @@ export class AddressBook {
     );
   }
 
+  /** Returns where else to look for an open pool, if this machine has got one of its `joinAddresses`. */
+  insteadOf(joinAddresses: readonly string[]): readonly string[] {
+    const own = this.#ownHosts();
+    if (this.#options.closedPool !== undefined || own?.formerHost === undefined) return [];
+    if (!joinAddresses.some((address) => readAddress(address).host === own.host)) return [];
+    const known = [...this.#stored.values()].flat().flatMap(({ gossip }) => gossip ?? []);
+    return known.map((address) => afterSwap(address, own));
+  }
+
   /** Must be called before gossip leaves, which then forgets its members. */
   stop(): void {
     for (const stop of this.#stops) stop();
     this.#timer?.cancel();
     this.#store();
+  }
+
+  #ownHosts(): OwnHosts {
+    const { members, node } = this.#options.directory;
+    return withOwnHost(this.#storedHosts, members().find(({ name }) => name === node)?.address);
   }
 
   #store(): void {
@@ -101,13 +127,17 @@ export class AddressBook {
     this.#storeNeighbours();
     const now = this.current();
     const successions = new Map(directory.successors.all);
-    if (isDeepStrictEqual([now, successions], [this.#stored, this.#storedSuccessions])) return;
+    const own = this.#ownHosts();
+    const before = [this.#stored, this.#storedSuccessions, this.#storedHosts];
+    if (isDeepStrictEqual([now, successions, own], before)) return;
+    this.#storedHosts = own;
     this.#stored = now;
     this.#storedSuccessions = successions;
     try {
       writeJson(dataDir, 'sites.json', {
         sites: [...now].map(([name, all]) => [name, [...all]]),
         ...(successions.size > 0 && { successions: [...successions] }),
+        own,
       });
     } catch (error) {
       logger.debug({ error: String(error) }, 'the addresses of the other sites were not stored');
@@ -127,12 +157,17 @@ export class AddressBook {
     const { self = [], edges = [], dialled = [] } = Object.groupBy(directory.syncers(), kindOf);
     const [own] = self.map((syncer) => asNeighbour(syncer, site));
     if (own !== undefined) closedPool.locate(own);
-    closedPool.neighbours = updatedNeighbours(closedPool.neighbours, {
+    const updated = updatedNeighbours(closedPool.neighbours, {
       neighbours: dialled.map((syncer) => asNeighbour(syncer, site)),
       edges: edges.map(({ info }) => info.cluster),
       expelled: closedPool.roster.expelledSites,
       own,
       dialsOut: closedPool.dialsOut,
     });
+    const alive = [...edges, ...dialled].filter(({ status }) => status === 'alive');
+    const missing = closedPool.neighbours.filter(
+      (one) => directory.admits(one.site) && !alive.some(({ info }) => info.cluster === one.site),
+    );
+    closedPool.neighbours = withSwapped(updated, missing, this.#ownHosts());
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { updatedNeighbours, withReached } from './addresses.ts';
+import { updatedNeighbours, withOwnHost, withReached, withSwapped } from './addresses.ts';
 
 const at = (site: string, host: string) => ({ site, gossip: `${host}:1`, rpc: `${host}:2` });
 const nothing = { neighbours: [], edges: [], expelled: [], own: undefined };
@@ -17,4 +17,13 @@ it('keeps the address of a load balancer beside the announced one, until the sit
     { ...at('hub', 'outer'), isReached: true },
   ]);
   expect(updatedNeighbours(stored, { ...nothing, expelled: ['hub'] })).toEqual([]);
+});
+
+it('looks at our former address for the site whose address we have got, also after a start without network', () => {
+  const own = ['a', '127.0.0.1', 'b', 'b'].reduce(withOwnHost, undefined);
+  const missing = [at('hub', 'b'), at('away', 'c')];
+  const once = withSwapped([], missing, own);
+  expect(once).toEqual([at('hub', 'a')]);
+  expect(withSwapped(once, missing, own)).toEqual(once);
+  expect(withSwapped([], missing, { host: 'b' })).toEqual([]);
 });

@@ -2,13 +2,14 @@
 
 import { privateNetworkOf } from '../../model/network.ts';
 import type { ContentOf } from '../../store/data-dir/json.ts';
-import { hostPort } from '../../support/address.ts';
+import { hostPort, isLoopback, readAddress } from '../../support/address.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { rpcAddressOf } from './tags.ts';
 import type { Syncer } from './types.ts';
 
 export type SyncerAddress = ContentOf<'sites.json'>['sites'][number][1][number];
 export type SiteAddresses = ReadonlyMap<string, readonly SyncerAddress[]>;
+export type OwnHosts = ContentOf<'sites.json'>['own'];
 
 interface Sighting {
   /** The members that can be dialled, at their present addresses. */
@@ -38,6 +39,34 @@ export function updatedNeighbours(
       (isReached === true || !seen.has(site)),
   );
   return [...neighbours, ...kept];
+}
+
+/** Returns our hosts, now that we announce `host`. Loopback only stands in while there is no network. */
+export function withOwnHost(own: OwnHosts, host: string | undefined): OwnHosts {
+  if (host === undefined || isLoopback(host) || host === own?.host) return own;
+  return { host, ...(own && { formerHost: own.host }) };
+}
+
+/** If we have got the host of `address`, its owner may have got ours. Returns where it would be then. */
+export function afterSwap(address: string, own: OwnHosts): string {
+  const { host, port } = readAddress(address);
+  if (own?.formerHost === undefined || host !== own.host) return address;
+  return hostPort(own.formerHost, Number(port));
+}
+
+/** Adds to `list` where those of `missing` would be that have swapped their address with us. */
+export function withSwapped(
+  list: readonly Neighbour[],
+  missing: readonly Neighbour[],
+  own: OwnHosts,
+): readonly Neighbour[] {
+  const all = [...list];
+  for (const { site, gossip, rpc: before } of missing) {
+    const rpc = afterSwap(before, own);
+    const isNew = rpc !== before && !all.some((one) => one.site === site && one.rpc === rpc);
+    if (isNew) all.push({ site, gossip: afterSwap(gossip, own), rpc });
+  }
+  return all;
 }
 
 /** Returns the list with an address that has worked, in place of the last such address of its site. */

@@ -49,6 +49,8 @@ export function createJoinLoop(
     readonly random: Random;
     readonly logger: Logger;
     readonly changed: () => void;
+    /** Returns what to try if `addresses` have led to nobody. Failures there are not reported. */
+    readonly otherAddresses?: () => readonly string[];
     readonly askGossipAddress: AskGossipAddress;
   },
 ): JoinLoop {
@@ -80,6 +82,8 @@ export function createJoinLoop(
       return;
     }
     await tryOnce();
+    const others = hasCompany() ? [] : (options.otherAddresses?.() ?? []);
+    if (others.length > 0) await pool.join(others).catch(() => undefined);
     next(state.state === 'joined' ? checkIntervalMs : waits.nextMs());
   };
 

@@ -47,6 +47,7 @@ export interface MembershipOptions {
   readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
   readonly keyProofs: Pick<KeyProofs, 'hasKey' | 'unproven' | 'onChange' | 'stop'>;
   readonly joinAddresses: readonly string[];
+  readonly otherAddresses?: () => readonly string[];
   readonly askGossipAddress: AskGossipAddress;
   readonly connector: PeerConnector;
   /** Gets all sites of Go syncers after every change. */

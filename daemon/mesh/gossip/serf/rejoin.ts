@@ -40,6 +40,8 @@ export async function restore(
 
 interface RejoinPort {
   readonly self: string;
+  /** It may have been that of another member, and joining ourselves would succeed. */
+  readonly ownAddress: string;
   readonly random: Random;
   readonly logger: Logger;
   join(addresses: readonly string[]): Promise<JoinResult>;
@@ -49,7 +51,9 @@ interface RejoinPort {
 
 /** Joins one of the members that were alive. Never rejects. */
 export async function rejoin(alive: ReadonlyMap<string, string>, port: RejoinPort): Promise<void> {
-  const left = [...alive].flatMap(([name, address]) => (name === port.self ? [] : [address]));
+  const left = [...alive].flatMap(([name, address]) =>
+    name === port.self || address === port.ownAddress ? [] : [address],
+  );
   while (left.length > 0 && port.isRunning()) {
     const [address = ''] = left.splice(randomInt(port.random, left.length), 1);
     try {

@@ -105,6 +105,7 @@ export class Serf {
       });
       void rejoin(alive, {
         self: this.#name,
+        ownAddress: formatAddress(address),
         random: options.random,
         logger: options.logger,
         join: (addresses) => this.join(addresses),
