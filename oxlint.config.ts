@@ -37,7 +37,12 @@ export default defineConfig({
       },
     },
     { files: ['test/**/*.ts', '**/*.fixture.ts'], rules: { 'syncer/no-module-hooks': 'error' } },
-    { files: ['**/*.test.ts'], rules: { 'syncer/no-module-hooks': 'off' } },
+    {
+      files: ['**/*.test.ts'],
+      rules: { 'syncer/no-module-hooks': 'off', 'syncer/unix-in-tests': 'error' },
+    },
+    // Windows runs none of the first, and `describeShell` tags the second.
+    { files: ['test/{interop,desktop}/**'], rules: { 'syncer/unix-in-tests': 'off' } },
     { files: ['daemon/**/*.ts'], rules: { 'syncer/declared-data-files': 'error' } },
     {
       files: ['**/*.{test,fixture}.ts', 'daemon/store/data-dir/*.ts'],

@@ -33,6 +33,19 @@ const examples: Record<keyof typeof plugin.rules, { valid: string[]; invalid: st
   },
   'no-literal-spread': { valid: [`a = { ...(b ? { c } : {}) }`], invalid: [`a = { ...{ b } }`] },
   'no-module-hooks': { valid: [`function a() { afterEach(b) }`], invalid: [`afterEach(b)`] },
+  'unix-in-tests': {
+    valid: [
+      `it('a', () => spawn(process.execPath))`,
+      `it('a', { tags: 'posix' }, () => spawn('ps'))`,
+      `describe('a', { tags: 'linux' }, () => it('b', () => read('/proc/1')))`,
+    ],
+    invalid: [
+      `const skipped = missingCommand('pgrep', 'install it')`,
+      `it('a', () => promisify(execFile)('sh'))`,
+      `it('a', () => read('/proc/1'))`,
+      `describe('a', () => { it('b', { tags: 'posix' }, c); it('d', () => kill('SIGSTOP')) })`,
+    ],
+  },
   'zod-namespace-import': {
     valid: [`import * as z from 'zod'`, `import type { z } from 'zod'`],
     invalid: [`import { z } from 'zod'`],

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { ESLint, Rule } from 'eslint';
 import { zoneViolation } from './import-zones.ts';
+import { unixInTests } from './unix-in-tests.ts';
 
 const root = path.join(import.meta.dirname, '..', '..');
 
@@ -65,6 +66,7 @@ export default {
       'Program > ExpressionStatement > CallExpression[callee.name=/^(before|after)(Each|All)$/]',
       'Test files share modules, so only the first one would get this hook. Use onTestFinished.',
     ),
+    'unix-in-tests': unixInTests,
     'zod-namespace-import': forbid(
       'ImportDeclaration[source.value="zod"][importKind="value"] > ImportSpecifier[imported.name="z"]',
       'This bundles all of zod, with every language. Use `import * as z`.',

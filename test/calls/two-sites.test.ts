@@ -3,7 +3,7 @@
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { startSites, type Site } from '../e2e/sites.ts';
 import { freePortRange } from '../support/free-port.ts';
-import { missingCommand, skipNote } from '../support/missing.ts';
+import { missingCommand } from '../support/missing.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import {
   call,
@@ -17,8 +17,6 @@ import {
   untilCopy,
 } from './calls.ts';
 import { gatewayPid, isGatewayRunning } from './gateway-process.ts';
-
-const skipped = skipNote(missingCommand('pgrep', 'install the package procps'));
 
 async function ask({ dataDir }: Site, words: string, expectedCode = 0): Promise<string> {
   const { code, out, error } = await askSyncer(dataDir, words.split(' '));
@@ -48,7 +46,9 @@ async function startPool() {
   return { sites, importer, exporter };
 }
 
-it.skipIf(skipped !== '')(`carries what both allow, across crashes${skipped}`, async () => {
+it('carries what both allow, across crashes', { tags: 'posix' }, async ({ skip }) => {
+  const missing = missingCommand('pgrep', 'install the package procps');
+  skip(missing !== undefined, missing);
   const { sites, importer, exporter } = await startPool();
   const { url } = importer.registry;
   const orders = await listen(namedServer('orders'));

@@ -202,7 +202,7 @@ it('answers while many pages are open', async () => {
   closed.abort();
 });
 
-it('says that a frozen site is late', async () => {
+it('says that a frozen site is late', { tags: 'posix' }, async () => {
   const site = manager.at({ site: 'shanghai' });
   await site.call('whoAmI', {});
   shanghai.daemon.signal('SIGSTOP');

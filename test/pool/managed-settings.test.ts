@@ -162,6 +162,7 @@ it(
 
 it(
   'undoes a change after which the site does not reach its pool',
+  { tags: 'posix', timeout: 4 * limitMs },
   async () => {
     await set({ 'canary.everySeconds': 77 });
     expect(await conditions()).not.toContain('config-undone');
@@ -172,7 +173,6 @@ it(
     expect(await lastUndo()).toContain('did not reach its pool');
     expect((await entry('canary.everySeconds'))?.source).toBe('default');
   },
-  4 * limitMs,
 );
 
 it(

@@ -33,8 +33,11 @@ export function releasedMissing(commit = first): string | undefined {
 export function releasedFolder(path: string, commit = first): string {
   const folder = join(root, 'dist', `released-${commit.slice(0, 12)}-sources`);
   mkdirSync(folder, { recursive: true });
-  const archive = execFileSync('git', ['archive', commit, path], { cwd: root, maxBuffer: 2 ** 28 });
-  execFileSync('tar', ['-x', '-C', folder], { input: archive });
+  // Without tar, which differs on Windows. An index of its own keeps git from locking that of the checkout.
+  const env = { ...process.env, GIT_INDEX_FILE: join(folder, `index-${process.pid}`) };
+  const words = ['--work-tree', folder, 'restore', '--source', commit, '--', path];
+  execFileSync('git', words, { cwd: root, env });
+  rmSync(env.GIT_INDEX_FILE, { force: true });
   return join(folder, path);
 }
 
