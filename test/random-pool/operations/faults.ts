@@ -1,6 +1,8 @@
 // What goes wrong with machines, networks and registries. A fault lasts until `repair`, or until the pool recovers.
 
+import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { damages } from '../../support/etcd-damage.ts';
 import {
   decide,
   endFaults,
@@ -200,6 +202,24 @@ export const faults: Operations = {
       machine.hasLostKey = model.isClosed;
       forget(target);
     },
+  },
+  // The machine is back at once. A replica finds the data of its etcd member damaged.
+  'power-cut': {
+    choices(place) {
+      const { site } = place;
+      if (!hasReplicas(site)) return when(isHealthy(site));
+      // The last release waits for a person.
+      return when(!site.isReleased && canLoseData(place), values(Object.keys(damages)));
+    },
+    async run({ pool, real, value }) {
+      await real.kill();
+      if (value !== '') {
+        pool.recorder.say(`${real.name}: the data of its etcd member suffers ${value}`);
+        damages[value as keyof typeof damages](path.join(real.syncer.dataDir, 'etcd', 'member'));
+      }
+      await real.start();
+    },
+    apply: outage,
   },
   'registry-down': {
     needsNoDaemon: true,
