@@ -18,6 +18,8 @@ export function listenOn(
 ): Promise<AddressInfo> {
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, hostPort(host, port), key)));
-    server.listen({ host, port, backlog }, () => resolve(server.address() as AddressInfo));
+    // Without a host, Node takes `::` too, but falls back to IPv4 on a machine without IPv6.
+    const place = host === '::' ? { port } : { host, port };
+    server.listen({ ...place, backlog }, () => resolve(server.address() as AddressInfo));
   });
 }

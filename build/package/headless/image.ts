@@ -18,6 +18,8 @@ const user = 10001;
 const dataDirectory = '/var/lib/syncer';
 export const application = '/usr/lib/servicecenter-syncer';
 const metricsPort = 30193;
+/** IPv4 and IPv6, because the kubelet probes the first address of the pod. */
+export const metricsAddress = `[::]:${metricsPort}`;
 
 interface Blob {
   readonly mediaType: string;
@@ -127,7 +129,7 @@ function imageConfig(version: string): object {
       // The volume is no place for code.
       'NODE_DISABLE_COMPILE_CACHE=1',
       `SYNCER_DATA_DIR=${dataDirectory}`,
-      `SYNCER_METRICS_ADDR=0.0.0.0:${metricsPort}`,
+      `SYNCER_METRICS_ADDR=${metricsAddress}`,
     ],
     Entrypoint: ['/usr/bin/syncer'],
     Cmd: ['daemon'],

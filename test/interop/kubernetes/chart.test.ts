@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { parse } from 'yaml';
 import { chart, manifestFile, manifests, renderManifest } from '../../../build/helm/manifests.ts';
 import schema from '../../../build/helm/chart/values.schema.json' with { type: 'json' };
-import { application } from '../../../build/package/headless/image.ts';
+import { application, metricsAddress } from '../../../build/package/headless/image.ts';
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };
 import { levels } from '../../../proto/compatibility.ts';
@@ -60,7 +60,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
   const undo: (() => unknown)[] = [];
   let site: ImportingSite;
   beforeAll(async () => {
-    site = await startImportingSite({}, undo);
+    site = await startImportingSite({ controllers: true }, undo);
   }, startLimitMs);
   afterAll(async () => {
     for (const end of undo.reverse()) await end();
@@ -86,13 +86,16 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
 
   /** Starts the container of a pod on a machine, and waits until its probes succeed. */
   async function runPod(machine: Machine, pod: string, namespace: string): Promise<void> {
-    const { env, command = ['syncer', 'daemon'], args = [], ports, ...probes } = await containerOf(pod, namespace);
-    const ofImage = { SYNCER_METRICS_ADDR: '0.0.0.0:30193' };
+    const {
+      env,
+      command = ['syncer', 'daemon'],
+      args = [],
+      ports,
+      ...probes
+    } = await containerOf(pod, namespace);
+    const ofImage = { SYNCER_METRICS_ADDR: metricsAddress };
     const variables = Object.entries({ ...ofImage, ...env }).map((pair) => pair.join('='));
-    const words = [
-      ...variables,
-      ...command.map(outsideImage), ...args,
-    ];
+    const words = [...variables, ...command.map(outsideImage), ...args];
     const line = words
       .map((word) => shellWord(word.replace('/var/lib/syncer', machine.home)))
       .join(' ');
@@ -162,6 +165,8 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       const shanghai = await withLab(add('10.0.0.2'));
       const pod = add('10.0.1.1');
       await Promise.all([runPod(pod, 'syncer-0', 'default'), startSite(shanghai, 'shanghai')]);
+      // As the kubelet of an IPv6 cluster asks.
+      expect(await pod.run('curl -sSi http://[::1]:30193/healthz')).toContain('200 OK');
       await pod.run(`syncer join ${await invite(shanghai)}`);
       await shanghai.until('syncer instances orders', 'beijing');
     },
@@ -278,7 +283,9 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     });
     const values = { ...required, storageClassName: 'fast' };
     await install('more', values);
-    onTestFinished(async () => void (await site.helm(['uninstall', 'more', '-n', 'more'])));
+    onTestFinished(async () => {
+      await site.helm(['uninstall', 'more', '-n', 'more']);
+    });
     await install('more', {
       ...values,
       serviceMonitor: { enabled: true, labels: { release: 'prometheus' } },
@@ -305,33 +312,45 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     function newRelease() {
       const name = `${helm}-${(releases += 1)}`;
       const run = (words: string[], values?: object) => site[helm]([...words, '-n', name], values);
-      onTestFinished(async () => void (await run(['uninstall', name])));
+      onTestFinished(async () => {
+        await run(['uninstall', name]);
+      });
       const words = ['upgrade', '--install', '--create-namespace', '-f', '-', name];
       const read = (kind: string, path: string) => field(`${kind} -n ${name}`, `.items[*].${path}`);
       return {
         name,
         read,
-        upgrade: (from: string, values: object) => run([...words, from], { ...required, ...values }),
+        upgrade: (from: string, values: object) =>
+          run([...words, from], { ...required, ...values }),
         rollBack: () => run(['rollback', name]),
         /** Waits until the controller has seen this many pods of a StatefulSet, all with this tag. */
         async hasPods(count: number, tag: string, app = name) {
           await expect
-            .poll(async () => [await read(`pods -l app=${app}`, '.image'), await read(`sts -l app=${app}`, 'status.replicas')], patience)
+            .poll(
+              async () => [
+                await read(`pods -l app=${app}`, '.image'),
+                await read(`sts -l app=${app}`, 'status.replicas'),
+              ],
+              patience,
+            )
             .toEqual([`servicecenter-syncer:${tag} `.repeat(count).trim(), String(count)]);
         },
       };
     }
 
-    it.each([1, 3])('replaces %i pods of the released chart that never became ready', async (replicas) => {
-      const { name, read, upgrade, hasPods } = newRelease();
-      const app = replicas === 1 ? name : `${name}-etcd`;
-      await upgrade(released(), { replicas, image: { tag: 'wrong' } });
-      await hasPods(replicas, 'wrong', app);
-      const volumes = await read(`pvc -l app=${app}`, 'metadata.uid');
-      await upgrade(chart, { replicas, image: { tag: 'right' } });
-      await hasPods(replicas, 'right', app);
-      expect(await read(`pvc -l app=${app}`, 'metadata.uid')).toBe(volumes);
-    });
+    it.each([1, 3])(
+      'replaces %i pods of the released chart that never became ready',
+      async (replicas) => {
+        const { name, read, upgrade, hasPods } = newRelease();
+        const app = replicas === 1 ? name : `${name}-etcd`;
+        await upgrade(released(), { replicas, image: { tag: 'wrong' } });
+        await hasPods(replicas, 'wrong', app);
+        const volumes = await read(`pvc -l app=${app}`, 'metadata.uid');
+        await upgrade(chart, { replicas, image: { tag: 'right' } });
+        await hasPods(replicas, 'right', app);
+        expect(await read(`pvc -l app=${app}`, 'metadata.uid')).toBe(volumes);
+      },
+    );
 
     it('replaces the pod of a new release, also in a rollback', async () => {
       const { upgrade, hasPods, rollBack } = newRelease();
@@ -349,7 +368,9 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       await upgrade(released(), { image: { tag: 'old' } });
       await hasPods(1, 'old');
       const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
-      await kubectl(`patch pod ${name}-0 -n ${name} --subresource status -p '${JSON.stringify({ status })}'`);
+      await kubectl(
+        `patch pod ${name}-0 -n ${name} --subresource status -p '${JSON.stringify({ status })}'`,
+      );
       await expect.poll(() => read('sts', 'status.readyReplicas'), patience).toBe('1');
       const id = await read('sts', 'metadata.uid');
       await upgrade(chart, { service: { type: 'NodePort' } });
