@@ -129,7 +129,7 @@ it('a container joins and grants at its first start, and only then', { timeout }
   expect(await ask('box', 'managers')).toMatchObject({ managers: [] });
 });
 
-it.for(['invite'])(
+it.for(['invite', 'invite --limited'])(
   'three containers join with one code of “%s”',
   { timeout, tags: 'etcd' },
   async (line) => {

@@ -84,7 +84,7 @@ async function keepTrying(
 ): Promise<void> {
   const { clock, interrupt } = session.io;
   const daemon = new LocalDaemon(session, config.dataDir);
-  const delays = backoff({ initialMs: 2_000, maxMs: 60_000, factor: 2 }, systemRandom);
+  const delays = backoff({ initialMs: 2_000, maxMs: 30_000, factor: 2 }, systemRandom);
   const explained = (error: unknown): string =>
     error instanceof SyncerError
       ? Object.values(describeError(error, session.t)).join(' ')

@@ -44,7 +44,7 @@ export async function awaitFirstSync(
   }
 }
 
-export function progressOf(state: State, role: Role, t: Translate) {
+function progressOf(state: State, role: Role, t: Translate) {
   const { kind = '', version = '' } = state.registry ?? {};
   const isBuiltIn = driverNames.some((name) => name === kind);
   const facts: ChecklistFacts = {

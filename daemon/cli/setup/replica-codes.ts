@@ -63,9 +63,9 @@ async function joinWithAny(
   }
 }
 
-/** Ordinary codes come first, because they write no settings, and the chart's file is read-only. */
+/** These codes carry no settings, because the chart's file is read-only. */
 async function inviteTwo(daemon: LocalDaemon): Promise<readonly string[]> {
-  const request = { forMs: validSeconds * 1_000, addresses: [] };
+  const request = { forMs: validSeconds * 1_000, addresses: [], ownSite: true };
   const invite = async (): Promise<string> => (await daemon.call('invite', request)).code;
   return [await invite(), await invite()];
 }
