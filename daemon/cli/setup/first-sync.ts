@@ -7,6 +7,7 @@ import {
   judgeChecklist,
   type ChecklistFacts,
 } from '../../../proto/setup/checklist.ts';
+import { having } from '../../../proto/status/conditions.ts';
 import { siteStates } from '../../../proto/status/site-state.ts';
 import { connectedNames, isWorkstation } from '../../../proto/status/workstation.ts';
 import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
@@ -59,9 +60,10 @@ function progressOf(state: State, role: Role, t: Translate) {
     sample: undefined,
   };
   const ticks = checklist(facts, t);
-  const works = ticks.every(
-    ({ id, tone }) => tone === 'good' || !['registry', 'ports'].includes(id),
-  );
+  // A registry that waits for its applications is read and written all the same.
+  const isWaiting = state.summary?.conditions.some(having('effect', 'doubts')) === true;
+  const needed = isWaiting ? ['ports'] : ['registry', 'ports'];
+  const works = ticks.every(({ id, tone }) => tone === 'good' || !needed.includes(id));
   const isDone = works && hasSynced(state, role);
   // Once this machine has synced, an open line is about another site.
   return {

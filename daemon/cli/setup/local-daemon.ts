@@ -4,6 +4,7 @@ import { controlAddress } from '../../../proto/control/address.ts';
 import { thisAccount } from '../../../proto/control/caller.ts';
 import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError, type ErrorCode } from '../../../proto/errors.ts';
+import { isHeld } from '../../config/data-dir-lock.ts';
 import { sleep } from '../../support/clock.ts';
 import type { CliIo } from '../io.ts';
 import type { Session } from '../session.ts';
@@ -40,7 +41,8 @@ export class LocalDaemon {
       (await this.#connect()).close();
       return true;
     } catch (error) {
-      if (hasCode(error, 'control.not-running')) return false;
+      // A daemon that is starting holds its directory before it answers.
+      if (hasCode(error, 'control.not-running')) return isHeld(this.dataDir);
       throw error;
     }
   }
