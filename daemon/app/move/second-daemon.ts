@@ -22,6 +22,8 @@ const pollIntervalMs = 5_000;
 const stopTimeoutMs = 15_000;
 /** A daemon that has not answered for this long has a problem, even if it is only starting. */
 const silenceMs = 30_000;
+/** Two minutes. They are counted in polls, because this process may have been suspended, too. */
+const maxMissedPolls = 24;
 
 export class SecondDaemon {
   readonly site: string;
@@ -31,7 +33,10 @@ export class SecondDaemon {
   readonly #waits: Backoff;
   readonly #timer: Timer;
   readonly #ended: Promise<unknown>;
+  #child: ChildProcess | undefined;
   #answeredMs: number;
+  /** `undefined` until this run has answered, because a start may take long. */
+  #missedPolls: number | undefined;
   #isAnswering = false;
   #isLeaving = false;
   #problem: string | undefined;
@@ -50,11 +55,13 @@ export class SecondDaemon {
     this.#context = context;
     this.#answeredMs = clock.monotonicMs();
     this.#waits = backoff({ initialMs: 500, maxMs: 15_000, factor: 2 }, random);
-    this.#timer = every(clock, pollIntervalMs, () => void this.state());
+    this.#timer = every(clock, pollIntervalMs, () => void this.#poll());
     this.#ended = supervise({
       interrupt: this.#interrupt.signal,
       spawn: () => {
         const child = this.#spawn(joinAddress);
+        this.#child = child;
+        this.#missedPolls = undefined;
         onSpawn(child);
         return child;
       },
@@ -95,6 +102,7 @@ export class SecondDaemon {
       const state = await this.ask((client) => client.call('getState', { strict: false }));
       this.#answeredMs = clock.monotonicMs();
       this.#isAnswering = true;
+      this.#missedPolls = 0;
       this.#problem = undefined;
       this.#worstCondition = state.summary?.conditions.find(({ severity }) => severity !== 'info');
       this.#waits.reset();
@@ -119,6 +127,13 @@ export class SecondDaemon {
     this.#timer.cancel();
     this.#interrupt.abort();
     await this.#ended;
+  }
+
+  /** Ends a frozen daemon, so that it starts again. The watchdog of systemd only covers the first one. */
+  async #poll(): Promise<void> {
+    const state = await this.state();
+    if (state !== undefined || this.#missedPolls === undefined) return;
+    if (++this.#missedPolls >= maxMissedPolls) this.#child?.kill('SIGKILL');
   }
 
   #spawn(joinAddress: string): ChildProcess {
