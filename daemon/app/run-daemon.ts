@@ -30,6 +30,9 @@ import { changedKeys } from '../config/live/diff.ts';
 import type { Trial } from '../config/live/trial.ts';
 import { because } from '../model/reason.ts';
 import { openTrial, watchTrial } from './watch-trial.ts';
+import type { SystemdNotifier } from './systemd-notifier.ts';
+import { readAddress } from '../support/address.ts';
+import { isOwnAddress } from '../support/host-addresses.ts';
 
 export interface DaemonRun {
   readonly config: Config;
@@ -42,6 +45,8 @@ export interface DaemonRun {
   readonly logOutput: LogSettings['output'];
   /** Called after each start. */
   readonly onReady?: (addresses: SyncerAddresses, logger: Logger) => void;
+  /** Set if the daemon is a service of systemd. */
+  readonly systemd?: Pick<SystemdNotifier, 'enter'> | undefined;
   readonly demo?: SyncerDependencies['demo'];
 }
 
@@ -51,14 +56,15 @@ interface OneRun extends DaemonRun {
   readonly failure?: SyncerError;
 }
 
-const retryMs = 10_000;
+export const retryMs = 10_000;
 
 /**
  * Runs a daemon until it ends, and returns the exit code. Rejects with a `SyncerError` if its first start fails. A restart
  * never ends it, because nobody may be there to start it again: it continues with the previous configuration, or keeps trying.
+ * A service also waits for its address at the first start, because the network may come late.
  */
 export async function runDaemon(run: DaemonRun): Promise<number> {
-  const { input, clock, interrupt } = run;
+  const { input, clock, interrupt, systemd } = run;
   let { loaded, config } = run;
   let trial = openTrial(input, loaded, clock);
   let isRestart = false;
@@ -66,6 +72,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   let working: LoadedConfig | undefined;
   let failure: SyncerError | undefined;
   while (!interrupt.aborted) {
+    systemd?.enter('starting');
     try {
       if (await switchSiteIfDue(input, config.dataDir)) {
         loaded = loadChecked(input);
@@ -86,7 +93,8 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
         error.code === 'data-dir.held' && error.parameters.pid !== String(process.pid);
       if (isReplaced && !isChanged) throw thrown;
       const isUndone = trial.failStart(error);
-      if (!isUndone && !isRestart) throw thrown;
+      const mayWait = isRestart || (systemd !== undefined && error.code === 'listen.not-ours');
+      if (!isUndone && !mayWait) throw thrown;
       failure = !isUndone && isChanged ? error : undefined;
       if (!isUndone && !isChanged) await waitToRetry({ ...run, config }, error);
     }
@@ -95,10 +103,20 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   return exitCodes.ok;
 }
 
-async function waitToRetry(run: DaemonRun, { message }: SyncerError): Promise<void> {
-  const text = `the daemon cannot start again, and keeps trying: ${message}`;
+async function waitToRetry(run: DaemonRun, error: SyncerError): Promise<void> {
+  const { input, clock, interrupt } = run;
+  const { code, message, parameters } = error;
+  const text = `the daemon cannot start, and keeps trying: ${message}`;
   loggerOf(run, new LogRing()).error({ failure: message }, text);
-  await sleep(run.clock, retryMs, run.interrupt).catch(() => undefined);
+  run.systemd?.enter('waiting', message);
+  const settings = loadChecked(input);
+  // Each start writes to the disk, and an address may be missing for weeks.
+  const wouldFailAgain = (): boolean =>
+    code === 'listen.not-ours' &&
+    !isOwnAddress(readAddress(String(parameters.address)).host) &&
+    changedKeys(settings, loadChecked(input)).length === 0;
+  do await sleep(clock, retryMs, interrupt).catch(() => undefined);
+  while (!interrupt.aborted && wouldFailAgain());
 }
 
 function loggerOf({ config, logOutput }: DaemonRun, ring: LogRing) {
@@ -189,6 +207,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   );
   inForce.started();
   run.onReady?.(addresses, logger);
+  run.systemd?.enter('ready');
   if (inForce.isUnjudged) {
     const text =
       'the rules have changed since the last run: the old ones apply until all sites are heard';
@@ -208,10 +227,12 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   unfollow();
   directory.stop();
   if (reason === 'restart' || isUndone) {
+    run.systemd?.enter('restarting');
     await syncer.stop();
     logger.info({}, 'stopped, and restarting');
     return 'restart';
   }
+  run.systemd?.enter('stopping', reason);
   await stop(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
   return isRefused ? exitCodes.config : exitCodes.ok;

@@ -42,6 +42,14 @@ describe('the systemd unit', () => {
     });
   });
 
+  it('reports a daemon that does not become ready', async () => {
+    const stderr = 'Job for syncer.service failed because a timeout was exceeded.\n';
+    const host = fakeHost('linux', systemdFiles, () => ({ code: 1, stderr }));
+    await expect(installedService('1', host)?.start()).rejects.toMatchObject({
+      code: 'service.no-start',
+    });
+  });
+
   it('admits an operator through the group, with a prompt unless root asks', async () => {
     const host = fakeHost('linux', systemdFiles);
     expect(await installedService('1', host)?.allow('alice')).toEqual({ needsLogin: true });

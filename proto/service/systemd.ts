@@ -38,6 +38,10 @@ export function systemdService(host: Host): ServiceManager | undefined {
 
   const systemctl = async (verb: string): Promise<void> => {
     const result = await host.run('systemctl', [verb, unit], { mayPrompt: true });
+    // The exit code does not tell a failed start from a refusal. systemctl does not translate its messages.
+    if (verb !== 'stop' && result.stderr.includes(`Job for ${unit} failed`)) {
+      throw new SyncerError('service.no-start', { log });
+    }
     expectSuccess(`systemctl ${verb} ${unit}`, result);
   };
 
@@ -54,7 +58,7 @@ export function systemdService(host: Host): ServiceManager | undefined {
     status,
     async start() {
       await systemctl('start');
-      // systemctl also succeeds if the daemon exits right after it was executed.
+      // systemctl also succeeds if the daemon exits right after it was ready.
       if ((await status()).state !== 'running') throw new SyncerError('service.no-start', { log });
     },
     stop: () => systemctl('stop'),

@@ -35,7 +35,7 @@ cd "$(dirname "$0")/.."
 for word; do case $word in --now) now=1 ;; --*) ;; *.service) ;; *) verb=$word ;; esac; done
 case $verb in
   is-enabled) [ -e enabled ] ;;
-  is-active) [ -e active ] ;;
+  is-active) cat state 2>/dev/null; [ -e active ] ;;
   enable) touch enabled ;;
   start) touch active ;;
   disable) rm -f enabled; [ -z "$now" ] || rm -f active ;;
@@ -59,13 +59,14 @@ esac
     await write('scripts/before-remove.sh', before, 0o755);
   });
 
-  async function run(script: string, ...words: string[]): Promise<void> {
+  async function run(script: string, ...words: string[]): Promise<string> {
     const text = await readFile(path.join(folder, 'scripts', `${script}.sh`), 'utf8');
-    const here = text.replace(/\/(?=run\/|etc\/syncer|var\/lib\/syncer)/g, `${folder}/`);
+    const here = text.replace(/\/(?=run\/|etc\/syncer|var\/|usr\/lib\/)/g, `${folder}/`);
     const PATH = `${folder}/bin:${process.env.PATH ?? ''}`;
-    execFileSync('sh', ['-c', here, script, ...words], {
+    return execFileSync('sh', ['-c', here, script, ...words], {
       env: { PATH, SUDO_UID: '1000' },
       stdio: 'pipe',
+      encoding: 'utf8',
     });
   }
 
@@ -79,6 +80,18 @@ esac
     await run('after-remove', 'remove');
     await run('after-install', 'configure');
     expect([is('enabled'), is('active')]).toEqual([true, true]);
+  });
+
+  it('do the same for a service that waits for its address', async () => {
+    await write('state', 'activating', 0o644);
+    await run('before-remove', 'remove');
+    await run('after-install', 'configure');
+    expect(is('active')).toBe(true);
+  });
+
+  it('say what is true in both steps of a purge', async () => {
+    expect(await run('after-remove', 'remove')).toMatch(/^Only a purge deletes the settings/);
+    expect(await run('after-remove', 'purge')).toMatch(/^Deleting the settings/);
   });
 
   it('start nothing at the first installation, nor after a purge', async () => {
@@ -148,7 +161,13 @@ describe('the unit', async () => {
     new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1];
 
   it('lets the daemon stop its etcd, after it has handed over', () => {
-    expect(setting('KillMode')).toBe('mixed');
+    expect(setting('KillMode')).toBe('process');
+    expect(setting('ExecStopPost')).toContain('end-processes.sh');
+  });
+
+  it('waits for readiness, has a watchdog, and never stops trying', () => {
+    const keys = ['Type', 'NotifyAccess', 'WatchdogSec', 'StartLimitIntervalSec'];
+    expect(keys.map(setting)).toEqual(['notify', 'all', '90', '0']);
   });
 
   it('uses the paths where commands and the desktop program look', () => {

@@ -20,6 +20,6 @@ if [ -d /run/systemd/system ]; then
   fi
   for action in $actions; do
     systemctl --quiet "$action" syncer.service ||
-      echo 'The syncer did not start again. To see why: journalctl -u syncer' >&2
+      echo 'The syncer has not started again yet. To see why: journalctl -u syncer' >&2
   done
 fi

@@ -3,9 +3,11 @@ if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi
 # Settings and state are those of the other package too, the one with a desktop or the one without.
 if [ ! -e /usr/lib/systemd/system/syncer.service ]; then
   if [ "$1" = remove ]; then
-    echo "The settings in /etc/syncer and the state in /var/lib/syncer stay." \
-      "To remove both: apt purge $DPKG_MAINTSCRIPT_PACKAGE"
+    # apt begins a purge with this step too, and does not say so.
+    echo "Only a purge deletes the settings in /etc/syncer and the state in /var/lib/syncer" \
+      "(apt purge $DPKG_MAINTSCRIPT_PACKAGE)."
   elif [ "$1" = purge ]; then
+    echo 'Deleting the settings in /etc/syncer and the state in /var/lib/syncer.'
     # A folder on a disk of its own is emptied, and stays.
     rm -rf /run/syncer.removed /var/cache/syncer /var/lib/syncer /etc/syncer || true
   fi

@@ -8,7 +8,10 @@ if [ "$1" = remove ] && [ -z "$2" ] && [ -d /run/systemd/system ]; then
   # installed does what is noted here.
   {
     systemctl is-enabled --quiet syncer.service && echo enable
-    systemctl is-active --quiet syncer.service && echo start
+    # A service that waits for its address is "activating".
+    if state=$(systemctl is-active syncer.service) || [ "$state" = activating ]; then echo start; fi
   } >/run/syncer.removed || true
   systemctl disable --now --quiet syncer.service || true
+  # systemd would stop it a moment later, when its script may be gone.
+  systemctl stop --quiet syncer-cleanup.service || true
 fi

@@ -30,7 +30,10 @@ export async function writeLinuxRoot(input: LinuxRootInput): Promise<void> {
   const source = (file: string): string => path.join(root, 'build/package/linux', file);
   await symlink(`${resources}/bin/syncer`, await at('usr/bin/syncer'));
   if (desktop !== undefined) await symlink(desktop, await at('usr/bin/servicecenter-syncer'));
-  await cp(source('syncer.service'), await at('usr/lib/systemd/system/syncer.service'));
+  for (const unit of ['syncer.service', 'syncer-cleanup.service']) {
+    await cp(source(unit), await at(`usr/lib/systemd/system/${unit}`));
+  }
+  await cp(source('end-processes.sh'), await at('usr/lib/syncer/end-processes.sh'));
   await cp(source('sysusers.conf'), await at('usr/lib/sysusers.d/syncer.conf'));
   await cp(source('syncer.yaml'), await at('etc/syncer/syncer.yaml'));
   await cp(share, await at('usr/share'), { recursive: true });

@@ -19,6 +19,8 @@ const commandTimeoutMs = 300_000;
 const headless = [
   'etc/syncer/syncer.yaml',
   'usr/lib/systemd/system/syncer.service',
+  'usr/lib/systemd/system/syncer-cleanup.service',
+  'usr/lib/syncer/end-processes.sh',
   'usr/lib/sysusers.d/syncer.conf',
   'usr/share/bash-completion/completions/syncer',
   'usr/share/zsh/vendor-completions/_syncer',
@@ -154,11 +156,13 @@ async function checkWithTools(root: string): Promise<readonly string[]> {
 
 /** Returns the service file with the path of the unpacked command, because systemd checks that it exists. */
 async function serviceFromHere(root: string): Promise<string> {
-  const unit = await readFile(path.join(root, 'usr/lib/systemd/system/syncer.service'), 'utf8');
+  const units = path.join(root, 'usr/lib/systemd/system');
+  const unit = await readFile(path.join(units, 'syncer.service'), 'utf8');
   const command = `"${path.join(root, debApplication, 'resources/bin/syncer')}"`;
   const changed = unit.replace('/usr/bin/syncer', () => command);
   if (changed === unit) throw new Error('the service does not start /usr/bin/syncer');
-  const file = path.join(root, 'syncer.service');
+  // Beside the unit that it requires.
+  const file = path.join(units, 'syncer-unpacked.service');
   await writeFile(file, changed);
   return file;
 }

@@ -44,6 +44,7 @@ export const daemonCommand: CommandSpec = {
     if (session.io.ownsProcess === true)
       await (await import('../../app/load-daemon.ts')).loadDaemon();
     const { runDaemon } = await import('../../app/run-daemon.ts');
+    const { takeSystemdNotifier } = await import('../../app/systemd-notifier.ts');
     const { clock, interrupt, outliveOutput } = session.io;
     // The log must not end what it reports on.
     outliveOutput?.();
@@ -56,6 +57,7 @@ export const daemonCommand: CommandSpec = {
       clock,
       interrupt,
       logOutput: process.stdout,
+      systemd: takeSystemdNotifier(process.env, clock, session.io.error),
       onReady(_addresses, logger) {
         // Node would write it only at a clean exit.
         flushCompileCache();
