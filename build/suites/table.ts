@@ -104,6 +104,16 @@ export const suites: Readonly<Record<string, Suite>> = {
       'proto/service',
     ],
   },
+  systemd: {
+    tests: ['test/interop/systemd/**'],
+    paths: [
+      'build/package/{linux,headless}',
+      'daemon/app/{run-daemon,shutdown,systemd-notifier}.ts',
+      'daemon/calls/gateway/{main,handover}.ts',
+      'daemon/cli/setup',
+      'proto/service',
+    ],
+  },
   overload: {
     tests: ['test/interop/soak/overload.test.ts'],
     paths: ['daemon/registry/{informer,writer}', 'daemon/sync/apply'],

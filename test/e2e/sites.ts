@@ -118,7 +118,7 @@ async function waitInSync(
   const startMs = clock.monotonicMs();
   await pollFastForwarding(
     async () => {
-      const findings = await look(all);
+      const findings = await syncFindings(all);
       if (findings.length > 0) throw new Error(findings.slice(0, 10).join('\n'));
       return true;
     },
@@ -129,7 +129,9 @@ async function waitInSync(
 }
 
 /** What is wrong now, by the registries' own answers. */
-async function look(all: readonly Site[]): Promise<readonly string[]> {
+export async function syncFindings(
+  all: readonly Pick<Site, 'cluster' | 'registry' | 'applications'>[],
+): Promise<readonly string[]> {
   const read = await Promise.all(
     all.map(async ({ cluster, registry }) => ({
       cluster,
