@@ -5,6 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { setupLine } from '../../../renderer/add-machine/setup-line.ts';
 import { call, copyIn, listen, namedServer, openCall, register } from '../../calls/calls.ts';
 import { skipNote } from '../../support/missing.ts';
 import { releasedMissing, third } from '../../support/released-program.ts';
@@ -66,10 +67,11 @@ describe.skipIf(skipped !== '')(`a Debian machine${skipped}`, () => {
   describe('that is new', () => {
     useNewMachine();
 
-    it('is set up with one line', async () => {
+    it('is set up with the line of “Add a machine”', async () => {
       await install('new.deb');
+      const { cluster: name, registry } = site.lab;
       await shell(
-        `sudo syncer setup --cluster-name lab-3 --sc-addr ${site.lab.registry.url} --invitation ${await invitation()} --managed-by ops`,
+        setupLine({ name, registry: registry.url, code: await invitation(), manager: 'ops' }),
       );
       expect(await property('UnitFileState')).toBe('enabled');
       await expectWorking();
