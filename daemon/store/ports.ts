@@ -1,6 +1,6 @@
 // The interfaces for everything that is stored between runs. SQLite implements them by itself
 // (single mode) or as the cache of etcd (cluster mode). Everything is read once at the start.
-// Writes are queued and reach the disk in order, in transactions. `flush` waits for them.
+// Writes are queued and reach the disk in transactions, some of them only after minutes. `flush` waits for them.
 
 import type { RecordedChange } from '../../proto/gen/syncer/control/v1/changes.ts';
 import type { Person } from '../model/person.ts';

@@ -10,6 +10,7 @@ import type { ImportSink } from '../model/records.ts';
 import { sampleOf } from '../model/registry-sample.ts';
 import type { Rule } from '../model/rules.ts';
 import type { RegistryCondition } from '../registry/driver.ts';
+import { stateKeys } from '../store/state-keys.ts';
 import { every } from '../support/clock.ts';
 import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
@@ -185,6 +186,7 @@ function createLifecycle(
       const hasLog = await log.load(saved);
       parts.exporter.markersStoredAt(markers.revisionOf(saved));
       if (isRestored && log.unconfirmedKeys().length > 0) parts.exporter.restored();
+      if (saved.has(stateKeys.exportBehind)) parts.exporter.lostNewest();
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
       parts.moveMemory.load(saved);
@@ -211,7 +213,7 @@ function createLifecycle(
       parts.downWatch.stop();
       await driver.stop();
       parts.startGap.stop();
-      state.peers.saveLastHeard();
+      state.peers.saveLastHeard(true);
       decisions.stop(restarts);
       objectives.save();
       await store.flush();

@@ -92,7 +92,7 @@ export async function processLoad(
   };
 }
 
-function diskKb(pid: number): number {
+export function diskKb(pid: number): number {
   return Number(/^write_bytes: (\d+)/m.exec(readProc(pid, 'io'))?.[1]) / 1024;
 }
 

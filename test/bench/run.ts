@@ -39,6 +39,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./idle/run.ts')).runIdleBench(context),
     hasQuick: true,
   },
+  disk: {
+    run: async (context) => (await import('./disk/run.ts')).runDiskBench(context),
+    hasQuick: true,
+  },
   sites: {
     run: async (context) => (await import('./idle/sites.ts')).runSitesBench(context),
     hasQuick: true,

@@ -1,4 +1,4 @@
-// An in-memory store that loses uncommitted writes in a crash, like a disk.
+// The real buffer of writes over a disk in memory. A crash loses what still waits.
 
 import { matchesFilter } from '../../daemon/store/audit-filter.ts';
 import type {
@@ -10,10 +10,11 @@ import type {
   Store,
   Tombstone,
 } from '../../daemon/store/ports.ts';
+import { BufferedStore } from '../../daemon/store/sqlite/buffered-store.ts';
+import type { Operation } from '../../daemon/store/sqlite/operations.ts';
 import type { Clock } from '../../daemon/support/clock.ts';
-
-/** How long a write may wait for its transaction. */
-const commitMs = 50;
+import { silentLogger } from '../../daemon/support/logger.ts';
+import { seededRandom } from '../../daemon/support/random.ts';
 
 /** The contents of the disk, which outlive the process. */
 export class MemoryDisk {
@@ -24,6 +25,8 @@ export class MemoryDisk {
   held = new Map<string, HeldRemoval>();
   state = new Map<string, string>();
   audit: AuditEntry[] = [];
+  /** What a transaction counts towards the limit of writes. With megabytes, they wait as in a site that changes all the time. */
+  bytesPerCommit = 0;
 
   /** The file is deleted, or set aside as broken. */
   wipe(): void {
@@ -33,55 +36,69 @@ export class MemoryDisk {
     this.state.clear();
     this.audit = [];
   }
+
+  apply(operation: Operation): unknown {
+    const { keys, tombstones } = this.exported ?? {};
+    switch (operation.type) {
+      case 'put-mapping':
+        return this.mappings.set(mappingId(operation.mapping), operation.mapping);
+      case 'delete-mapping':
+        return this.mappings.delete(mappingId(operation.mapping));
+      case 'start-epoch':
+        return (this.exported = { epoch: operation.epoch, keys: new Map(), tombstones: new Map() });
+      case 'put-exported':
+        tombstones?.delete(operation.entry.key);
+        return keys?.set(operation.entry.key, operation.entry);
+      case 'put-tombstone':
+        keys?.delete(operation.entry.key);
+        return tombstones?.set(operation.entry.key, operation.entry);
+      case 'trim-tombstones':
+        return this.#trim(operation.upToRevision);
+      case 'put-held':
+        return this.held.set(operation.held.id, operation.held);
+      case 'delete-held':
+        return this.held.delete(operation.id);
+      case 'put-state':
+        return this.state.set(operation.key, operation.value);
+      case 'delete-state':
+        return this.state.delete(operation.key);
+      case 'append-audit':
+        if (this.audit.length >= 5000) this.audit.splice(0, 1000);
+        return this.audit.push(operation.entry);
+    }
+  }
+
+  #trim(upToRevision: number): void {
+    const tombstones = this.exported?.tombstones;
+    for (const [key, { revision }] of tombstones ?? []) {
+      if (revision <= upToRevision) tombstones?.delete(key);
+    }
+  }
 }
 
 /** The store of one process over a disk. */
-export class MemoryStore implements Store {
+export class MemoryStore extends BufferedStore implements Store {
   readonly origin = { kind: 'opened', detail: 'in memory' } as const;
-  readonly writeError = undefined;
   readonly #disk: MemoryDisk;
-  readonly #clock: Clock;
-  #queued: (() => void)[] = [];
-  #closed = false;
+  #isClosed = false;
 
   constructor(disk: MemoryDisk, clock: Clock) {
+    super('memory', { clock, random: seededRandom(1), logger: silentLogger });
     this.#disk = disk;
-    this.#clock = clock;
   }
 
-  readonly audit = {
-    append: (entry: AuditEntry): void => {
-      this.#write(() => {
-        this.#disk.audit.push(entry);
-        if (this.#disk.audit.length > 5000) this.#disk.audit.splice(0, 1000);
-      });
-    },
-    read: async (filter: AuditFilter): Promise<readonly AuditEntry[]> => {
-      await this.flush();
-      return this.#disk.audit
-        .filter((entry) => matchesFilter(entry, filter))
-        .reverse()
-        .slice(0, filter.limit);
-    },
-  };
-
-  /** Like kill -9: pending writes are lost, and nothing more reaches the disk. */
+  /** Like kill -9 or a power cut: pending writes are lost, and nothing more reaches the disk. */
   crash(): void {
-    this.#queued = [];
-    this.#closed = true;
+    this.#isClosed = true;
   }
 
   async loadMappings(): Promise<readonly Mapping[]> {
+    await this.flush();
     return [...this.#disk.mappings.values()];
-  }
-  putMapping(mapping: Mapping): void {
-    this.#write(() => this.#disk.mappings.set(mappingId(mapping), mapping));
-  }
-  deleteMapping(mapping: Pick<Mapping, 'cluster' | 'originServiceId' | 'originInstanceId'>): void {
-    this.#write(() => this.#disk.mappings.delete(mappingId(mapping)));
   }
 
   async loadExport(): ReturnType<Store['loadExport']> {
+    await this.flush();
     const { exported } = this.#disk;
     if (exported === undefined) return undefined;
     const keys = [...exported.keys.values()];
@@ -89,64 +106,28 @@ export class MemoryStore implements Store {
     const revision = Math.max(0, ...[...keys, ...tombstones].map((entry) => entry.revision));
     return { epoch: exported.epoch, revision, keys, tombstones };
   }
-  startEpoch(epoch: string): void {
-    this.#write(() => {
-      this.#disk.exported = { epoch, keys: new Map(), tombstones: new Map() };
-    });
-  }
-  putExported(entry: ExportedKey): void {
-    this.#write(() => {
-      this.#disk.exported?.keys.set(entry.key, entry);
-      this.#disk.exported?.tombstones.delete(entry.key);
-    });
-  }
-  putTombstone(entry: Tombstone): void {
-    this.#write(() => {
-      this.#disk.exported?.keys.delete(entry.key);
-      this.#disk.exported?.tombstones.set(entry.key, entry);
-    });
-  }
-  trimTombstones(upToRevision: number): void {
-    this.#write(() => {
-      const tombstones = this.#disk.exported?.tombstones;
-      for (const [key, { revision }] of tombstones ?? []) {
-        if (revision <= upToRevision) tombstones?.delete(key);
-      }
-    });
-  }
 
   async loadHeld(): Promise<readonly HeldRemoval[]> {
+    await this.flush();
     return [...this.#disk.held.values()];
-  }
-  putHeld(held: HeldRemoval): void {
-    this.#write(() => this.#disk.held.set(held.id, held));
-  }
-  deleteHeld(id: string): void {
-    this.#write(() => this.#disk.held.delete(id));
   }
 
   async loadState(): Promise<ReadonlyMap<string, string>> {
+    await this.flush();
     return new Map(this.#disk.state);
   }
-  putState(key: string, value: string): void {
-    this.#write(() => this.#disk.state.set(key, value));
-  }
-  deleteState(key: string): void {
-    this.#write(() => this.#disk.state.delete(key));
+
+  protected async commit(batch: readonly Operation[]): Promise<number> {
+    if (!this.#isClosed) for (const operation of batch) this.#disk.apply(operation);
+    return this.#disk.bytesPerCommit;
   }
 
-  async flush(): Promise<void> {
-    for (const write of this.#queued.splice(0)) write();
-  }
-  async close(): Promise<void> {
-    await this.flush();
-    this.#closed = true;
+  protected async readStoredAudit(filter: AuditFilter): Promise<readonly AuditEntry[]> {
+    return this.#disk.audit.filter((entry) => matchesFilter(entry, filter)).reverse();
   }
 
-  #write(write: () => void): void {
-    if (this.#closed) return;
-    this.#queued.push(write);
-    if (this.#queued.length === 1) this.#clock.after(commitMs, () => void this.flush());
+  protected async closeFile(): Promise<void> {
+    this.#isClosed = true;
   }
 }
 

@@ -1,95 +1,10 @@
 // A service with nothing up is reported at its own site and where it was imported, unless a decision explains it.
 
-import { expect, it, onTestFinished } from 'vitest';
-import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
+import { expect, it } from 'vitest';
 import { withLostServices } from '../../daemon/model/outage.ts';
-import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import { foundHere } from '../../daemon/model/service-presence.ts';
-import { silentLogger } from '../../daemon/support/logger.ts';
-import { seededRandom } from '../../daemon/support/random.ts';
-import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
-import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
-import { Application } from './application.ts';
-import { driverOver } from './assembled-driver.ts';
-import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { MemoryStream } from './memory-stream.ts';
-import { ModelRegistry } from './model-registry.ts';
 import { service, setUp } from './one-engine.ts';
-
-async function startSite(siteName: string, clock: VirtualClock) {
-  const [registry, disk] = [new ModelRegistry(clock), new MemoryDisk()];
-  const start = async () => {
-    const coordinator = createSingleCoordinator(new MemoryStore(disk, clock));
-    const engine = createSyncEngine({
-      cluster: siteName,
-      clock,
-      coordinator,
-      rules: defaultRules,
-      limits: defaultGuardLimits,
-      driver: driverOver(registry, clock),
-      random: seededRandom(1),
-      logger: silentLogger,
-    });
-    await engine.start();
-    return { engine, coordinator };
-  };
-  const site = {
-    registry,
-    ...(await start()),
-    setRules: (rules: Partial<Rules>) =>
-      site.engine.setRules({ ...defaultRules, ...rules }, defaultGuardLimits),
-    async restart(meanwhile?: () => void): Promise<void> {
-      await Promise.all([site.engine.stop(0), clock.advanceAsync(1_000)]);
-      meanwhile?.();
-      Object.assign(site, await start());
-    },
-  };
-  return site;
-}
-
-const namesAt = (engine: ReplicaEngine) =>
-  engine
-    .outages()
-    ?.map(({ key }) => key.name)
-    .join();
-
-/** `orders` and `stock` run at `home`, and `other` has their copies. */
-async function startPool() {
-  const clock = new VirtualClock();
-  const [home, other] = [await startSite('home', clock), await startSite('other', clock)];
-  const link = new MemoryStream({
-    clock,
-    random: seededRandom(2),
-    clockOffsetMs: () => 0,
-    toWallMs: () => clock.nowMs(),
-    source: () => home.engine.exportSource.offerFor?.('other'),
-    sink: () => other.engine.peer('home'),
-  });
-  onTestFinished(() => link.stop());
-  let count = 0;
-  const run = (name: string, version = '1.0.0'): Application => {
-    count += 1;
-    const application = new Application({
-      clock,
-      registry: home.registry,
-      site: 0,
-      service: { ...service, name, version },
-      instanceId: `i-${count}`,
-      endpoint: `rest://10.0.0.${count}:80`,
-    });
-    application.start();
-    return application;
-  };
-  const after = async (seconds: number) => {
-    await clock.advanceAsync(seconds * 1_000);
-    return [namesAt(home.engine), namesAt(other.engine)];
-  };
-  const orders = run('orders');
-  run('stock');
-  await after(40);
-  expect(other.engine.status().foreignInstances).toBe(2);
-  return { clock, home, other, link, orders, run, after };
-}
+import { namesAt, startPool } from './two-sites.ts';
 
 it('remembers what a lost service had, without the instances that were replaced or left long ago', async () => {
   const { home, other, orders, run, after } = await startPool();

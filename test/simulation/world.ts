@@ -58,6 +58,8 @@ export class World implements WorldState {
       stopping: false,
     }));
     for (const site of this.sites) {
+      // Every other site has reached its limit of writes, so a crash there loses all recent changes.
+      if ((story.seed + site.index) % 2 === 0) site.disk.bytesPerCommit = 10_000_000;
       site.registry.onRemoval = (copy) => {
         const violation = removalViolation(this, site, copy);
         if (violation !== undefined) this.violations.push(violation);

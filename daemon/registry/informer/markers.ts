@@ -3,7 +3,7 @@
 // older than a surviving marker and missing has really left. What is newer may be missing because a backup was restored.
 // Stored data and `RegistryDriver` call markers `witnesses`.
 
-/** Enough that some survive a large deployment. They are written to the disk every few seconds. */
+/** Enough that some survive a large deployment. They are stored again whenever one changes. */
 const maxMarkers = 256;
 
 /** A registration as a string: when it was made, or whatever differs between two of the same instance, and its key. */

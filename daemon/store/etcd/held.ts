@@ -8,7 +8,7 @@ import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { isSameRemoval } from '../held-list.ts';
 import type { HeldList, HeldRemoval, HeldStore } from '../ports.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { heldCodec, heldKey, heldPrefix, readHeldKey } from './held-value.ts';
 import type { MapChange } from './local-copy.ts';
 import { ReplicatedMap } from './replicated-map.ts';

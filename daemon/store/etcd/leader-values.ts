@@ -11,7 +11,7 @@ import {
   type LeaderValues,
   type ValuesName,
 } from '../leader-values.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { ownPrefix } from './mapping.ts';
 import type { Write } from './pending-writes.ts';
 import { encodeWith, ReplicatedMap } from './replicated-map.ts';

@@ -6,7 +6,7 @@ import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import { isOverride, type OverrideListener, type OverrideStore } from '../overrides.ts';
 import type { StateStore } from '../ports.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
 import type { MapChange } from './local-copy.ts';
 import { ownPrefix } from './mapping.ts';
 import { batchSize } from './pending-writes.ts';

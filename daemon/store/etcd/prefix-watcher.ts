@@ -5,7 +5,7 @@ import { backoff, type Backoff } from '../../support/backoff.ts';
 import { every, type Timer } from '../../support/clock.ts';
 import type { EtcdChange, EtcdKv, EtcdWatch } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
 
 /** etcd replays missed changes in parts, up to 100 ms apart. After this time without one, there are no more. */
 const quietMs = 250;

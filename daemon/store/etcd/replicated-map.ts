@@ -6,7 +6,7 @@ import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { EtcdGuard, EtcdKv, EtcdWrite } from '../../support/etcd/kv.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { LocalCopy, type MapCache, type MapChange } from './local-copy.ts';
 import { PendingWrites, type PendingWrite, type Write } from './pending-writes.ts';
 import {

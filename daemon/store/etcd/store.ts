@@ -4,7 +4,8 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Mapping, Store } from '../ports.ts';
-import type { StoreContext } from '../sqlite/store.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
+import { stateKeys } from '../state-keys.ts';
 import { originalRevision, readMappingSnapshot } from './mapping-snapshot.ts';
 import { factsKey, factsPrefix, mappingCodec, readFactsKey } from './mapping.ts';
 import type { WatchState } from './prefix-watcher.ts';
@@ -19,7 +20,7 @@ const flushStepMs = 2_000;
 const flushSteps = 10;
 const maxUnreadableShown = 1_000;
 /** In SQLite: the last revision of etcd that the mapping there includes. */
-const revisionStateKey = 'etcd-mapping-revision';
+const revisionStateKey = stateKeys.mappingRevision;
 
 export interface EtcdStore extends Store {
   /** Starts following etcd, as soon as there is one. */

@@ -73,8 +73,10 @@ function open(settings: DatabaseSettings, file: 'new' | 'existing'): Database {
   const database = openSqlite(settings.file, { timeoutMs: 2000 });
   try {
     database.pragma('journal_mode = WAL');
-    // A power failure may lose the last moments, but never damage the file (sqlite.org/pragma, synchronous).
-    database.pragma('synchronous = NORMAL');
+    // Transactions are rare enough that each can wait for the disk. So a power cut loses no more than a crash.
+    database.pragma('synchronous = FULL');
+    // Its size then tells what a transaction has written.
+    database.pragma('journal_size_limit = 0');
     database.pragma(`cache_size = -${cacheKb}`);
     database.pragma(`wal_autocheckpoint = ${journalPages}`);
     if (settings.maxPages !== undefined) {

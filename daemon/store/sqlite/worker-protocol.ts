@@ -36,9 +36,10 @@ export type Request =
   | { readonly type: 'read-audit'; readonly filter: AuditFilter }
   | { readonly type: 'close' };
 
-/** The type of the rows that answer each request. For `write`, the operations that can never be applied. */
+/** The type of the rows that answer each request. */
 export interface Rows {
-  readonly write: string;
+  /** `rejected` names the operations that can never be applied. */
+  readonly write: { readonly bytes: number; readonly rejected: readonly string[] };
   readonly 'read-mappings': MappingRow;
   readonly 'read-export-head': ExportHead;
   readonly 'read-export-keys': ExportedKey | Tombstone;

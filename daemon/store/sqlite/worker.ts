@@ -1,6 +1,7 @@
 // The worker thread that owns the state file. SQLite calls are synchronous, and a checkpoint waits for the disk. On
 // the main thread, both would block everything else.
 
+import { statSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { sqliteCode, type Database } from '../../support/sqlite/open.ts';
@@ -9,7 +10,6 @@ import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
 import { OverrideBackup } from './override-backup.ts';
-import { callPortsPrefix } from '../leader-values.ts';
 import { needsBackup } from '../overrides.ts';
 import type { Store } from '../ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
@@ -21,6 +21,9 @@ import type { Batch, Failure, Reply, Request, WorkerSettings } from './worker-pr
 /** Errors of the disk, which may end by themselves. All others are bugs of ours, and final. */
 const transientCode =
   /^SQLITE_(FULL|READONLY|IOERR|BUSY|LOCKED|CANTOPEN|NOMEM|PERM|CORRUPT|NOTADB|AUTH)/;
+
+/** What a transaction writes besides its pages: the end of the journal once more, and the journal's index. */
+const commitBytes = 3 * 4096;
 
 const port = parentPort;
 if (port === null) throw new Error('worker.ts is a worker; SqliteStore starts it');
@@ -79,8 +82,13 @@ function answer(
   request: Exclude<Request, { readonly type: 'close' }>,
 ): Iterable<unknown> {
   switch (request.type) {
-    case 'write':
-      return write(database, dependencies, JSON.parse(request.batch) as Batch);
+    case 'write': {
+      const before = journalBytes();
+      const rejected = write(database, dependencies, JSON.parse(request.batch) as Batch);
+      const after = journalBytes();
+      // The journal begins anew after a checkpoint.
+      return [{ bytes: commitBytes + (after < before ? after : after - before), rejected }];
+    }
     case 'read-mappings':
       return readMappingRows(database);
     case 'read-export-head': {
@@ -105,9 +113,6 @@ function write(
   { puts, operations }: Batch,
 ): readonly string[] {
   const hasOverride = operations.some(isOverrideChange);
-  // A person is told that a decision is stored, so it has to survive a power failure. So has a port in a copy.
-  const isDecided = hasOverride || operations.some(isHeldDecision) || operations.some(isPortChange);
-  database.pragma(`synchronous = ${isDecided ? 'FULL' : 'NORMAL'}`);
   const rejected: string[] = [];
   const all = (take: (type: string, step: () => void) => void): void =>
     database.transaction(() => {
@@ -136,8 +141,8 @@ function write(
   return rejected;
 }
 
-function isPortChange(operation: Operation): boolean {
-  return operation.type === 'put-state' && operation.key.startsWith(callPortsPrefix);
+function journalBytes(): number {
+  return statSync(`${settings.file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
 }
 
 function isOverrideChange(operation: Operation): boolean {
@@ -145,10 +150,6 @@ function isOverrideChange(operation: Operation): boolean {
     (operation.type === 'put-state' || operation.type === 'delete-state') &&
     needsBackup(operation.key)
   );
-}
-
-function isHeldDecision(operation: Operation): boolean {
-  return operation.type === 'put-held' && operation.held.decision !== 'waiting';
 }
 
 function sendParts(rows: Iterable<unknown>): void {

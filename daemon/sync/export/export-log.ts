@@ -16,6 +16,7 @@ import {
   type RemovalRecord,
 } from '../../model/records.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
+import { stateKeys } from '../../store/state-keys.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { Random } from '../../support/random.ts';
 import { RecordSet } from './record-set.ts';
@@ -29,11 +30,11 @@ const maxTombstones = 200_000;
 
 /**
  * How many of the newest removals are repeated after a snapshot, so that a peer can remove at once what left while it
- * was away. Each adds about 100 bytes to a snapshot.
+ * was away. Each adds about 100 bytes to a snapshot. Only these are stored, because a larger table costs more writes.
  */
 const maxResent = 20_000;
 
-const floorKey = 'export/floor';
+const floorKey = stateKeys.exportFloor;
 /** State key: whether everything in the log is offered to all sites. */
 const forAllKey = 'export/for-all';
 const partialKey = 'export/partial';
@@ -60,6 +61,9 @@ export class ExportLog implements ExportSource {
   #ready = false;
   #isLimited = false;
   #isPartial = false;
+  #storedFloor = 0;
+  /** No fewer than the store has. */
+  #storedTombstones = 0;
   /** The stored value of `forAllKey`. */
   #isForAll = false;
   readonly #narrowed = new Set<string>();
@@ -129,9 +133,18 @@ export class ExportLog implements ExportSource {
     const tombstones = [...kept.tombstones].sort((left, right) => left.revision - right.revision);
     for (const tombstone of tombstones) this.#tombstones.set(tombstone.key, tombstone);
     const floor = Number(state.get(floorKey) ?? '0');
+    this.#storedFloor = floor;
+    this.#storedTombstones = tombstones.length;
     // A follower's log is complete after the leader's last revision, which may be later than all records.
     this.#revisions.reset([...kept.keys, ...tombstones], floor, Math.max(kept.revision, floor));
     return true;
+  }
+
+  /** Notes that the loaded log lacks changes that peers have got. Even an instance with a tombstone may have returned. */
+  markOutdated(): void {
+    this.setPartial(true);
+    this.#forgetRemovals(this.revision);
+    this.#store.deleteState(stateKeys.exportBehind);
   }
 
   /** Returns the keys of an earlier process that the registry has not shown since. */
@@ -249,6 +262,8 @@ export class ExportLog implements ExportSource {
   /** Leaves a gap for revisions that the last writer may have sent, but not stored. */
   skipRevisions(random: Random): void {
     this.#revisions.skip(random);
+    // The next run will not know this gap, and must neither use its revisions nor let a peer resume within it.
+    if (this.#isPartial) this.#storeFloor(this.revision);
   }
 
   /** Adopts the leader's epoch, and forgets the records of any other one. */
@@ -258,7 +273,7 @@ export class ExportLog implements ExportSource {
     this.#revisions.reset([], 0, 0);
     this.#epoch = epoch;
     this.#store.startEpoch(epoch);
-    this.#store.putState(floorKey, '0');
+    this.#storeFloor(0);
   }
 
   /** Copies an entry of the leader's log, with its revision. */
@@ -380,16 +395,28 @@ export class ExportLog implements ExportSource {
   #putTombstone(tombstone: RemovalRecord): void {
     this.#tombstones.set(tombstone.key, tombstone);
     this.#store.putTombstone(tombstone);
-    if (this.#tombstones.size <= maxTombstones) return;
-    // Insertion order is revision order. Dropping a tenth at a time keeps deletions in the store rare.
-    const oldest = [...this.#tombstones.values()].slice(0, maxTombstones / 10);
-    for (const { key } of oldest) this.#tombstones.delete(key);
-    const floor = oldest.at(-1)?.revision ?? 0;
-    this.#revisions.raiseFloor(floor);
-    this.#storeFloor(floor);
+    // Dropping a tenth at a time keeps deletions in the store rare.
+    if (++this.#storedTombstones <= maxResent * 1.1) return;
+    this.#storedTombstones = maxResent;
+    // Insertion order is revision order.
+    const revisions = Array.from(this.#tombstones.values(), ({ revision }) => revision);
+    this.#storeFloor(Math.max(this.#storedFloor, revisions.at(-maxResent - 1) ?? 0));
+    const surplus = revisions.at(-maxTombstones - 1);
+    if (surplus !== undefined) this.#forgetRemovals(surplus);
+  }
+
+  #forgetRemovals(upToRevision: number): void {
+    for (const { key, revision } of this.#tombstones.values()) {
+      if (revision > upToRevision) break;
+      this.#tombstones.delete(key);
+      this.#narrowed.delete(key);
+    }
+    this.#revisions.raiseFloor(upToRevision);
+    if (upToRevision > this.#storedFloor) this.#storeFloor(upToRevision);
   }
 
   #storeFloor(revision: number): void {
+    this.#storedFloor = revision;
     this.#store.trimTombstones(revision);
     this.#store.putState(floorKey, String(revision));
   }

@@ -35,6 +35,8 @@ export class Exporter {
   #driverCondition: RegistryCondition | undefined;
   #condition: RegistryCondition | undefined;
   #isRestored = false;
+  /** Whether the log is partial only because a crash has lost its newest records. */
+  #hasLostNewest = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
   /** By the key of the record that could not be made. */
@@ -69,6 +71,12 @@ export class Exporter {
   /** The loaded log is from a backup, so other sites may have copies of instances that it lacks. */
   restored(): void {
     this.#isRestored = true;
+  }
+
+  /** The last run has sent records that it never stored, so their owners are waited for without knowing them. */
+  lostNewest(): void {
+    this.#hasLostNewest = !this.#log.isPartial;
+    this.#log.markOutdated();
   }
 
   /** Stops writing: from now on the log mirrors the leader's. */
@@ -109,6 +117,7 @@ export class Exporter {
     }
     const nowMs = change.seenAtMs;
     this.#gap.read(change);
+    if (!this.#log.ready && this.#hasLostNewest && this.#gap.isKept) this.#log.setPartial(false);
     if (!this.#log.ready && this.#isRestored && change.kept !== true) this.#log.setPartial(true);
     let wrote = false;
     for (const serviceId of this.#servicesOf(change)) {

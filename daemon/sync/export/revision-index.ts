@@ -76,7 +76,7 @@ export class RevisionIndex {
 
   /** Notes that removals up to this revision are forgotten. */
   raiseFloor(revision: number): void {
-    this.#floor = revision;
+    this.#floor = Math.max(this.#floor, revision);
   }
 
   /** Whether the log knows everything that happened after this revision. */

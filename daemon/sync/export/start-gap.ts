@@ -34,6 +34,10 @@ export class StartGap {
     return this.#isOver;
   }
 
+  get isKept(): boolean {
+    return this.#kept;
+  }
+
   doubt(keys: Iterable<string>): void {
     for (const key of keys) this.#doubted.add(key);
   }

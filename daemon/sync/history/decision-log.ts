@@ -6,6 +6,7 @@ import type { Incident } from '../../model/incident.ts';
 import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
+import { stateKeys } from '../../store/state-keys.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -34,9 +35,8 @@ const ownActions: ReadonlySet<string> = new Set([
 ]);
 /** Sites that connect this soon after we came into the pool were there before us. */
 const arrivalMs = 60_000;
-/** State key: when this syncer was last alive, followed by ` stopped` or ` restarted` after a regular end. */
-const aliveKey = 'alive';
-/** How often `aliveKey` is stored. After a crash, the recorded outage may be this much too long. */
+const aliveKey = stateKeys.alive;
+/** How often `aliveKey` is renewed. After a crash, the recorded outage may be `periodicSaveMs` too long. */
 const aliveIntervalMs = 10_000;
 /** How many old decisions are read, once, after an upgrade from a version without incidents. */
 const longestPast = 10_000;
@@ -91,7 +91,7 @@ export class DecisionLog {
     this.#take(dated);
   };
 
-  /** Like `add`, for an incident that must survive a crash, for example because people were notified of it. */
+  /** Like `add`, and passes the incident to the store at once, for example because people were notified of it. */
   note(entry: Omit<AuditEntry, 'timeMs'>): void {
     this.add(entry);
     this.save();

@@ -3,10 +3,9 @@
 
 import type { RegistryDriver, RegistryMemory } from '../../registry/driver.ts';
 import type { StateStore } from '../../store/ports.ts';
+import { stateKeys } from '../../store/state-keys.ts';
 
-const markersKey = 'registry/witnesses';
-/** The revision of the export when the markers were last stored. They prove nothing about later records. */
-const revisionKey = 'export/witnessed';
+const { markers: markersKey, markersRevision: revisionKey } = stateKeys;
 
 export class ContinuityMarkers {
   readonly #driver: Pick<RegistryDriver, 'witnesses'>;

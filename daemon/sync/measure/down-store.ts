@@ -6,11 +6,12 @@ import { withoutVersion } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
+import { stateKeys } from '../../store/state-keys.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { LastOrigin } from './loss-cause.ts';
 
-const checkpointKey = 'service-checkpoint';
+const checkpointKey = stateKeys.serviceCheckpoint;
 /** A checkpoint costs a pass over all services. After a crash, a service that ran for less than this may be missed. */
 const checkpointMs = 60_000;
 /** Replicas read all overrides again and again, and the quarantine of a large site takes thousands of services down. */

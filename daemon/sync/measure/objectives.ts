@@ -4,11 +4,12 @@
 
 import type { Objective, ObjectiveStatus } from '../../model/objective.ts';
 import type { StateStore } from '../../store/ports.ts';
+import { stateKeys } from '../../store/state-keys.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { ReadBack } from './read-back.ts';
 
-const prefix = 'objective/';
+const prefix = stateKeys.objective;
 const dayMs = 86_400_000;
 /** Longer gaps do not count: the machine was asleep. */
 const longestStepMs = 30_000;

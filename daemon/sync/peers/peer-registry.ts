@@ -3,11 +3,14 @@
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
+import { periodicSaveMs, stateKeys } from '../../store/state-keys.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Pauses, type Pause } from './pauses.ts';
 import { PeerState, type PeerObserver } from './peer-state.ts';
 
-const heardPrefix = 'peer-heard/';
+const heardPrefix = stateKeys.peerHeard;
+/** Followed by a site. Set while its stored last contact may be outdated, because that is written seldom. */
+const connectedPrefix = 'peer-connected/';
 const awayPrefix = 'peer-away/';
 const {
   retired: retiredPrefix,
@@ -29,6 +32,7 @@ export class PeerRegistry {
   readonly #observer: PeerObserver;
   readonly #peers = new Map<string, PeerState>();
   readonly #heard = new Map<string, number>();
+  readonly #connected = new Set<string>();
   readonly #away = new Map<string, number>();
   readonly pauses: Pauses;
   readonly #retired = new Set<string>();
@@ -50,6 +54,13 @@ export class PeerRegistry {
       this.#take(key, value);
       if (key.startsWith(heardPrefix)) this.#heard.set(key.slice(heardPrefix.length), +value);
       if (key.startsWith(awayPrefix)) this.#away.set(key.slice(awayPrefix.length), +value);
+    }
+    for (const [site, heardMs] of this.#heard) {
+      if (!state.has(connectedPrefix + site)) continue;
+      // The last run has crashed. What it could not store must not shorten the peer's grace.
+      const unknownMs = Math.max(0, Math.min(periodicSaveMs, this.#clock.nowMs() - heardMs));
+      this.#saveHeard(site, heardMs + unknownMs);
+      this.#store.deleteState(connectedPrefix + site);
     }
   }
 
@@ -141,10 +152,12 @@ export class PeerRegistry {
     return peer;
   }
 
-  /** Stores when each peer was last heard from, and which are away. */
-  saveLastHeard(): void {
+  /** Stores when each peer was last heard from, and which are away. `isLast` before a regular end. */
+  saveLastHeard(isLast = false): void {
     this.#forgetReopened();
-    for (const [site, { lastHeardMs, intervalMs, excusedMs, awayUntilMs }] of this.#peers) {
+    for (const [site, peer] of this.#peers) {
+      const { lastHeardMs, intervalMs, excusedMs, awayUntilMs, streamState } = peer;
+      this.#saveConnected(site, streamState === 'connected' && !isLast);
       this.#saveAway(site, awayUntilMs);
       if (lastHeardMs === undefined) continue;
       // In a large pool, a peer counts as heard until its next heartbeat is due. The stored time is further ahead
@@ -153,8 +166,7 @@ export class PeerRegistry {
       const aheadMs = intervalMs * heartbeatsAhead;
       const kept = this.#heard.get(site) ?? -Infinity;
       if (kept > heardMs - saveIntervalMs && kept < heardMs + aheadMs + saveIntervalMs) continue;
-      this.#heard.set(site, heardMs + aheadMs);
-      this.#store.putState(heardPrefix + site, String(heardMs + aheadMs));
+      this.#saveHeard(site, heardMs + aheadMs);
     }
   }
 
@@ -227,6 +239,22 @@ export class PeerRegistry {
   }
   #applyClosures(): void {
     for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
+  }
+
+  #saveHeard(site: string, atMs: number): void {
+    this.#heard.set(site, atMs);
+    this.#store.putState(heardPrefix + site, String(atMs));
+  }
+
+  #saveConnected(site: string, isConnected: boolean): void {
+    if (this.#connected.has(site) === isConnected) return;
+    if (isConnected) {
+      this.#connected.add(site);
+      this.#store.putState(connectedPrefix + site, 'true');
+    } else {
+      this.#connected.delete(site);
+      this.#store.deleteState(connectedPrefix + site);
+    }
   }
 
   #saveAway(site: string, untilMs: number | undefined): void {

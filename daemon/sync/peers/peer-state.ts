@@ -16,6 +16,7 @@ import type {
   Position,
   RemovalRecord,
 } from '../../model/records.ts';
+import { periodicSaveMs } from '../../store/state-keys.ts';
 import { ClockWatch, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
@@ -42,7 +43,7 @@ export interface PeerObserver {
 }
 
 /** The most by which the stored time of the last contact is too late (peer-registry.ts). */
-const storedAheadMs = 135_000;
+const storedAheadMs = 135_000 + periodicSaveMs;
 
 export class PeerState implements ImportSink {
   readonly cluster: string;

@@ -6,11 +6,12 @@ import { ManagedSite, type SiteReport } from '../../../../proto/gen/syncer/contr
 import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { StateStore } from '../../../store/ports.ts';
+import { stateKeys } from '../../../store/state-keys.ts';
 import type { Clock } from '../../../support/clock.ts';
 import { heartbeatMs } from './reporter.ts';
 import { acceptReport, asAway } from '../../../../proto/status/site-report.ts';
 
-const prefix = 'managed-site/';
+const prefix = stateKeys.managedSite;
 /** For a stream that stays open and says nothing. A lost connection is noticed much sooner. */
 const silenceMs = heartbeatMs * 1.5;
 /** A smaller difference between the clocks may be the time on the way. */
