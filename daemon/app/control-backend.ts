@@ -8,6 +8,7 @@ import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { pinnedRelays } from '../mesh/security-mode.ts';
 import { createCheckContext } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
+import { Moment } from '../support/clock.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { dialPort } from './call-address.ts';
@@ -47,13 +48,16 @@ export function controlBackend(
   });
   const servesCalls = (): boolean => config.peers.relayCalls || engine.allowsCalls();
   const { ports, maxConnections } = config.calls;
+  const started = new Moment(clock);
   return {
     ...listeners,
     identity: {
       cluster,
       node,
       version: context.version,
-      startedMs: clock.nowMs(),
+      get startedMs() {
+ return started.dateMs;
+},
       dataDirectory: config.dataDir,
       poolSite: site.security.pool?.site,
     },

@@ -10,7 +10,7 @@ import type {
   RegistryDriver,
   RegistryObserver,
 } from '../registry/driver.ts';
-import type { Clock } from '../support/clock.ts';
+import { Moment, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { LeaseKeeper } from './apply/lease-keeper.ts';
 import type { TamperDetector } from './apply/tamper-detector.ts';
@@ -140,7 +140,7 @@ export class Events implements RegistryObserver {
     const leads = state.viewed && role.name === 'leader';
     if (leads !== state.leads) {
       state.leads = leads;
-      state.ledSinceMs = clock.nowMs();
+      state.ledSince = new Moment(clock);
       role.leadChanged(leads);
     }
     queue.setOpen(leads);

@@ -7,7 +7,7 @@ import type { ControlBackend, Storage } from './ports.ts';
 import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import { because } from '../../model/reason.ts';
 import type { Store } from '../../store/ports.ts';
-import { every, type Clock } from '../../support/clock.ts';
+import { Moment, every, type Clock } from '../../support/clock.ts';
 
 /** A part that keeps decisions in a `StoredFile`. */
 interface FileOwner {
@@ -34,7 +34,8 @@ const restartBytes = 512 * 1024;
 /** Call it before sync starts, which makes an incident of a loss that is recorded here. */
 export function watchStorage(parts: StorageOptions): Storage & { stop(): void } {
   const { store, sharedOrders, files, markers, isReplica, clock } = parts;
-  const lost = recordLoss(store, clock.nowMs());
+  const started = new Moment(clock);
+  const lost = recordLoss(store, started.dateMs);
   const unsaved = (): string | undefined =>
     files.find((file) => file.writeError !== undefined)?.writeError;
   const retryWrites = (): void => {
@@ -43,7 +44,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
   const timer = every(clock, retryIntervalMs, retryWrites);
 
   return {
-    state: () => ({ unsaved: unsaved(), lost, restored: parts.restored?.(), markers, isReplica }),
+    state: () => ({ unsaved: unsaved(), lost: lost && { ...lost, atMs: started.dateMs }, restored: parts.restored?.(), markers, isReplica }),
     async confirmOverrides() {
       await store.flush().catch((error: unknown) => {
         if (!(error instanceof SyncerError)) throw error;

@@ -4,7 +4,7 @@
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { Successions } from '../../model/succession.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, Moment, type Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
 import { runIdTag, type GossipPool, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
@@ -49,15 +49,17 @@ export class Directory {
   readonly node: string;
   readonly successors: Successors;
   readonly #options: DirectoryOptions;
-  readonly #startedMs: number;
+  readonly #started: Moment;
   /** Of the sites that were admitted while this syncer ran. */
-  readonly #admittedMs = new Map<string, number>();
+  readonly #admitted = new Map<string, Moment>();
   /** By name. */
   readonly #linked = new Map<string, LinkedMember>();
   /** Members with our name that the links have reported. */
   readonly #linkedConflicts = new WeakSet<PoolMember>();
   /** Each member as the last event has described it. */
   readonly #announced = new Map<string, PoolMember>();
+  /** By member. Gossip runs in another thread, so it can only report a date. */
+  readonly #since = new Map<string, { readonly reportedMs: number; readonly moment: Moment }>();
   /** In an open pool: sites whose last syncer has come back under another name. */
   readonly #abandoned = new Set<string>();
   readonly #imports = new Map<string, ImportPath>();
@@ -78,11 +80,11 @@ export class Directory {
     this.node = node;
     this.successors = new Successors(site, closedPool, options.successions);
     this.#options = options;
-    this.#startedMs = clock.nowMs();
+    this.#started = new Moment(clock);
     this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
     closedPool?.onChange(({ added }) => {
       for (const one of added)
-        if (one.kind === 'admit') this.#admittedMs.set(one.site, clock.nowMs());
+        if (one.kind === 'admit') this.#admitted.set(one.site, new Moment(clock));
       this.#workstations = undefined;
       this.#admissionChanges.emit();
     });
@@ -132,7 +134,7 @@ export class Directory {
     for (const name of [this.site, ...this.workstations()]) names.delete(name);
     const entryOf = (name: string, syncers = bySite.get(name) ?? []): SiteEntry => ({
       name,
-      admission: admissions.get(name) ?? { state, sinceMs: this.#startedMs },
+      admission: admissions.get(name) ?? { state, sinceMs: this.#started.dateMs },
       syncers,
       route: {
         ...routeTo(name, syncers, this.#imports.get(name)),
@@ -163,7 +165,7 @@ export class Directory {
       if (site !== undefined) admissions.set(site, { state: 'expelled', sinceMs });
     }
     for (const site of roster.siteNames) {
-      const sinceMs = this.#admittedMs.get(site) ?? this.#startedMs;
+      const sinceMs = (this.#admitted.get(site) ?? this.#started).dateMs;
       admissions.set(site, { state: 'admitted', sinceMs });
     }
     return admissions;
@@ -288,7 +290,18 @@ export class Directory {
   #merge(name: string, gossiped: PoolMember | undefined): PoolMember | undefined {
     const { node, site, closedPool } = this.#options;
     const self = { site: closedPool?.site ?? site, node, dialsOut: this.#links?.dialsOut === true };
-    return mergeMember(gossiped, this.#linked.get(name), self);
+    const member = mergeMember(gossiped, this.#linked.get(name), self);
+    if (member === undefined) this.#since.delete(name);
+    return member && this.#redated(member);
+  }
+
+  #redated(member: PoolMember): PoolMember {
+    const { name, sinceMs: reportedMs } = member;
+    const known = this.#since.get(name);
+    if (known?.reportedMs === reportedMs)
+      return known.moment.stepMs === 0 ? member : { ...member, sinceMs: known.moment.dateMs };
+    this.#since.set(name, { reportedMs, moment: new Moment(this.#options.clock, reportedMs) });
+    return member;
   }
 
   #receive(event: PoolEvent): void {

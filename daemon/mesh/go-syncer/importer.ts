@@ -3,7 +3,7 @@
 import { SyncData } from '../../../proto/gen/syncer/go/v1/sync.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
 import type { ImportSink, StreamState } from '../../model/records.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { PeerSite } from '../membership/peers.ts';
@@ -46,7 +46,7 @@ export class GoImporter {
   #site: PeerSite;
   #state: StreamState = 'connecting';
   #reason = '';
-  #sinceMs: number;
+  #since: Moment;
   #address = '';
   #liveSinceMs = 0;
   #answeredMs = 0;
@@ -58,7 +58,7 @@ export class GoImporter {
     this.#options = options;
     this.#feed = new AnswerFeed(options.sink, options.clock);
     this.#site = { ...site, presence: 'silent' };
-    this.#sinceMs = options.clock.nowMs();
+    this.#since = new Moment(options.clock);
     options.sink.setStreamState('connecting', '');
     this.update(site);
   }
@@ -82,7 +82,7 @@ export class GoImporter {
       address: this.#address,
       state: this.#state,
       reason: this.#reason,
-      sinceMs: this.#sinceMs,
+      sinceMs: this.#since.dateMs,
     };
   }
 
@@ -174,7 +174,7 @@ export class GoImporter {
     if (state === this.#state && reason === this.#reason) return;
     const { sink, clock, logger } = this.#options;
     if (state !== this.#state) {
-      this.#sinceMs = clock.nowMs();
+      this.#since = new Moment(clock);
       logger.info({ peer: sink.cluster, state, reason }, `import from ${sink.cluster}: ${state}`);
     }
     if (state === 'silent' || state === 'left') this.#feed.restart();

@@ -3,7 +3,7 @@
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member, Open, Routes } from '../../../proto/gen/syncer/link/v1/link.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Content } from './frame-socket.ts';
 import { edgeHeartbeatSeconds, heartbeatSeconds, maxRelays } from './limits.ts';
@@ -28,7 +28,7 @@ export interface MemberLink extends Neighbour, Omit<LinkFacts, 'peer'> {
   readonly peer: Member;
   readonly link: Link;
   readonly tunnels: Tunnels;
-  readonly sinceMs: number;
+  readonly since: Moment;
   /** Whether the other side has announced routes, which shows that it uses the link. */
   isInUse: boolean;
   /** Whether the side that was dialled can dial the other one. */
@@ -96,7 +96,7 @@ export class Network {
         send: (content, tunnel) => link.send(content, tunnel),
         accept: (open, segment) => this.#accept(added, open, segment),
       }),
-      sinceMs: clock.nowMs(),
+      since: new Moment(clock),
       isInUse: false,
       isReachable,
       get isOpen() {

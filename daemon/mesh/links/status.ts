@@ -19,9 +19,9 @@ export function buildRoutingStatus(
     seesOlder: self.seesOlder,
     links: links
       .filter(({ isInUse }) => isInUse)
-      .map(({ peer, direction, address, proxy, sinceMs }) => {
+      .map(({ peer, direction, address, proxy, since }) => {
         const { site, node, relays } = routes.best.get(peer.id)?.member ?? peer;
-        return { site, node, direction, address, proxy, relays, sinceMs };
+        return { site, node, direction, address, proxy, relays, sinceMs: since.dateMs };
       }),
     sites: new Map(sites),
     failures,

@@ -11,7 +11,7 @@ import {
 } from '../directory/tags.ts';
 import type { GossipPool, PoolEvent, PoolProblem } from '../gossip/pool.ts';
 import { hasDrifted, hashesIn } from '../../model/registry-sample.ts';
-import { every, type Clock, type Timer } from '../../support/clock.ts';
+import { Moment, every, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 import type { Random } from '../../support/random.ts';
@@ -89,7 +89,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const changes = new Emitter();
   /** The sites that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
-  const problems = boundedMap<string, RecentProblem>(maxProblems);
+  const problems = boundedMap<string, PoolProblem & { readonly last: Moment }>(maxProblems);
   const named = new Set<string>();
   const comparer = new RegistryComparer(clock);
   const self = { cluster: own.cluster, registry: own.registry, node };
@@ -229,7 +229,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const remember = (problem: PoolProblem): void => {
     const key = `${problem.code} ${problem.source}`;
     const count = problem.count + (problems.get(key)?.count ?? 0);
-    problems.set(key, { ...problem, count, lastMs: clock.nowMs() });
+    problems.set(key, { ...problem, count, last: new Moment(clock) });
     logger.warn({ ...problem }, `gossip: ${problem.detail}`);
     changed();
   };
@@ -242,8 +242,7 @@ export function createMembership(options: MembershipOptions): Membership {
       return joinLoop.state;
     },
     problems() {
-      const since = clock.nowMs() - problemShownMs;
-      return [...problems.values()].reverse().filter(({ lastMs }) => lastMs >= since);
+      return [...problems.values()].reverse().filter(({ last }) => last.agoMs <= problemShownMs).map(({ last, ...problem }) => ({ ...problem, lastMs: last.dateMs }));
     },
     start() {
       stops = [

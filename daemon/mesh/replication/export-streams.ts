@@ -2,7 +2,7 @@
 // stream of a member replaces its old one, which must be dead or half open.
 
 import type { ExportSource, StreamState } from '../../model/records.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { Channel, Tunnel } from '../transport/types.ts';
 import { ExporterSession } from './exporter-session.ts';
 import type { ExporterPort } from './exporter-session.ts';
@@ -65,7 +65,7 @@ interface Stream {
   readonly isTunnelled: boolean;
   state: StreamState;
   reason: string;
-  sinceMs: number;
+  since: Moment;
 }
 
 /** How many members are remembered after the end of their streams. */
@@ -90,8 +90,8 @@ export class ExportStreams {
 
   get statuses(): readonly StreamStatus[] {
     return [...this.#streams.values()].flatMap(
-      ({ session, figures, ...stream }): StreamStatus[] => {
-        const status = { ...stream, direction: 'export', registryKind: '', ...figures } as const;
+      ({ session, figures, since, ...stream }): StreamStatus[] => {
+        const status = { ...stream, sinceMs: since.dateMs, direction: 'export', registryKind: '', ...figures } as const;
         const followers = session === undefined ? [] : figures.followers;
         const through = followers.map((follower) => {
           const pausedSinceMs = follower.report?.pausedSinceMs;
@@ -253,7 +253,7 @@ export class ExportStreams {
       isTunnelled: liveness === 'transport',
       state: 'connected',
       reason: '',
-      sinceMs: this.#options.clock.nowMs(),
+      since: new Moment(this.#options.clock),
     };
     this.#streams.delete(key);
     this.#streams.set(key, stream);
@@ -270,7 +270,7 @@ export class ExportStreams {
     stream.session = undefined;
     stream.state = end.code === 'left' ? 'left' : end.code === 'silent' ? 'silent' : 'connecting';
     stream.reason = end.reason;
-    stream.sinceMs = this.#options.clock.nowMs();
+    stream.since = new Moment(this.#options.clock);
     this.#options.onEnded?.(stream.cluster);
     this.#options.onChange();
   }

@@ -2,7 +2,7 @@
 // the peer is connected, silent or has left.
 
 import type { ImportSink, StreamState } from '../../model/records.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { Moment, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import { decodeExporterFrame, encodeImporterFrame } from './frame-codec.ts';
 import type {
@@ -59,7 +59,7 @@ export class ImportStream {
   #mirrored: MirroredStreams<ExporterFrame, ImporterFrame> | undefined;
   #state: StreamState = 'connecting';
   #reason = '';
-  #sinceMs: number;
+  #since: Moment;
   /** When the last frame of the peer arrived, monotonic. At first, when this stream was created. */
   #heardMs: number;
   #silence: Timer | undefined;
@@ -79,7 +79,7 @@ export class ImportStream {
   constructor(options: ImportStreamOptions) {
     this.#options = options;
     this.#carrier = { ...carrierOf(), through: options.mirror };
-    this.#sinceMs = options.clock.nowMs();
+    this.#since = new Moment(options.clock);
     this.#heardMs = options.clock.monotonicMs();
     this.#unsureTimeoutMs = options.limits.unsureAfterMs;
     options.sink.setStreamState('connecting', '');
@@ -98,7 +98,7 @@ export class ImportStream {
       address: this.#address,
       state: this.#state,
       reason: this.#reason,
-      sinceMs: this.#sinceMs,
+      sinceMs: this.#since.dateMs,
       ...this.figures,
     };
   }
@@ -289,7 +289,7 @@ export class ImportStream {
   #set(state: StreamState, reason: string): void {
     if (state === this.#state && reason === this.#reason) return;
     if (state !== this.#state) {
-      this.#sinceMs = this.#options.clock.nowMs();
+      this.#since = new Moment(this.#options.clock);
       const { sink, logger } = this.#options;
       const about = { peer: sink.cluster, state, reason, via: this.#via, address: this.#address };
       logger.info(about, `import from ${sink.cluster}: ${state}`);

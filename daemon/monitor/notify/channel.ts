@@ -1,7 +1,7 @@
 // Sends the outbox of one receiver, one request at a time, and knows why that fails.
 
 import type { FailingWebhook } from '../health/notify-conditions.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { Moment, type Clock, type Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Delivery } from './responses.ts';
@@ -32,7 +32,7 @@ export class Channel {
   readonly #parts: ChannelOptions;
   #timer: Timer | undefined;
   #isStopped = false;
-  #failure: Pick<FailingWebhook, 'why' | 'isRefused' | 'sinceMs'> | undefined;
+  #failure: (Pick<FailingWebhook, 'why' | 'isRefused'> & { since: Moment }) | undefined;
 
   constructor(receiver: Receiver, parts: ChannelOptions) {
     this.receiver = receiver;
@@ -44,7 +44,8 @@ export class Channel {
   get failure(): FailingWebhook | undefined {
     if (this.#failure === undefined || !this.outbox.isFailing) return undefined;
     const { name, key } = this.receiver;
-    return { ...this.#failure, name, key, waiting: this.outbox.waiting.length };
+    const { since, ...failure } = this.#failure;
+    return { ...failure, sinceMs: since.dateMs, name, key, waiting: this.outbox.waiting.length };
   }
 
   /** Sends what is due, and goes on until the outbox is empty or another replica sends. */
@@ -70,10 +71,10 @@ export class Channel {
     const { send, onDone, clock, logger } = this.#parts;
     const result = await send(this.receiver, notification);
     if (this.#isStopped) return;
-    const sinceMs = this.failure?.sinceMs ?? clock.nowMs();
+    const since = new Moment(clock, this.failure?.sinceMs);
     const isGivenUp = this.outbox.settle(result, clock.monotonicMs());
     if (!result.ok) {
-      this.#failure = { why: result.why, isRefused: !result.retry, sinceMs };
+      this.#failure = { why: result.why, isRefused: !result.retry, since };
       const facts = { receiver: this.receiver.name, reason: result.why };
       if (isGivenUp) logger.error(facts, 'gave up a notification that its receiver keeps refusing');
       else logger.warn(facts, 'a notification was not delivered, and will be retried');

@@ -3,7 +3,7 @@
 
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef } from '../../registry/driver.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import type { TamperFigures } from '../types.ts';
 import type { WriteEvent } from './write-event.ts';
@@ -20,7 +20,8 @@ interface Watched {
   /** `copyHash` of the copy before somebody changed it; `undefined` while it is as we wrote it. */
   lostHash: number | undefined;
   times: number;
-  sinceMs: number;
+  since: Moment;
+  /** Monotonic. */
   lastMs: number;
 }
 
@@ -38,14 +39,14 @@ export class TamperDetector {
   /** Records that a copy, given as it was, has vanished from the registry or changed there. */
   lost({ instance, hash }: LocalCopy): void {
     const key = instanceKey(instance);
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#clock.monotonicMs();
     const before = this.#watched.get(key);
     this.#watched.delete(key);
     this.#forget(nowMs);
     if (this.#watched.size >= maxWatched) return;
     const { serviceId, instanceId } = instance;
     const ref = { serviceId, instanceId };
-    const begun = { ref, times: 0, sinceMs: nowMs };
+    const begun = { ref, times: 0, since: new Moment(this.#clock) };
     const isOver = before === undefined || before.lastMs <= nowMs - memoryMs;
     this.#watched.set(key, { ...(isOver ? begun : before), lostHash: hash, lastMs: nowMs });
   }
@@ -62,7 +63,7 @@ export class TamperDetector {
 
   /** Returns `undefined` if no copy is being tampered with. */
   figures(): TamperFigures | undefined {
-    this.#forget(this.#clock.nowMs());
+    this.#forget(this.#clock.monotonicMs());
     const tampered = [...this.#watched.values()].filter(({ times }) => times >= tamperThreshold);
     const [first] = tampered;
     if (first === undefined) return undefined;
@@ -71,7 +72,7 @@ export class TamperDetector {
       copies: tampered.length,
       times: worst.times,
       service: this.#serviceName(worst.ref.serviceId) ?? '',
-      sinceMs: worst.sinceMs,
+      sinceMs: worst.since.dateMs,
     };
   }
 

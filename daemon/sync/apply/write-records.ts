@@ -74,7 +74,7 @@ export function measureDelay(
   readBack.written(peer, event.source, event.ref, event.hash, {
     dueMs: plans.of(keyText)?.since.get(event.planned.copyId),
     // The time that a change waited for the end of a pause is no delay.
-    pausedUntilMs: Math.max(state.peers.pauses.endedMs(peer.cluster), peer.resumedMs),
+    pausedUntilMs: Math.max(state.peers.pauses.endedMs(peer.cluster), peer.resumed?.dateMs ?? 0),
     isOutdated: () => state.view.copy(event.ref)?.hash !== event.hash,
   });
 }

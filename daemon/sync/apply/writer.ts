@@ -246,7 +246,7 @@ export class Writer {
     const hash = current === planned.source ? planned.hash : copyHash(copy);
     const { domain, project } = contribution.service;
     const ref = { domain, project, serviceId, instanceId: copy.instanceId };
-    const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < state.ledSinceMs;
+    const isInherited = current.receivedAtMs > 0 && current.receivedAtMs < state.ledSince.dateMs;
     const isRepeat =
       current.wasWritten ||
       (isInherited && (await readBack.isThere(peer.cluster, ref, hash, signal)));
@@ -347,7 +347,7 @@ export class Writer {
   #isLongDead(keyText: string, { instance, stamp }: LocalCopy): boolean {
     const { state, plans, clock } = this.#options;
     const dueMs = plans.of(keyText)?.since.get(instance.instanceId) ?? Infinity;
-    const resumedMs = Math.max(state.ledSinceMs, state.peers.pauses.endedMs(stamp.originCluster));
+    const resumedMs = Math.max(state.ledSince.dateMs, state.peers.pauses.endedMs(stamp.originCluster));
     return Math.min(clock.monotonicMs() - dueMs, clock.nowMs() - resumedMs) >= replacementWaitMs;
   }
 

@@ -7,7 +7,7 @@ import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
 import { stateKeys } from '../../store/state-keys.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
@@ -55,10 +55,13 @@ export class DecisionLog {
   /** Until when, on the monotonic clock, this syncer is the new one in the pool. */
   #newUntilMs = Number.NEGATIVE_INFINITY;
   #follows = false;
+  /** When this run began, as the incidents have it. */
+  #started: Moment;
 
   constructor(store: Pick<Store, 'audit' | 'putState' | 'deleteState'>, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
+    this.#started = new Moment(clock);
   }
 
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
@@ -143,6 +146,7 @@ export class DecisionLog {
 
   /** Makes the held incidents agree with the number of removals that wait, by site. */
   held(waiting: ReadonlyMap<string, number>): void {
+    this.#followClock();
     const open = this.#incidents.openOf('held').map(({ cluster }) => cluster);
     for (const site of new Set([...open, ...waiting.keys()])) {
       const reason = because('absent', { cluster: site });
@@ -181,6 +185,7 @@ export class DecisionLog {
 
   /** Stores changed incidents, and the fact that we are alive. */
   save(): void {
+    this.#followClock();
     for (const incident of this.#changed.values()) {
       this.#store.putState(keyOf(incident), encodeIncident(incident));
     }
@@ -256,7 +261,17 @@ export class DecisionLog {
     this.note({ action, cluster: site, service: '', instance: '', reason });
   }
 
+  /** Corrects the dates that this run has given to incidents, after the wall clock was set. */
+  #followClock(): void {
+    const { stepMs, dateMs } = this.#started;
+    if (stepMs === 0) return;
+    this.#started = new Moment(this.#clock, dateMs);
+    for (const incident of this.#incidents.shift(dateMs - stepMs, this.#clock.nowMs() - stepMs, stepMs))
+      this.#changed.set(incident.id, incident);
+  }
+
   #take(entry: AuditEntry): void {
+    this.#followClock();
     for (const incident of this.#incidents.take(entry)) {
       if ('kind' in incident) this.#changed.set(incident.id, incident);
       else {

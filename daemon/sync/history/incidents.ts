@@ -1,6 +1,7 @@
 // Groups decisions that belong together into one incident, for example a silence with the removals that it caused, or
 // an import with its thousands of writes. Pure: decisions go in, in their order, and incidents come out.
 
+import { isDeepStrictEqual } from 'node:util';
 import { shownAction } from '../../../proto/text/shown-action.ts';
 import { changeClauses } from '../../../proto/rules/change-text.ts';
 import { textArgument } from '../../../proto/status/health.ts';
@@ -143,6 +144,26 @@ export class Incidents {
       .map((incident) => this.#marked(incident));
     for (const incident of taken) this.#put(incident);
     return taken;
+  }
+
+  /** Moves the dates within a span by `stepMs`, and returns the changed incidents. */
+  shift(firstMs: number, lastMs: number, stepMs: number): readonly Incident[] {
+    // A step is only known to the second.
+    const moved = (ms: number): number => (ms >= firstMs && ms <= lastMs + 1_000 ? ms + stepMs : ms);
+    const changed = [...this.#all.values()].flatMap((incident) => {
+      const counters = Object.entries(incident.counters).map(
+        ([name, tally]) => [name, { ...tally, firstMs: moved(tally.firstMs), lastMs: moved(tally.lastMs) }] as const,
+      );
+      const fromMs = moved(incident.fromMs);
+      const end = incident.toMs === undefined ? {} : { toMs: moved(incident.toMs) };
+      const after = { ...incident, fromMs, ...end, counters: Object.fromEntries(counters) };
+      return isDeepStrictEqual(after, incident) ? [] : after;
+    });
+    for (const incident of changed) {
+      this.#all.set(incident.id, incident);
+      if (this.#last.get(keyOf(incident))?.id === incident.id) this.#put(incident);
+    }
+    return changed;
   }
 
   #marked(incident: Incident): Incident {

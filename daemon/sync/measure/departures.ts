@@ -1,6 +1,7 @@
 // The instances that services have just lost, to tell what a service had once nothing is left of it.
 
 import type { FormerHome } from '../../model/outage.ts';
+import type { Moment } from '../../support/clock.ts';
 
 /** Leases of instances that stop together end within this time. */
 const rememberMs = 300_000;
@@ -10,7 +11,7 @@ const maxAddresses = 6;
 interface Departure {
   readonly site: string;
   readonly endpoint: string | undefined;
-  readonly atMs: number;
+  readonly at: Moment;
 }
 
 export class Departures {
@@ -33,14 +34,14 @@ export class Departures {
         .slice(0, maxAddresses)
         .flatMap(({ endpoint }) => endpoint?.split('?')[0] ?? [])
         .sort(),
-      untilMs: all.reduce((last, { atMs }) => Math.max(last, atMs), 0),
+      untilMs: all.reduce((last, { at }) => Math.max(last, at.dateMs), 0),
     }));
   }
 
-  forgetOld(nowMs: number): void {
+  forgetOld(): void {
     for (const [id, ofService] of this.#recent) {
-      for (const [remaining, { atMs }] of ofService) {
-        if (nowMs - atMs > rememberMs) ofService.delete(remaining);
+      for (const [remaining, { at }] of ofService) {
+        if (at.agoMs > rememberMs) ofService.delete(remaining);
       }
       if (ofService.size === 0) this.#recent.delete(id);
     }

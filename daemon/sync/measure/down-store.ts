@@ -18,7 +18,7 @@ const checkpointMs = 60_000;
 const maxShared = 200;
 
 export interface DownRecord {
-  readonly sinceMs: number;
+  sinceMs: number;
   origin?: LastOrigin | undefined;
   formerHomes?: readonly FormerHome[] | undefined;
   /** It has no instances, and nothing explains that. */

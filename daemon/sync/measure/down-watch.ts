@@ -12,6 +12,7 @@ import {
   type ServiceKey,
 } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
+import { Moment } from '../../support/clock.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { lookupName, namingOf } from '../plan/lookup-names.ts';
@@ -30,6 +31,8 @@ const maxOpen = 20;
 
 interface Down extends DownRecord {
   readonly key: ServiceKey;
+  readonly since: Moment;
+  dismissed?: Moment;
   instances: number;
   isReported: boolean;
   /** Monotonic. Nothing is concluded before. */
@@ -83,11 +86,11 @@ export class DownWatch {
     if (!isAnswering) return undefined;
     const outages: Outage[] = [];
     for (const [id, down] of this.#down) {
-      const { key, instances, sinceMs, origin, formerHomes, isReported, dismissedMs } = down;
+      const { key, instances, since, origin, formerHomes, isReported, dismissedMs } = down;
       if (!isReported || dismissedMs !== undefined) continue;
       const isForgotten = instances === 0 && [...view.versionsOf(`${id}|`)].length === 0;
       const site = origin?.site ?? cluster;
-      outages.push({ id, key, instances, sinceMs, isForgotten, site, formerHomes });
+      outages.push({ id, key, instances, sinceMs: since.pastMs, isForgotten, site, formerHomes });
     }
     return outages.sort((a, b) => a.sinceMs - b.sinceMs || (a.id < b.id ? -1 : 1));
   }
@@ -118,12 +121,13 @@ export class DownWatch {
         this.#begin(id).isRecalled = true;
     }
     this.#formerNatives = undefined;
-    this.#departures.forgetOld(clock.nowMs());
+    this.#departures.forgetOld();
     let names: ReadonlySet<string> | undefined;
     const isProvided = (name: string): boolean => (names ??= providedNames(state)).has(name);
     for (const [id, down] of this.#down) {
       const instances = this.#countUnlessUp(`${id}|`);
       down.instances = instances ?? 0;
+      down.sinceMs = down.since.dateMs;
       const isDue = clock.monotonicMs() >= down.dueMs;
       if (instances === undefined || (isDue && !this.#judge(down, isProvided)))
         this.#down.delete(id);
@@ -171,8 +175,11 @@ export class DownWatch {
 
   #begin(id: string, record?: DownRecord): Down {
     const { clock } = this.#deps;
+    const since = record === undefined ? new Moment(clock) : Moment.stored(clock, record.sinceMs);
     const down = {
-      ...(record ?? { sinceMs: clock.nowMs() }),
+      ...record,
+      since,
+      sinceMs: since.dateMs,
       key: parseServiceKey(id),
       instances: 0,
       isReported: false,
@@ -188,7 +195,7 @@ export class DownWatch {
     for (const { natives, copies } of state.view.versionsOf(local.keyText))
       remaining += natives.size + copies.size;
     const site = copy?.stamp.originCluster ?? state.cluster;
-    const departure = { site, endpoint: endpoints[0], atMs: clock.nowMs() };
+    const departure = { site, endpoint: endpoints[0], at: new Moment(clock) };
     this.#departures.add(withoutVersion(local.keyText), remaining, departure);
     if (remaining + local.natives.size + local.copies.size === 0) this.#emptied(local, copy);
   }
@@ -221,7 +228,7 @@ export class DownWatch {
     const { state, clock } = this.#deps;
     const { instances, origin, name, dismissedMs } = down;
     if (instances > 0) return (down.isReported = true);
-    if (dismissedMs !== undefined) return clock.nowMs() - dismissedMs < rememberMs;
+    if (dismissedMs !== undefined) return (down.dismissed ??= Moment.stored(clock, dismissedMs)).agoMs < rememberMs;
     // The leader was there meanwhile, and may have seen it dismissed.
     if (down.isRecalled === true && !down.isReported && !state.leads) return false;
     if (down.isLost === true) {
@@ -244,9 +251,9 @@ export class DownWatch {
       decisions.add({ action: 'down-ended', ...about, service, reason: because('down-ended') });
       open.delete(service);
     }
-    for (const { key, instances, sinceMs, isReported } of lasting) {
+    for (const { key, instances, since, isReported } of lasting) {
       if (!isReported || open.has(key.name) || open.size >= maxOpen) continue;
-      const time = { durationMs: Math.max(0, Math.round(clock.nowMs() - sinceMs)) };
+      const time = { durationMs: Math.max(0, Math.round(clock.nowMs() - since.pastMs)) };
       const reason = because('down', { instances, time });
       decisions.add({ action: 'down', ...about, service: key.name, reason });
       open.add(key.name);

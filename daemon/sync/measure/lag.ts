@@ -2,7 +2,7 @@
 // between which two readings a registry received a change. So each sample is a time span, and the figures include their
 // possible error.
 
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { LagFigures } from '../../model/import-report.ts';
 
 const windowSeconds = 300;
@@ -28,7 +28,7 @@ export interface LagSample {
 
 interface StoredSample extends LagSample {
   readonly atMs: number;
-  readonly wallMs: number;
+  readonly taken: Moment;
 }
 
 export class LagMeter {
@@ -59,7 +59,7 @@ export class LagMeter {
     this.#samples.push({
       ...sample,
       atMs: this.#clock.monotonicMs(),
-      wallMs: this.#clock.nowMs(),
+      taken: new Moment(this.#clock),
     });
     if (this.#samples.length > maxSamples) this.#samples.splice(0, maxSamples / 4);
   }
@@ -119,7 +119,7 @@ export class LagMeter {
       p50Ms: p50?.ms,
       p99Ms: p99?.ms,
       worstMs: worst?.ms,
-      lastSampleMs: newest?.wallMs,
+      lastSampleMs: newest?.taken.dateMs,
       ...(newest !== undefined && used.length === 0 && { lastMs: Math.max(0, newest.lagMs) }),
       ...(bounded.length === 0
         ? {}

@@ -101,11 +101,13 @@ export class Objectives {
   /** Stores the present day, and deletes those outside the period. */
   save(): void {
     this.#savedMs = this.#clock.monotonicMs();
+    // Counted in measured days, so that a wall clock that is wrong for a while deletes only one.
+    const measured = [...new Set(Array.from(this.#days.keys(), (key) => parseDayKey(key).day))];
     for (const [key, { goodMs, allMs }] of this.#days) {
       const { cluster, day } = parseDayKey(key);
       if (day === this.#today) {
         this.#store.putState(prefix + key, `${Math.round(goodMs)} ${Math.round(allMs)}`);
-      } else if (day <= this.#today - (this.#objectiveOf(cluster)?.days ?? 0)) {
+      } else if (measured.filter((later) => later > day && later <= this.#today).length >= (this.#objectiveOf(cluster)?.days ?? 0)) {
         this.#days.delete(key);
         this.#store.deleteState(prefix + key);
       }

@@ -4,7 +4,7 @@
 
 import type { Instance } from '../../model/service.ts';
 import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
-import { sleep, type Clock } from '../../support/clock.ts';
+import { Moment, sleep, type Clock } from '../../support/clock.ts';
 import { copyHash } from '../rules/copy.ts';
 import { LagMeter } from './lag.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
@@ -127,18 +127,19 @@ export class ReadBack {
   ): Promise<void> {
     const { signal } = this.#abort;
     // The registry has acknowledged the write. Unless a reading shows otherwise, consumers see it from now on.
-    const writtenMs = this.#clock.nowMs();
+    const written = new Moment(this.#clock);
+    const writtenMs = written.dateMs;
     let missedMs: number | undefined;
     try {
       for (const waitMs of waitsMs) {
         if (waitMs > 0) await sleep(this.#clock, waitMs, signal);
         if (isOutdated?.() === true) return;
-        const askedMs = this.#clock.nowMs();
+        const askedMs = writtenMs + written.agoMs;
         const answer = await this.#driver.readInstance(ref, signal);
         if (answer.ok && answer.value !== undefined && this.#equals(answer.value, hash)) {
           const { atMs, spreadMs, clockErrorMs } = changed;
           const fromMs = missedMs ?? writtenMs;
-          const toMs = missedMs === undefined ? writtenMs : this.#clock.nowMs();
+          const toMs = missedMs === undefined ? writtenMs : writtenMs + written.agoMs;
           this.meter(site).add({
             lagMs: (fromMs + toMs) / 2 - atMs,
             spreadMs: spreadMs === undefined ? undefined : spreadMs + (toMs - fromMs) / 2,

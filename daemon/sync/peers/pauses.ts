@@ -3,11 +3,9 @@
 import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 
 const { paused: onePrefix, pausedAll: allKey } = overrideKeys;
-/** Clocks that differ by less, such as those of two replicas, count as equal. */
-const toleranceMs = 5_000;
 
 /** Times are milliseconds since 1970. */
 export interface Pause {
@@ -19,16 +17,22 @@ export interface Pause {
   readonly stopsExport?: true;
 }
 
+interface Running {
+  /** The same object until the wall clock is set. */
+  shown: Pause;
+  readonly since: Moment | undefined;
+  readonly until: Moment | undefined;
+  readonly storedSinceMs: number;
+}
+
 export class Pauses {
   /** The pause of a site also holds for its successors. */
   successions: Successions = new Map();
   readonly #overrides: OverrideStore;
   readonly #clock: Clock;
   /** By site; `undefined` stands for all peers. */
-  readonly #pauses = new Map<string | undefined, Pause>();
-  /** When timed pauses end on the monotonic clock, so that a clock that is set forward does not end them early. */
-  readonly #due = new Map<string | undefined, { atMs: number; wasClockBehind: boolean }>();
-  readonly #endedMs = new Map<string | undefined, number>();
+  readonly #pauses = new Map<string | undefined, Running>();
+  readonly #ended = new Map<string | undefined, Moment>();
 
   constructor(overrides: OverrideStore, clock: Clock) {
     this.#overrides = overrides;
@@ -40,44 +44,47 @@ export class Pauses {
     if (key !== allKey && !key.startsWith(onePrefix)) return;
     const site = key === allKey ? undefined : key.slice(onePrefix.length);
     if (value === undefined) this.#forget(site);
-    else this.#set(site, read(value));
+    else {
+      const pause = read(value);
+      this.#set(site, pause, (dateMs) => Moment.stored(this.#clock, dateMs, pause.sinceMs ?? 0));
+    }
   }
 
   /** The pause of all peers. */
   get all(): Pause | undefined {
-    return this.#withRealEnd(undefined);
+    return this.#shown(undefined);
   }
 
   /** Returns the pause that applies to a peer. */
   of(site: string): Pause | undefined {
     if (this.#pauses.size === 0) return undefined;
-    return this.#withRealEnd(this.#namesOf(site).find((name) => this.#pauses.has(name)));
+    return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
   stopsExportTo(site: string): boolean {
     if (this.#pauses.size === 0) return false;
     return [undefined, ...this.#namesOf(site)].some(
-      (name) => this.#pauses.get(name)?.stopsExport === true,
+      (name) => this.#pauses.get(name)?.shown.stopsExport === true,
     );
   }
 
   /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */
   endedMs(site: string): number {
     return Math.max(
-      ...[undefined, ...this.#namesOf(site)].map((name) => this.#endedMs.get(name) ?? 0),
+      ...[undefined, ...this.#namesOf(site)].map((name) => this.#ended.get(name)?.dateMs ?? 0),
     );
   }
 
   /** Pauses one peer, or all. If it is already paused, only the end changes, and the direction if one is given. */
   pause(site: string | undefined, untilMs: number | undefined, direction?: PauseDirection): void {
-    const before = this.#pauses.get(site);
+    const before = this.#shown(site);
     const stopsExport = direction === undefined ? before?.stopsExport : direction === 'both';
     const pause: Pause = {
       sinceMs: Math.min(before?.sinceMs ?? Infinity, this.#clock.nowMs()),
       ...(untilMs === undefined ? {} : { untilMs }),
       ...(stopsExport === true && { stopsExport }),
     };
-    this.#set(site, pause);
+    this.#set(site, pause, (dateMs) => new Moment(this.#clock, dateMs));
     this.#overrides.putState(keyOf(site), JSON.stringify(pause));
   }
 
@@ -90,41 +97,32 @@ export class Pauses {
 
   /** Ends pauses whose time is over, and returns their sites; `undefined` is the pause of all. */
   endDue(): readonly (string | undefined)[] {
-    const due = [...this.#pauses.keys()].filter((site) => this.#leftMs(site) <= 0);
+    const due = [];
+    for (const [site, { since, until, storedSinceMs }] of this.#pauses) {
+      if (until !== undefined && until.agoMs >= 0) due.push(site);
+      // With the dates of a clock that was behind, the next start would end it.
+      else if ((since?.dateMs ?? 0) > storedSinceMs) this.pause(site, until?.dueMs);
+    }
     for (const site of due) this.#end(site);
     return due;
   }
 
-  #leftMs(site: string | undefined): number {
-    const { atMs = Infinity, wasClockBehind = false } = this.#due.get(site) ?? {};
-    const { untilMs = Infinity } = this.#pauses.get(site) ?? {};
-    const leftMs = atMs - this.#clock.monotonicMs();
-    // Such a clock is set forward to correct it.
-    return wasClockBehind ? Math.min(leftMs, untilMs - this.#clock.nowMs()) : leftMs;
-  }
-
-  /** After the wall clock was set, a pause ends at another time than the stored one. */
-  #withRealEnd(site: string | undefined): Pause | undefined {
-    const pause = this.#pauses.get(site);
-    if (pause?.untilMs === undefined) return pause;
-    const shiftMs = this.#clock.nowMs() + this.#leftMs(site) - pause.untilMs;
-    if (Math.abs(shiftMs) < toleranceMs) return pause;
-    return { ...pause, untilMs: pause.untilMs + Math.round(shiftMs / 1_000) * 1_000 };
+  #shown(site: string | undefined): Pause | undefined {
+    const running = this.#pauses.get(site);
+    if (running === undefined) return undefined;
+    const { shown, since, until } = running;
+    const dates = { ...(since && { sinceMs: since.dateMs }), ...(until && { untilMs: until.dueMs }) };
+    if (dates.sinceMs !== shown.sinceMs || dates.untilMs !== shown.untilMs) running.shown = { ...shown, ...dates };
+    return running.shown;
   }
 
   #namesOf(site: string): readonly string[] {
     return [site, ...(this.successions.get(site)?.predecessors ?? [])];
   }
 
-  #set(site: string | undefined, pause: Pause): void {
-    const { sinceMs = 0, untilMs = Infinity } = pause;
-    const nowMs = this.#clock.nowMs();
-    const leftMs = untilMs - Math.max(nowMs, sinceMs);
-    this.#pauses.set(site, pause);
-    this.#due.set(site, {
-      atMs: this.#clock.monotonicMs() + leftMs,
-      wasClockBehind: nowMs < sinceMs - toleranceMs,
-    });
+  #set(site: string | undefined, shown: Pause, momentOf: (dateMs: number) => Moment): void {
+    const [since, until] = [shown.sinceMs, shown.untilMs].map((ms) => (ms === undefined ? ms : momentOf(ms)));
+    this.#pauses.set(site, { shown, since, until, storedSinceMs: shown.sinceMs ?? 0 });
   }
 
   #end(site: string | undefined): void {
@@ -133,8 +131,7 @@ export class Pauses {
 
   #forget(site: string | undefined): boolean {
     const wasPaused = this.#pauses.delete(site);
-    this.#due.delete(site);
-    if (wasPaused) this.#endedMs.set(site, this.#clock.nowMs());
+    if (wasPaused) this.#ended.set(site, new Moment(this.#clock));
     return wasPaused;
   }
 }

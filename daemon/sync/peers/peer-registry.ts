@@ -4,7 +4,7 @@ import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import type { StateStore } from '../../store/ports.ts';
 import { periodicSaveMs, stateKeys } from '../../store/state-keys.ts';
-import type { Clock } from '../../support/clock.ts';
+import { isBehind, type Clock } from '../../support/clock.ts';
 import { Pauses, type Pause } from './pauses.ts';
 import { PeerState, type PeerObserver } from './peer-state.ts';
 
@@ -39,6 +39,8 @@ export class PeerRegistry {
   readonly #quarantined = new Set<string>();
   #ended: ReadonlySet<string> = new Set();
   #withdrawn = false;
+  /** When the last run was last alive. */
+  #aliveMs = 0;
   #renames: ReadonlyMap<string, string> = new Map();
 
   constructor(store: StateStore, overrides: OverrideStore, clock: Clock, observer: PeerObserver) {
@@ -55,10 +57,11 @@ export class PeerRegistry {
       if (key.startsWith(heardPrefix)) this.#heard.set(key.slice(heardPrefix.length), +value);
       if (key.startsWith(awayPrefix)) this.#away.set(key.slice(awayPrefix.length), +value);
     }
+    this.#aliveMs = Number.parseInt(state.get(stateKeys.alive) ?? '0', 10);
     for (const [site, heardMs] of this.#heard) {
       if (!state.has(connectedPrefix + site)) continue;
       // The last run has crashed. What it could not store must not shorten the peer's grace.
-      const unknownMs = Math.max(0, Math.min(periodicSaveMs, this.#clock.nowMs() - heardMs));
+      const unknownMs = Math.max(0, Math.min(periodicSaveMs, this.#latestMs - heardMs));
       this.#saveHeard(site, heardMs + unknownMs);
       this.#store.deleteState(connectedPrefix + site);
     }
@@ -141,7 +144,7 @@ export class PeerRegistry {
       const savedMs = this.#heard.get(site);
       // The peer may have been heard from since then, and that must not shorten its grace.
       const heardMs =
-        savedMs === undefined ? undefined : Math.min(this.#clock.nowMs(), savedMs + unsavedMs);
+        savedMs === undefined ? undefined : Math.min(this.#latestMs, savedMs + unsavedMs);
       const awayUntilMs = this.#away.get(site);
       peer = new PeerState(site, heardMs, this.#clock, this.#observer, awayUntilMs);
       peer.closed = this.#closureOf(site);
@@ -156,7 +159,8 @@ export class PeerRegistry {
   saveLastHeard(isLast = false): void {
     this.#forgetReopened();
     for (const [site, peer] of this.#peers) {
-      const { lastHeardMs, intervalMs, excusedMs, awayUntilMs, streamState } = peer;
+      const { intervalMs, excusedMs, streamState } = peer;
+      const { lastHeardMs, awayUntilMs } = peer.dates;
       this.#saveConnected(site, streamState === 'connected' && !isLast);
       this.#saveAway(site, awayUntilMs);
       if (lastHeardMs === undefined) continue;
@@ -239,6 +243,11 @@ export class PeerRegistry {
   }
   #applyClosures(): void {
     for (const peer of this.#peers.values()) peer.closed = this.#closureOf(peer.cluster);
+  }
+
+  /** The latest that a contact of the last run can have been. */
+  get #latestMs(): number {
+    return isBehind(this.#clock, this.#aliveMs) ? Infinity : this.#clock.nowMs();
   }
 
   #saveHeard(site: string, atMs: number): void {

@@ -17,7 +17,7 @@ import type {
   RemovalRecord,
 } from '../../model/records.ts';
 import { periodicSaveMs } from '../../store/state-keys.ts';
-import { ClockWatch, type Clock } from '../../support/clock.ts';
+import { Moment, ClockWatch, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerCalls } from './peer-calls.ts';
@@ -55,12 +55,12 @@ export class PeerState implements ImportSink {
   hasEnded = false;
   /** Whether no earlier process has heard this site. */
   readonly isNew: boolean;
-  /** When its last stream began, by the wall clock. For a stream of an earlier process, a time before its end. */
-  connectedMs: number;
+  /** When its last stream began. For a stream of an earlier process, a time before its end. */
+  connected: Moment;
   /** When it has left the pool, according to another site. Only for display. */
   reportedLeftMs: number | undefined;
-  /** When it has last ended a pause of its export, by our wall clock. */
-  resumedMs = 0;
+  /** When it has last ended a pause of its export. */
+  resumed: Moment | undefined;
   readonly calls: PeerCalls;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
@@ -78,14 +78,14 @@ export class PeerState implements ImportSink {
   #health: ExportHealth = { state: 'unknown', reason: 'not heard yet' };
   #streamState: StreamState = 'connecting';
   #linkReason = '';
-  #sinceMs: number;
+  #since: Moment;
   #clockOffsetMs: number | undefined;
   /** Whether our wall clock was set since that was measured. */
   readonly #clockWatch: ClockWatch;
   #quietMs: number | undefined;
   #intervalMs = 0;
   #roundTripMs: number | undefined;
-  #provenEqualMs: number | undefined;
+  #provenEqual: Moment | undefined;
   /** Time of its canary's last change, as reported on this stream; `undefined` before the first report. */
   #canaryMs: number | undefined;
 
@@ -102,13 +102,13 @@ export class PeerState implements ImportSink {
   ) {
     this.cluster = site;
     this.isNew = lastHeardMs === undefined;
-    this.connectedMs = (lastHeardMs ?? 0) - storedAheadMs;
+    this.connected = Moment.stored(clock, (lastHeardMs ?? 0) - storedAheadMs);
     this.calls = new PeerCalls(site, this.#records);
     this.#clock = clock;
     this.#clockWatch = new ClockWatch(clock);
     this.#observer = observer;
     this.#silence = new SilenceClock(clock, lastHeardMs, awayUntilMs);
-    this.#sinceMs = clock.nowMs();
+    this.#since = new Moment(clock);
   }
 
   get isClosed(): boolean {
@@ -136,7 +136,7 @@ export class PeerState implements ImportSink {
   }
   /** Since when the stream is in this state, milliseconds since 1970. */
   get sinceMs(): number {
-    return this.#sinceMs;
+    return this.#since.dateMs;
   }
   /** Wall clock time of the last contact, in this process or an earlier one. */
   get lastHeardMs(): number | undefined {
@@ -169,8 +169,12 @@ export class PeerState implements ImportSink {
   get excusedMs(): number {
     return this.#silence.excusedMs;
   }
+  /** See `SilenceClock`. */
+  get dates(): SilenceClock['dates'] {
+    return this.#silence.dates;
+  }
   get provenEqualMs(): number | undefined {
-    return this.#provenEqualMs;
+    return this.#provenEqual?.dateMs;
   }
   /** See `Silence`. */
   get silentForMs(): number {
@@ -305,7 +309,7 @@ export class PeerState implements ImportSink {
     if (beat.quietMs !== this.#quietMs) this.#canaryMs = undefined;
     this.#quietMs = beat.quietMs;
     this.#intervalMs = beat.intervalMs ?? 0;
-    if (beat.provenEqual) this.#provenEqualMs = beat.receivedAtMs;
+    if (beat.provenEqual) this.#provenEqual = new Moment(this.#clock, beat.receivedAtMs);
     const healthChanged = this.#setHealth(beat.health);
     const consentChanged = this.calls.hear(beat) && this.#observer.usesCalls?.() === true;
     const { canary } = beat.health;
@@ -321,7 +325,7 @@ export class PeerState implements ImportSink {
 
   setStreamState(state: StreamState, reason: string): void {
     const changed = state !== this.#streamState;
-    if (changed) this.#sinceMs = this.#clock.nowMs();
+    if (changed) this.#since = new Moment(this.#clock);
     // A change that happened during a silence says nothing about the delay.
     if (changed) this.#canaryMs = undefined;
     this.#streamState = state;
@@ -329,9 +333,9 @@ export class PeerState implements ImportSink {
     // A closed site reopens when it connects again.
     if (state === 'connected' && this.closed === 'retired') this.closed = undefined;
     if (state === 'connected') {
-      this.connectedMs = this.#clock.nowMs();
+      this.connected = new Moment(this.#clock);
       this.reportedLeftMs = undefined;
-      this.#silence.heard(this.connectedMs);
+      this.#silence.heard(this.#clock.nowMs());
     } else {
       this.#silence.excused(this.#intervalMs);
       this.#intervalMs = 0;
@@ -373,7 +377,7 @@ export class PeerState implements ImportSink {
     const code = reason === health.reason ? undefined : this.healthCode;
     this.#health = health;
     if (isPausedReason(reason) && !isPausedReason(health.reason))
-      this.resumedMs = this.#clock.nowMs();
+      this.resumed = new Moment(this.#clock);
     if (!isDeepStrictEqual(move, health.move)) return true;
     if ((unexported?.count ?? 0) !== (health.unexported?.count ?? 0)) return true;
     if (!isDeepStrictEqual(registryNames, health.registryNames)) return true;

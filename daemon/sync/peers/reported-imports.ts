@@ -39,7 +39,7 @@ export function learnDepartures(peers: ReadonlyMap<string, PeerState>, nowMs: nu
     const isRunning = reports.some(({ state }) => state === 'connected');
     // An announcement from before our last stream is over.
     const news = reports.filter(
-      (one) => !isRunning && (one.absence ?? one).sinceMs > peer.connectedMs,
+      (one) => !isRunning && (one.absence ?? one).sinceMs > peer.connected.dateMs,
     );
     peer.reportedLeftMs = news.find(({ state }) => state === 'left')?.sinceMs;
     const forMs = Math.max(...news.map(({ absence }) => absence?.untilMs ?? 0)) - nowMs;

@@ -6,7 +6,7 @@ import type { GuardLimits, Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import type { MoveContext } from '../../model/succession.ts';
 import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import { DesiredState, type DesiredOptions } from './desired-state.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
 import { HostNames } from './host-names.ts';
@@ -44,7 +44,7 @@ export class SyncState {
   /** Whether this syncer writes: among replicas, only the leader does. */
   leads = false;
   /** Since when `leads` is so, in milliseconds since 1970. */
-  ledSinceMs = 0;
+  ledSince: Moment;
   /** Whether the view may still lack copies that another replica wrote. */
   isBehind = false;
   readonly #options: SyncStateOptions;
@@ -53,7 +53,7 @@ export class SyncState {
   #moveContext: MoveContext | undefined;
   #minLeaseSeconds = 0;
   #condition: RegistryCondition = { state: 'unknown', reason: 'starting', detail: 'not read yet' };
-  #conditionSinceMs: number;
+  #conditionSince: Moment;
 
   constructor(options: SyncStateOptions) {
     this.#options = options;
@@ -62,7 +62,7 @@ export class SyncState {
     this.hostNames = new HostNames(options.clock);
     this.moves = new Moves(this, options.driver);
     this.#limits = options.limits;
-    this.#conditionSinceMs = options.clock.nowMs();
+    this.#conditionSince = this.ledSince = new Moment(options.clock);
     this.#desired = this.#desiredUnder(compileRules(options.rules));
   }
 
@@ -138,12 +138,13 @@ export class SyncState {
   }
   /** Milliseconds since 1970. */
   get conditionSinceMs(): number {
-    return this.#conditionSinceMs;
+    return this.#conditionSince.dateMs;
   }
   setCondition(condition: RegistryCondition): void {
     if (condition.state !== this.#condition.state) {
       const silentForMs = condition.state === 'answering' ? 0 : (condition.silentForMs ?? 0);
-      this.#conditionSinceMs = this.#options.clock.nowMs() - silentForMs;
+      const { clock } = this.#options;
+ this.#conditionSince = new Moment(clock, clock.nowMs() - silentForMs);
     }
     this.#condition = condition;
   }

@@ -5,7 +5,8 @@ import type { Person } from '../../model/person.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { isSameRemoval } from '../../store/held-list.ts';
 import type { AuditEntry, HeldList, HeldRemoval } from '../../store/ports.ts';
-import type { Clock } from '../../support/clock.ts';
+import { ClockWatch, Moment, type Clock } from '../../support/clock.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 import type { HeldSelection } from '../types.ts';
 import type { LocalView } from '../local/local-view.ts';
 
@@ -21,12 +22,17 @@ export class HeldRemovals {
   /** Counted once per change of the list, or end of a `keep`: each status asks for every site. */
   #waiting: { readonly counts: ReadonlyMap<string, number>; readonly untilMs: number } | undefined;
 
+  readonly #clockWatch: ClockWatch;
+  /** The ends of decisions to keep, by their stored date. */
+  readonly #keepEnds = boundedMap<number, Moment>(1_000);
+
   constructor(
     clock: Clock,
     audit: (entry: Omit<AuditEntry, 'timeMs'>) => void,
     view: Pick<LocalView, 'namesOf'>,
   ) {
     this.#clock = clock;
+    this.#clockWatch = new ClockWatch(clock);
     this.#audit = audit;
     this.#view = view;
   }
@@ -78,13 +84,13 @@ export class HeldRemovals {
   }
   /** How many removals wait for a person, by site. */
   get waiting(): ReadonlyMap<string, number> {
-    const nowMs = this.#clock.nowMs();
-    if (this.#waiting === undefined || nowMs >= this.#waiting.untilMs) {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#clockWatch.wasSet() || this.#waiting === undefined || nowMs >= this.#waiting.untilMs) {
       const counts = new Map<string, number>();
       let untilMs = Infinity;
       for (const { cluster, decision, keepUntilMs } of this.list()) {
         if (decision === 'waiting') counts.set(cluster, (counts.get(cluster) ?? 0) + 1);
-        untilMs = Math.min(untilMs, keepUntilMs ?? Infinity);
+        untilMs = Math.min(untilMs, nowMs + (keepUntilMs ?? Infinity) - this.#clock.nowMs());
       }
       this.#waiting = { counts, untilMs };
     }
@@ -138,6 +144,7 @@ export class HeldRemovals {
       untilMs === undefined
         ? because('person-keeps')
         : because('person-keeps-for', { time: { durationMs: untilMs - this.#clock.nowMs() } });
+    if (untilMs !== undefined) this.#keepEnds.set(untilMs, new Moment(this.#clock, untilMs));
     return this.#decide('keep', this.#select(selection), untilMs, reason, by);
   }
 
@@ -173,8 +180,10 @@ export class HeldRemovals {
 
   #atPresent(held: HeldRemoval): HeldRemoval {
     const { keepUntilMs, ...rest } = held;
-    if (keepUntilMs === undefined || this.#clock.nowMs() < keepUntilMs) return held;
-    return { ...rest, decision: 'waiting' };
+    if (keepUntilMs === undefined) return held;
+    const end = this.#keepEnds.get(keepUntilMs) ?? Moment.stored(this.#clock, keepUntilMs, held.heldSinceMs);
+    this.#keepEnds.set(keepUntilMs, end);
+    return end.agoMs < 0 ? { ...rest, keepUntilMs: end.dueMs } : { ...rest, decision: 'waiting' };
   }
 
   #select(selection: HeldSelection): readonly HeldRemoval[] {

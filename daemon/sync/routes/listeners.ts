@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CallGateway, PortTable } from '../../model/calls.ts';
 import { because } from '../../model/reason.ts';
 import { hostPort } from '../../support/address.ts';
-import type { Clock, Timer } from '../../support/clock.ts';
+import { Moment, type Clock, type Timer } from '../../support/clock.ts';
 import type { Obstacle } from '../rules/routed-copy.ts';
 
 /** Shorter failures change no copy. */
@@ -30,7 +30,7 @@ export class Listeners {
   /** By port, or by the name of a site. */
   readonly #failing = new Map<
     number | string,
-    { sinceMs: number; isOverdue: boolean; timer: Timer }
+    { since: Moment; isOverdue: boolean; timer: Timer }
   >();
 
   constructor(gateway: CallGateway, clock: Clock, changed: () => void) {
@@ -63,7 +63,7 @@ export class Listeners {
         failing.isOverdue = true;
         this.#changed();
       });
-      const failing = { sinceMs: this.#clock.nowMs(), isOverdue: false, timer };
+      const failing = { since: new Moment(this.#clock), isOverdue: false, timer };
       this.#failing.set(subject, failing);
     }
   }
@@ -85,7 +85,7 @@ export class Listeners {
               address: hostPort(this.#sent?.bind ?? this.host ?? '', subject),
             })
           : because('pool-no-path', { cluster: site });
-      return { reason, sinceMs: failing.sinceMs };
+      return { reason, sinceMs: failing.since.dateMs };
     }
     return broken.length === 0 ? undefined : 'unsure';
   }
