@@ -121,7 +121,10 @@ export const suites: Readonly<Record<string, Suite>> = {
   soak: { tests: ['test/interop/soak/**'], paths: ['daemon/{registry,sync}'] },
   simulation: {
     tests: ['test/simulation/**'],
-    paths: ['daemon/{sync,model}', 'daemon/registry/{*.ts,informer,writer}'],
+    paths: [
+      'daemon/{sync,model,store/sqlite,monitor/notify}',
+      'daemon/registry/{*.ts,informer,writer}',
+    ],
   },
   pool: {
     tests: ['test/random-pool/**'],

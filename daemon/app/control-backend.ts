@@ -56,8 +56,8 @@ export function controlBackend(
       node,
       version: context.version,
       get startedMs() {
- return started.dateMs;
-},
+        return started.dateMs;
+      },
       dataDirectory: config.dataDir,
       poolSite: site.security.pool?.site,
     },

@@ -4,6 +4,7 @@ import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { gatherConditions } from '../api/control/state-view.ts';
 import type { ReplicaQueries } from '../mesh/replica-queries.ts';
+import { titleOf } from '../model/outage.ts';
 import { incidentOf } from '../monitor/health/incident-of.ts';
 import { startNotifier, type Notifier } from '../monitor/notify/notifier.ts';
 import { replicaReceipts } from '../monitor/notify/receipts.ts';
@@ -39,6 +40,7 @@ export function startNotifications(
     ...parts,
     dataDir,
     conditions: () => gatherConditions(backend),
+    outages: () => engine.outages()?.map(({ key }) => titleOf(key)),
     incident: (matter) => {
       const incident = incidentOf(matter, engine.incidents);
       return incident === undefined ? [] : incidentText(incident);

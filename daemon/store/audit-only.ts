@@ -27,6 +27,7 @@ export function auditOnly(store: Store): Store {
     trimTombstones: ignore,
     putMapping: ignore,
     deleteMapping: ignore,
+    trimAudit: ignore,
     putHeld: ignore,
     deleteHeld: ignore,
   };

@@ -173,6 +173,8 @@ export interface Store extends MappingStore, ExportStateStore, HeldStore, StateS
   };
   /** Why the disk refuses writes, if it does. They wait in memory meanwhile. */
   readonly writeError: string | undefined;
+  /** Forgets older entries about single copies and services, except the newest thousand and those of people. */
+  trimAudit(beforeMs: number): void;
   flush(): Promise<void>;
   close(): Promise<void>;
 }

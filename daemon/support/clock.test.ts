@@ -5,13 +5,16 @@ import { VirtualClock } from './virtual-clock.fixture.ts';
 const hourMs = 3_600_000;
 const yearMs = 8_760 * hourMs;
 
-it.each([yearMs, -yearMs])('moves the date of a moment when the clock is set by %i ms', (stepMs) => {
-  const clock = new VirtualClock();
-  const moment = new Moment(clock);
-  clock.advance(hourMs);
-  clock.jumpWallClock(stepMs);
-  expect([moment.agoMs, clock.nowMs() - moment.dateMs]).toEqual([hourMs, hourMs]);
-});
+it.each([yearMs, -yearMs])(
+  'moves the date of a moment when the clock is set by %i ms',
+  (stepMs) => {
+    const clock = new VirtualClock();
+    const moment = new Moment(clock);
+    clock.advance(hourMs);
+    clock.jumpWallClock(stepMs);
+    expect([moment.agoMs, clock.nowMs() - moment.dateMs]).toEqual([hourMs, hourMs]);
+  },
+);
 
 it('keeps the date of a moment over a suspension', () => {
   const clock = Object.assign(new VirtualClock(), { suspendedMs: (): number => 0 });

@@ -149,7 +149,8 @@ export class Moment {
     const monotonicMs = this.#clock.monotonicMs();
     const steadyMs = monotonicMs - this.#monotonicMs;
     const stored = this.#stored;
-    if (stored === undefined || isBehind(this.#clock, stored.earliestMs + monotonicMs)) return steadyMs;
+    if (stored === undefined || isBehind(this.#clock, stored.earliestMs + monotonicMs))
+      return steadyMs;
     const byWallMs = this.#clock.nowMs() - this.#dateMs;
     return stored.wasBehind ? byWallMs : Math.min(steadyMs, byWallMs);
   }

@@ -19,6 +19,11 @@ export function sharedText(text: string): string {
   return text;
 }
 
+/** Lets go of the texts of ended services. Those still in use are shared again from their next use on. */
+export function forgetSharedTexts(): void {
+  known.clear();
+}
+
 /** Copies a part of a longer text, because the engine would keep the whole text in memory with it. */
 export function ownText(part: string): string {
   return Buffer.from(part).toString();

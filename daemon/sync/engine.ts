@@ -12,6 +12,7 @@ import type { Rule } from '../model/rules.ts';
 import type { RegistryCondition } from '../registry/driver.ts';
 import { stateKeys } from '../store/state-keys.ts';
 import { every } from '../support/clock.ts';
+import { createAgeing } from './ageing.ts';
 import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
@@ -147,7 +148,9 @@ function createLifecycle(
     if (state.isAnswering) markers.save(state.leads ? log.revision : undefined);
   };
 
+  const forgetOld = createAgeing(parts);
   const housekeeping = (): void => {
+    forgetOld();
     state.peers.saveLastHeard();
     hooks.endDuePauses();
     parts.keepRecords();

@@ -76,10 +76,12 @@ row('held decisions', {
     },
   ],
   'wrong clock': [
-    'a timed `keep` may end early, and then waits for a person again',
+    'a timed `keep` lasts for its time, and then waits for a person again',
     async () => {
       const a = await keeping(600_000);
       a.clock.jumpWallClock(3_600_000);
+      await expectHeld(a, 'keep');
+      await a.clock.advanceAsync(600_000);
       await expectHeld(a, 'waiting');
     },
   ],

@@ -53,7 +53,8 @@ export class MemoryDisk {
         keys?.delete(operation.entry.key);
         return tombstones?.set(operation.entry.key, operation.entry);
       case 'trim-tombstones':
-        return this.#trim(operation.upToRevision);
+        this.#trim(operation.upToRevision);
+        return undefined;
       case 'put-held':
         return this.held.set(operation.held.id, operation.held);
       case 'delete-held':
@@ -62,6 +63,9 @@ export class MemoryDisk {
         return this.state.set(operation.key, operation.value);
       case 'delete-state':
         return this.state.delete(operation.key);
+      case 'trim-audit':
+        // No story on this disk lasts for weeks.
+        return undefined;
       case 'append-audit':
         if (this.audit.length >= 5000) this.audit.splice(0, 1000);
         return this.audit.push(operation.entry);

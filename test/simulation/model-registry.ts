@@ -112,6 +112,13 @@ export class ModelRegistry {
     return serviceId;
   }
 
+  /** Deletes a service, and all that was booked about it. */
+  forget(serviceId: string): void {
+    this.services.delete(serviceId);
+    for (const key of this.#puts.keys())
+      if (key.startsWith(`${serviceId}/`)) this.#puts.delete(key);
+  }
+
   /** Registers an instance, or renews it if it is alive. */
   register(serviceId: string, instance: Instance): boolean {
     const held = this.services.get(serviceId);

@@ -130,6 +130,8 @@ export class ModelSource implements Source {
     }
     this.#services = services;
     this.#serviceIds = new Set(services.map(({ serviceId }) => serviceId));
+    for (const group of this.#revisions.keys())
+      if (!this.#serviceIds.has(group)) this.#revisions.delete(group);
     return { services, serviceIds: this.#serviceIds };
   }
 

@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { withLostServices } from '../../daemon/model/outage.ts';
 import { foundHere } from '../../daemon/model/service-presence.ts';
-import { service, setUp } from './one-engine.ts';
-import { namesAt, startPool } from './two-sites.ts';
+import { setUp } from './one-engine.ts';
+import { namesAt, startPool, startSite } from './two-sites.ts';
 
 it('remembers what a lost service had, without the instances that were replaced or left long ago', async () => {
   const { home, other, orders, run, after } = await startPool();
@@ -147,3 +147,22 @@ it.each([
     expect([engine.status().foreignInstances, namesAt(engine)]).toEqual([0, reported]);
   },
 );
+
+it('gives a new outage its incident behind many old ones, and forgets them after a week', async () => {
+  const { other, orders, run, after } = await startPool();
+  // With these, the end of the jobs is no mass loss.
+  for (let each = 0; each < 30; each += 1) run('stock');
+  const jobs = Array.from({ length: 25 }, (_, number) => run(`job-${number}`));
+  await after(10);
+  for (const job of jobs) await after(2).then(() => job.stop());
+  await after(120);
+  await other.restart(() => void (other.machine.offsetMs = 6 * 86_400_000));
+  await after(10);
+  orders.stop();
+  await after(60);
+  expect(other.engine.outages()).toHaveLength(26);
+  expect(other.engine.incidents[0]).toMatchObject({ kind: 'down', service: 'orders' });
+  await other.restart(() => void (other.machine.offsetMs = 7 * 86_400_000));
+  await after(60);
+  expect(namesAt(other.engine)).toBe('orders');
+});

@@ -80,10 +80,13 @@ it('keeps a pause', async () => {
 it('does not count the time since the last save as silence of a peer', async () => {
   const { other, link, after } = await startPool();
   await after(240);
-  link.stop();
-  await other.crash(() => after(600));
-  await after(10);
-  expect(other.process.nowMs() - (other.engine.status().peers[0]?.lastHeardMs ?? 0)).toBeLessThanOrEqual(610_000);
+  link.cut = true;
+  await other.crash(() => after(120));
+  // The grace is ten minutes.
+  await after(470);
+  expect(other.engine.status().foreignInstances).toBe(2);
+  await after(150);
+  expect(other.engine.status().foreignInstances).toBe(0);
 });
 
 it('stores an idle site every five minutes', async () => {

@@ -16,7 +16,7 @@ import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
 import { SiteClock } from './site-clock.ts';
 
-async function startSite(siteName: string, clock: VirtualClock) {
+export async function startSite(siteName: string, clock: VirtualClock) {
   const [registry, disk] = [new ModelRegistry(clock), new MemoryDisk()];
   const machine = new SiteClock(clock);
   const start = async () => {
@@ -99,4 +99,3 @@ export async function startPool() {
   expect(other.engine.status().foreignInstances).toBe(2);
   return { clock, home, other, link, orders, run, after };
 }
-

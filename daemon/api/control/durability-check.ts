@@ -44,7 +44,13 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
   const timer = every(clock, retryIntervalMs, retryWrites);
 
   return {
-    state: () => ({ unsaved: unsaved(), lost: lost && { ...lost, atMs: started.dateMs }, restored: parts.restored?.(), markers, isReplica }),
+    state: () => ({
+      unsaved: unsaved(),
+      lost: lost && { ...lost, atMs: started.dateMs },
+      restored: parts.restored?.(),
+      markers,
+      isReplica,
+    }),
     async confirmOverrides() {
       await store.flush().catch((error: unknown) => {
         if (!(error instanceof SyncerError)) throw error;

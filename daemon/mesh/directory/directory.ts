@@ -4,7 +4,7 @@
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
 import type { Successions } from '../../model/succession.ts';
-import { Moment, Moment, type Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
 import { runIdTag, type GossipPool, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
@@ -297,11 +297,11 @@ export class Directory {
 
   #redated(member: PoolMember): PoolMember {
     const { name, sinceMs: reportedMs } = member;
-    const known = this.#since.get(name);
-    if (known?.reportedMs === reportedMs)
-      return known.moment.stepMs === 0 ? member : { ...member, sinceMs: known.moment.dateMs };
-    this.#since.set(name, { reportedMs, moment: new Moment(this.#options.clock, reportedMs) });
-    return member;
+    let known = this.#since.get(name);
+    if (known?.reportedMs !== reportedMs) known = undefined;
+    known ??= { reportedMs, moment: new Moment(this.#options.clock, reportedMs) };
+    this.#since.set(name, known);
+    return known.moment.stepMs === 0 ? member : { ...member, sinceMs: known.moment.dateMs };
   }
 
   #receive(event: PoolEvent): void {

@@ -242,7 +242,10 @@ export function createMembership(options: MembershipOptions): Membership {
       return joinLoop.state;
     },
     problems() {
-      return [...problems.values()].reverse().filter(({ last }) => last.agoMs <= problemShownMs).map(({ last, ...problem }) => ({ ...problem, lastMs: last.dateMs }));
+      return [...problems.values()]
+        .reverse()
+        .filter(({ last }) => last.agoMs <= problemShownMs)
+        .map(({ last, ...problem }) => ({ ...problem, lastMs: last.dateMs }));
     },
     start() {
       stops = [

@@ -91,7 +91,13 @@ export class ExportStreams {
   get statuses(): readonly StreamStatus[] {
     return [...this.#streams.values()].flatMap(
       ({ session, figures, since, ...stream }): StreamStatus[] => {
-        const status = { ...stream, sinceMs: since.dateMs, direction: 'export', registryKind: '', ...figures } as const;
+        const status = {
+          ...stream,
+          sinceMs: since.dateMs,
+          direction: 'export',
+          registryKind: '',
+          ...figures,
+        } as const;
         const followers = session === undefined ? [] : figures.followers;
         const through = followers.map((follower) => {
           const pausedSinceMs = follower.report?.pausedSinceMs;

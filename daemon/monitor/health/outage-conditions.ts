@@ -6,13 +6,14 @@ import { condition, type Condition } from './condition.ts';
 /** Each condition is part of every state, a series of the metrics, and a line of a message. */
 const maxListed = 20;
 
-/** The oldest outages keep their conditions, because one that was displaced would be reported as resolved. */
+/** `outages` begin with the oldest. The newest get a condition each, so that old ones never hide them. */
 export function outageConditions(outages: readonly Outage[]): readonly Condition[] {
+  const named = new Set(outages.toSorted((a, b) => b.sinceMs - a.sinceMs).slice(0, maxListed));
   const listed = outages
-    .slice(0, maxListed)
+    .filter((outage) => named.has(outage))
     .map((outage) => condition('service-down', factsOf(outage, 1)));
-  const newest = outages.at(-1);
-  if (newest === undefined || outages.length <= maxListed) return listed;
+  const newest = outages.findLast((outage) => !named.has(outage));
+  if (newest === undefined) return listed;
   const facts = factsOf(newest, outages.length - maxListed);
   return [...listed, condition('more-services-down', { ...facts, subject: '' })];
 }

@@ -22,6 +22,8 @@ const firstGapMs = 60_000;
 const longestGapMs = 15 * 60_000;
 /** After this time without a message, the next one is sent at once again. */
 const calmMs = 60 * 60_000;
+/** How many outages are followed after newer ones have taken their conditions. The end of older ones is not reported. */
+const maxUnlisted = 100;
 
 interface Seen {
   alert: Alert;
@@ -29,8 +31,6 @@ interface Seen {
   changedMs: number;
   lasts: boolean;
   told: boolean;
-  /** `sinceMs` of the alert in the last message about it. */
-  toldSinceMs?: number | undefined;
 }
 
 export class AlertTracker {
@@ -44,7 +44,7 @@ export class AlertTracker {
     this.#afterMs = afterMs;
     for (const alert of told) {
       const seen = { alert, changedMs: Number.NEGATIVE_INFINITY, lasts: true, told: true };
-      this.#seen.set(identityOf(alert), { ...seen, toldSinceMs: alert.sinceMs });
+      this.#seen.set(identityOf(alert), seen);
     }
   }
 
@@ -53,17 +53,22 @@ export class AlertTracker {
     return [...this.#seen.values()].filter(({ told }) => told).map(({ alert }) => alert);
   }
 
-  /** Takes the conditions of this moment (of a clock that only grows); returns the message that is due. */
-  next(conditions: readonly Alert[], nowMs: number): Notification | undefined {
-    this.#check(conditions, nowMs);
+  /**
+   * Takes the conditions of this moment (of a clock that only grows); returns the message that is due. `outages` has the
+   * titles of all services with nothing up.
+   */
+  next(
+    conditions: readonly Alert[],
+    nowMs: number,
+    outages: readonly string[] = [],
+  ): Notification | undefined {
+    this.#check(conditions, nowMs, outages);
     if (nowMs - this.#lastMs < this.#gapMs) return undefined;
     const begun: Alert[] = [];
     const over: Alert[] = [];
     for (const [identity, seen] of this.#seen) {
-      const isNews = seen.lasts !== seen.told || hasNewOutage(seen);
-      if (nowMs - seen.changedMs < this.#afterMs || !isNews) continue;
+      if (nowMs - seen.changedMs < this.#afterMs || seen.lasts === seen.told) continue;
       seen.told = seen.lasts;
-      seen.toldSinceMs = seen.alert.sinceMs;
       (seen.lasts ? begun : over).push(seen.alert);
       if (!seen.lasts) this.#seen.delete(identity);
     }
@@ -74,7 +79,7 @@ export class AlertTracker {
     return { begun, over, standing: this.told };
   }
 
-  #check(conditions: readonly Alert[], nowMs: number): void {
+  #check(conditions: readonly Alert[], nowMs: number, outages: readonly string[]): void {
     const present = new Set<string>();
     for (const alert of conditions) {
       if (alert.severity === 'info' || factsOf(alert).endsByItself === true) continue;
@@ -85,9 +90,15 @@ export class AlertTracker {
         this.#seen.set(identity, { alert, changedMs: nowMs, lasts: true, told: false });
         continue;
       }
-      if (!hasNewOutage(seen) && hasNewOutage({ ...seen, alert })) seen.changedMs = nowMs;
       seen.alert = alert;
       if (!seen.lasts) Object.assign(seen, { lasts: true, changedMs: nowMs });
+    }
+    if (conditions.some(({ code }) => code === 'more-services-down')) {
+      const unlisted = outages
+        .map((subject) => identityOf({ code: 'service-down', subject }))
+        .filter((identity) => this.#seen.has(identity) && !present.has(identity));
+      for (const identity of unlisted) present.add(identity);
+      for (const identity of unlisted.slice(0, -maxUnlisted)) this.#seen.delete(identity);
     }
     const isUnknown = conditions.some(having('area', 'registry'));
     for (const [identity, seen] of this.#seen) {
@@ -101,12 +112,7 @@ export class AlertTracker {
   }
 }
 
-/** One condition stands for all outages beyond the listed ones, and has the time of the newest. */
-function hasNewOutage({ alert: { code, sinceMs = 0 }, toldSinceMs = 0 }: Seen): boolean {
-  return code === 'more-services-down' && sinceMs > toldSinceMs;
-}
-
 /** Held removals are one matter, whichever sites they are of. */
-export function identityOf({ code, subject }: Alert): string {
+export function identityOf({ code, subject }: Pick<Alert, 'code' | 'subject'>): string {
   return code === 'held-removals' ? code : `${code} ${subject}`;
 }

@@ -30,6 +30,8 @@ export interface NotifierOptions {
   /** Keeps what has been reported and what waits, over a restart. */
   readonly dataDir: string;
   readonly conditions: () => readonly Alert[];
+  /** The titles of all services with nothing up, the oldest first. Only the newest have a condition. */
+  readonly outages?: () => readonly string[] | undefined;
   readonly incident: Sender['incident'];
   /** Only one replica sends messages. The others keep theirs until it reports them delivered. */
   readonly speaks: () => boolean;
@@ -130,7 +132,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
     const conditions = parts
       .conditions()
       .filter(({ code }) => code !== 'notify-failing' || channels.length > 1);
-    const notification = tracker.next(conditions, nowMs);
+    const notification = tracker.next(conditions, nowMs, parts.outages?.());
     if (notification !== undefined) {
       for (const channel of channels) enqueue(channel, { ...notification, atMs: clock.nowMs() });
       applyReceipt();

@@ -41,15 +41,13 @@ describe('AlertTracker', () => {
     return told;
   }
 
-  it('report each lasting outage beyond the listed ones, once', () => {
-    const more = (sinceMs: number) => [condition('more-services-down', { subject: '', sinceMs })];
-    const tracker = new AlertTracker(60_000, more(1));
-    const told = run(tracker, 900, (second) => {
-      if (second >= 100 && second < 130) return more(100_000);
-      return more(second >= 300 && second < 600 ? 300_000 : 1);
-    });
-    expect(told).toEqual(['360:  /  / ']);
-    expect(tracker.told).toEqual(more(1));
+  it('report the end of an outage when it is over, not when a newer one takes its condition', () => {
+    const down = (subject: string) => condition('service-down', { subject });
+    const more = condition('more-services-down', { subject: '' });
+    const tracker = new AlertTracker(0, [down('old'), more]);
+    const now = [down('new'), more];
+    expect(tracker.next(now, 0, ['old', 'new'])).toMatchObject({ begun: [down('new')], over: [] });
+    expect(tracker.next(now, 60_000, ['new'])).toMatchObject({ begun: [], over: [down('old')] });
   });
 
   it('report what lasts, combined, and when it is over', () => {

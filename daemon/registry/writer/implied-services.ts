@@ -16,6 +16,7 @@ import type { CarriedService, ImpliedServices, ServiceWriter, Sink } from './sin
 
 /** Requests in flight while the copies of a service are rewritten. */
 const rewriteConcurrency = 6;
+const sweepMs = 3_600_000;
 
 /**
  * Limits the lists that confirm that a service is new. Beyond that, as in an import, a current cache decides: creating the
@@ -34,8 +35,13 @@ export interface CachedServices {
 export class ServiceCatalog {
   readonly #cache: CachedServices;
   readonly #wanted = new Map<string, CarriedService>();
+  readonly #clock: Clock;
+  /** The services that the registry lacked at the last sweep, and that no write has needed since. */
+  #missing = new Set<string>();
+  #sweptMs = 0;
 
-  constructor(cache: CachedServices) {
+  constructor(cache: CachedServices, clock: Clock) {
+    this.#clock = clock;
     this.#cache = cache;
   }
 
@@ -46,6 +52,7 @@ export class ServiceCatalog {
 
   /** Returns `undefined` for a native service. */
   get(serviceId: string): CarriedService | undefined {
+    this.#missing.delete(serviceId);
     const wanted = this.#wanted.get(serviceId);
     if (wanted !== undefined) return wanted;
     const service = this.#cache.service(serviceId);
@@ -54,6 +61,8 @@ export class ServiceCatalog {
   }
 
   set(serviceId: string, content: ServiceContent): CarriedService {
+    this.#sweep();
+    this.#missing.delete(serviceId);
     const carried = withText(content);
     this.#wanted.set(serviceId, carried);
     return carried;
@@ -61,6 +70,16 @@ export class ServiceCatalog {
 
   delete(serviceId: string): void {
     this.#wanted.delete(serviceId);
+  }
+
+  /** A service that has vanished with its last copy is never deleted by a write. */
+  #sweep(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#sweptMs < sweepMs) return;
+    this.#sweptMs = nowMs;
+    const missing = [...this.#wanted.keys()].filter((id) => this.#cache.service(id) === undefined);
+    for (const id of missing) if (this.#missing.has(id)) this.#wanted.delete(id);
+    this.#missing = new Set(missing);
   }
 }
 

@@ -60,7 +60,7 @@ export function createWriter<Raw>(options: WriterOptions<Raw>): Writer<Raw> {
   const { services, leases, replicas } = sink;
   const { writesPerCall = 1 } = traits;
   const stopping = new AbortController();
-  const catalog = new ServiceCatalog(cache);
+  const catalog = new ServiceCatalog(cache, clock);
   /** The newest epoch that we have written or deleted. A later leader writes with a higher one. */
   let epoch = 0;
 

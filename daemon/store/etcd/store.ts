@@ -140,6 +140,7 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
     putExported: (entry) => sqlite.putExported(entry),
     putTombstone: (entry) => sqlite.putTombstone(entry),
     trimTombstones: (upToRevision) => sqlite.trimTombstones(upToRevision),
+    trimAudit: (beforeMs) => sqlite.trimAudit(beforeMs),
     loadHeld: () => sqlite.loadHeld(),
     putHeld: (held) => sqlite.putHeld(held),
     deleteHeld: (id) => sqlite.deleteHeld(id),

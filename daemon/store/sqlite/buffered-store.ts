@@ -120,17 +120,22 @@ export abstract class BufferedStore {
     this.#add({ type: 'delete-state', key });
   }
 
+  trimAudit(beforeMs: number): void {
+    this.#add({ type: 'trim-audit', beforeMs });
+  }
+
   /** Waits until everything written so far is on the disk. Rejects with `store.unwritable`. */
   async flush(): Promise<void> {
     for (const lane of [this.#others, this.#instances]) {
       // It does not wait for an empty queue, because on a slow disk new writes may arrive during each transaction.
-      for (let isLast = false; !isLast; ) {
+      for (let isLast = false; !isLast;) {
         while (this.#writing !== undefined) await this.#writing;
         if (lane.queue.size === 0) break;
         isLast = lane.queue.size <= lane.batchSize;
         await this.#run(() => this.#writeBatch(lane));
         const reason = this.writeError;
-        if (reason !== undefined) throw new SyncerError('store.unwritable', { file: this.#file, reason });
+        if (reason !== undefined)
+          throw new SyncerError('store.unwritable', { file: this.#file, reason });
       }
     }
   }
@@ -168,7 +173,8 @@ export abstract class BufferedStore {
     const { queue, plan } = isAboutInstances(operation) ? this.#instances : this.#others;
     queue.add(operation);
     plan.add(nowMs < this.#limitedFromMs ? 'urgent' : urgencyOf(operation), nowMs);
-    if (operation.type === 'put-exported') this.#behindSinceMs = Math.min(this.#behindSinceMs, nowMs);
+    if (operation.type === 'put-exported')
+      this.#behindSinceMs = Math.min(this.#behindSinceMs, nowMs);
     this.#schedule();
   }
 
@@ -184,7 +190,10 @@ export abstract class BufferedStore {
     if (atMs >= (this.#next?.atMs ?? Infinity)) return;
     this.#next?.timer.cancel();
     const delayMs = Math.max(0, Math.ceil(atMs - clock.monotonicMs()));
-    this.#next = { atMs, timer: clock.after(delayMs, () => void this.#run(() => this.#writeDue())) };
+    this.#next = {
+      atMs,
+      timer: clock.after(delayMs, () => void this.#run(() => this.#writeDue())),
+    };
   }
 
   /** Only one write runs at a time. Never rejects. */

@@ -18,4 +18,5 @@ export type Operation =
   | { readonly type: 'delete-held'; readonly id: string }
   | { readonly type: 'put-state'; readonly key: string; readonly value: string }
   | { readonly type: 'delete-state'; readonly key: string }
+  | { readonly type: 'trim-audit'; readonly beforeMs: number }
   | { readonly type: 'append-audit'; readonly entry: AuditEntry };

@@ -76,6 +76,10 @@ export function operationWriter(database: Database): OperationWriter {
   const append = database.prepare(
     'INSERT INTO audit (time_ms, action, cluster, service, instance, reason) VALUES (?, ?, ?, ?, ?, ?)',
   );
+  const trimAudit = database.prepare(
+    `DELETE FROM audit WHERE time_ms < ? AND ${ageing}
+     AND id <= (SELECT id FROM audit WHERE ${ageing} ORDER BY id DESC LIMIT 1 OFFSET 1000)`,
+  );
   const readEpoch = database.prepare('SELECT epoch, revision FROM export_epoch');
   let highestOfBatch = 0;
 
@@ -125,6 +129,9 @@ export function operationWriter(database: Database): OperationWriter {
         return;
       case 'delete-state':
         deleteState.run(operation.key);
+        return;
+      case 'trim-audit':
+        trimAudit.run(operation.beforeMs);
         return;
       case 'append-audit': {
         const { timeMs, action, cluster, service, instance, reason, ...details } = operation.entry;
@@ -249,6 +256,8 @@ type AttributedReason = Reason &
  * not push out others.
  */
 const routine = `action IN ('created', 'imported', 'updated', 'service-created', 'service-updated')`;
+/** What the syncer has done or seen by itself about one service. In a text, these quotes would be escaped. */
+const ageing = `service <> '' AND instr(reason, '"by":') = 0`;
 
 /**
  * Returns a function that deletes the oldest entries, so that about `keep` routine ones and `keep` others remain. It

@@ -29,8 +29,8 @@ const limitedKeys = [
   ...['incident', overrideKeys.outage, serviceCheckpoint, managedSite],
   ...[markers, markersRevision, exportFloor, mappingRevision],
 ];
-/** They describe the mapping or the export log, and must not overtake them. */
-const instanceKeys = ['export/', markers, mappingRevision];
+/** They describe the instances, and must not overtake the mapping and the export log. */
+const instanceKeys = ['export/', markers, mappingRevision, serviceCheckpoint];
 
 const isAmong = (prefixes: readonly string[], key: string): boolean =>
   prefixes.some((prefix) => key.startsWith(prefix));
@@ -51,7 +51,7 @@ export function urgencyOf(operation: Operation): Urgency {
 export function isAboutInstances(operation: Operation): boolean {
   const { type } = operation;
   if (type === 'put-state' || type === 'delete-state') return isAmong(instanceKeys, operation.key);
-  return type !== 'append-audit' && type !== 'put-held' && type !== 'delete-held';
+  return !type.endsWith('-audit') && !type.endsWith('-held');
 }
 
 /** When one queue is written next. All times are monotonic. */

@@ -117,6 +117,8 @@ export class WriteQueue {
       case 'put-state':
       case 'delete-state':
         return `state\0${operation.key}`;
+      case 'trim-audit':
+        return 'audit-trim';
       case 'append-audit':
         return `audit\0${(this.#sequence += 1)}`;
     }

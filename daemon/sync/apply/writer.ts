@@ -347,7 +347,10 @@ export class Writer {
   #isLongDead(keyText: string, { instance, stamp }: LocalCopy): boolean {
     const { state, plans, clock } = this.#options;
     const dueMs = plans.of(keyText)?.since.get(instance.instanceId) ?? Infinity;
-    const resumedMs = Math.max(state.ledSince.dateMs, state.peers.pauses.endedMs(stamp.originCluster));
+    const resumedMs = Math.max(
+      state.ledSince.dateMs,
+      state.peers.pauses.endedMs(stamp.originCluster),
+    );
     return Math.min(clock.monotonicMs() - dueMs, clock.nowMs() - resumedMs) >= replacementWaitMs;
   }
 

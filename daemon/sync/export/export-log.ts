@@ -1,5 +1,5 @@
 // The export log: the native services and instances as records with ascending revisions. Any number of peers read it,
-// each from its own position. Removals stay as tombstones until there are too many. Writers change it in batches, and
+// each from its own position. Removals stay as tombstones until they are old or too many. Writers change it in batches, and
 // readers learn of a batch through `notify`.
 
 import { randomUUID } from 'node:crypto';
@@ -33,6 +33,9 @@ const maxTombstones = 200_000;
  * was away. Each adds about 100 bytes to a snapshot. Only these are stored, because a larger table costs more writes.
  */
 const maxResent = 20_000;
+
+/** A site that was away for longer finds instances absent, not provably removed, so its guard decides about them. */
+export const removalsKeptMs = 14 * 86_400_000;
 
 const floorKey = stateKeys.exportFloor;
 /** State key: whether everything in the log is offered to all sites. */
@@ -145,6 +148,16 @@ export class ExportLog implements ExportSource {
     this.setPartial(true);
     this.#forgetRemovals(this.revision);
     this.#store.deleteState(stateKeys.exportBehind);
+  }
+
+  forgetOldRemovals(nowMs: number): void {
+    let upToRevision = 0;
+    for (const { revision, originTimeMs } of this.#tombstones.values()) {
+      // A date far in the future comes from a wrong clock, and must not keep all later ones.
+      if (Math.abs(nowMs - originTimeMs) < removalsKeptMs) break;
+      upToRevision = revision;
+    }
+    if (upToRevision > 0) this.#forgetRemovals(upToRevision);
   }
 
   /** Returns the keys of an earlier process that the registry has not shown since. */

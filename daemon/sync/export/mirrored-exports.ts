@@ -66,6 +66,8 @@ export class MirroredExports {
       },
       heartbeat(beat) {
         sink.heartbeat(beat);
+        // In whole hours, because forgetting costs a pass over the log.
+        log.forgetOldRemovals(beat.receivedAtMs - (beat.receivedAtMs % 3_600_000));
         const health = forOthers(beat.health);
         const { links, limited, registryVersion, registryNames, held, move, unexported } = health;
         const isChanged = limited !== log.health.limited;

@@ -49,6 +49,11 @@ export class OfferingLog extends ExportLog {
     }
   }
 
+  override forgetOldRemovals(nowMs: number): void {
+    super.forgetOldRemovals(nowMs);
+    for (const offer of this.#offers.values()) offer.forgetOldRemovals(nowMs);
+  }
+
   /** The sites that have asked this process for the export. */
   get readers(): Iterable<string> {
     return this.#offers.keys();
@@ -141,6 +146,10 @@ class Offer implements ExportSource {
   }
   bucket(index: number): Iterable<ExportRecord> {
     return this.#log.bucket(index);
+  }
+
+  forgetOldRemovals(nowMs: number): void {
+    this.#part?.forgetOldRemovals(nowMs);
   }
 
   rebuild(): void {

@@ -61,7 +61,7 @@ export class RevisionIndex {
     if (last === undefined || last.revision < revision) this.#entries.push({ revision, key });
     else this.#entries.splice(this.#indexAfter(revision), 0, { revision, key });
     this.#newest = Math.max(this.#newest, revision);
-    this.#compact();
+    if (this.#entries.length >= 1024 + compactionFactor * this.#keys.count()) this.#compact();
   }
 
   /** Moves on to the revision of another log, whose writer may have skipped some. */
@@ -77,6 +77,7 @@ export class RevisionIndex {
   /** Notes that removals up to this revision are forgotten. */
   raiseFloor(revision: number): void {
     this.#floor = Math.max(this.#floor, revision);
+    this.#compact();
   }
 
   /** Whether the log knows everything that happened after this revision. */
@@ -95,7 +96,6 @@ export class RevisionIndex {
   }
 
   #compact(): void {
-    if (this.#entries.length < 1024 + compactionFactor * this.#keys.count()) return;
     // The log may not have stored the key of the newest revision yet.
     this.#entries = this.#entries.filter(
       ({ revision, key }) => revision === this.#newest || revision === this.#keys.revisionOf(key),

@@ -266,7 +266,11 @@ export class DecisionLog {
     const { stepMs, dateMs } = this.#started;
     if (stepMs === 0) return;
     this.#started = new Moment(this.#clock, dateMs);
-    for (const incident of this.#incidents.shift(dateMs - stepMs, this.#clock.nowMs() - stepMs, stepMs))
+    for (const incident of this.#incidents.shift(
+      dateMs - stepMs,
+      this.#clock.nowMs() - stepMs,
+      stepMs,
+    ))
       this.#changed.set(incident.id, incident);
   }
 

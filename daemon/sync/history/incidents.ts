@@ -17,8 +17,8 @@ const longestChangesMs = 3_600_000;
 /** Copies that arrive later than this after an incident are new ones, not those that were removed during it. */
 const returnMs = 600_000;
 
-/** How many incidents are kept, how many periods of mere changes, and how many changes of the configuration. */
-const maxIncidents = { notable: 500, changes: 200, configured: 300 };
+/** How many incidents are kept. The frequent kinds have their own limits, so that they displace no others. */
+const maxIncidents = { notable: 500, changes: 200, configured: 300, down: 500 };
 
 const beginnings: Readonly<Record<string, IncidentKind>> = {
   silent: 'silent',
@@ -149,10 +149,12 @@ export class Incidents {
   /** Moves the dates within a span by `stepMs`, and returns the changed incidents. */
   shift(firstMs: number, lastMs: number, stepMs: number): readonly Incident[] {
     // A step is only known to the second.
-    const moved = (ms: number): number => (ms >= firstMs && ms <= lastMs + 1_000 ? ms + stepMs : ms);
+    const moved = (ms: number): number =>
+      ms >= firstMs && ms <= lastMs + 1_000 ? ms + stepMs : ms;
     const changed = [...this.#all.values()].flatMap((incident) => {
       const counters = Object.entries(incident.counters).map(
-        ([name, tally]) => [name, { ...tally, firstMs: moved(tally.firstMs), lastMs: moved(tally.lastMs) }] as const,
+        ([name, tally]) =>
+          [name, { ...tally, firstMs: moved(tally.firstMs), lastMs: moved(tally.lastMs) }] as const,
       );
       const fromMs = moved(incident.fromMs);
       const end = incident.toMs === undefined ? {} : { toMs: moved(incident.toMs) };
@@ -318,7 +320,7 @@ export class Incidents {
     this.#nextId = Math.max(this.#nextId, incident.id + 1);
   }
 
-  /** Drops the oldest incidents that are over. */
+  /** Drops the oldest incidents that are over. Outages go even while they last, because there may be any number. */
   #trim(): readonly Pick<Incident, 'id'>[] {
     const gone: Pick<Incident, 'id'>[] = [];
     for (const [group, limit] of Object.entries(maxIncidents)) {
@@ -326,6 +328,7 @@ export class Incidents {
         ({ kind }) => (kind in maxIncidents ? kind : 'notable') === group,
       );
       const over = some.filter(({ toMs }) => toMs !== undefined);
+      if (group === 'down') over.push(...some.filter(({ toMs }) => toMs === undefined));
       for (const incident of over.slice(0, Math.max(0, some.length - limit))) {
         const { id } = incident;
         if (this.#last.get(keyOf(incident))?.id === id) this.#last.delete(keyOf(incident));

@@ -12,7 +12,7 @@ import type { SyncState } from '../plan/state.ts';
 import type { LastOrigin } from './loss-cause.ts';
 
 const checkpointKey = stateKeys.serviceCheckpoint;
-/** A checkpoint costs a pass over all services. After a crash, a service that ran for less than this may be missed. */
+/** A checkpoint costs a pass over all services. After a crash, a service that ran only briefly may be missed. */
 const checkpointMs = 60_000;
 /** Replicas read all overrides again and again, and the quarantine of a large site takes thousands of services down. */
 const maxShared = 200;
@@ -44,6 +44,7 @@ export class DownStore {
   readonly #deps: DownStoreDependencies;
   /** The values of the overrides, by service. */
   readonly #shared = new Map<string, string>();
+  #lastText = '';
   #last = { atMs: -Infinity, changes: '' };
 
   constructor(deps: DownStoreDependencies) {
@@ -100,7 +101,9 @@ export class DownStore {
       .filter(([id]) => !this.#shared.has(id))
       .map(([id, record]) => [id, stored(record)] as const);
     const checkpoint: Checkpoint = { registry: this.#registry, natives: [...natives], unshared };
-    store.putState(checkpointKey, JSON.stringify(checkpoint));
+    const text = JSON.stringify(checkpoint);
+    if (text !== this.#lastText) store.putState(checkpointKey, text);
+    this.#lastText = text;
   }
 
   get #registry(): string {

@@ -1,5 +1,5 @@
 // Notices services with nothing up here: none of their instances is UP, or they have lost them all. All versions count as
-// one service. It is reported until it is up again, or a person dismisses it.
+// one service. It is reported until it is up again, a person dismisses it, or it has had no instances for a week.
 
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { titleOf, type Outage } from '../../model/outage.ts';
@@ -26,8 +26,12 @@ const patienceMs = 30_000;
 const settleMs = 3_000;
 /** A dismissed service without instances is remembered for this long, so that no other replica reports it again. */
 const rememberMs = 3_600_000;
-/** The quarantine of a large site takes thousands of services down, which would displace all other incidents. */
-const maxOpen = 20;
+/** A service without instances counts as ended after this long. */
+const endedAfterMs = 7 * 86_400_000;
+/** Where names come and go by the thousand, all but this many end after `rememberMs`. */
+const maxEmpty = 500;
+/** Only the newest outages begin an incident, because the quarantine of a large site takes thousands of services down. */
+const maxNewest = 20;
 
 interface Down extends DownRecord {
   readonly key: ServiceKey;
@@ -133,6 +137,7 @@ export class DownWatch {
         this.#down.delete(id);
       else if (down.isReported && state.leads) this.#store.share(id, down);
     }
+    this.#forgetEnded();
     if (state.leads) this.#store.deleteAllBut(this.#down);
     this.#store.checkpoint(this.#down, false);
     this.#recordIncidents();
@@ -228,7 +233,8 @@ export class DownWatch {
     const { state, clock } = this.#deps;
     const { instances, origin, name, dismissedMs } = down;
     if (instances > 0) return (down.isReported = true);
-    if (dismissedMs !== undefined) return (down.dismissed ??= Moment.stored(clock, dismissedMs)).agoMs < rememberMs;
+    if (dismissedMs !== undefined)
+      return (down.dismissed ??= Moment.stored(clock, dismissedMs)).agoMs < rememberMs;
     // The leader was there meanwhile, and may have seen it dismissed.
     if (down.isRecalled === true && !down.isReported && !state.leads) return false;
     if (down.isLost === true) {
@@ -241,6 +247,17 @@ export class DownWatch {
     return name === undefined || !isProvided(name);
   }
 
+  #forgetEnded(): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    // What was loaded is not due at once, which gives a wrong wall clock time to be set.
+    const empty = [...this.#down].filter(
+      ([, { instances, dueMs }]) => instances === 0 && nowMs >= dueMs,
+    );
+    for (const [rank, [id, { since }]] of newestFirst(empty, ([, down]) => down).entries()) {
+      if (since.agoMs >= (rank < maxEmpty ? endedAfterMs : rememberMs)) this.#down.delete(id);
+    }
+  }
+
   #recordIncidents(): void {
     const { decisions, clock } = this.#deps;
     const about = { cluster: '', instance: '' };
@@ -251,8 +268,12 @@ export class DownWatch {
       decisions.add({ action: 'down-ended', ...about, service, reason: because('down-ended') });
       open.delete(service);
     }
-    for (const { key, instances, since, isReported } of lasting) {
-      if (!isReported || open.has(key.name) || open.size >= maxOpen) continue;
+    const reported = lasting.filter(({ isReported }) => isReported);
+    for (const { key, instances, since } of newestFirst(reported, (down) => down).slice(
+      0,
+      maxNewest,
+    )) {
+      if (open.has(key.name)) continue;
       const time = { durationMs: Math.max(0, Math.round(clock.nowMs() - since.pastMs)) };
       const reason = because('down', { instances, time });
       decisions.add({ action: 'down', ...about, service: key.name, reason });
@@ -270,4 +291,11 @@ export class DownWatch {
     }
     return instances;
   }
+}
+
+function newestFirst<Item>(items: readonly Item[], downOf: (item: Item) => Down): readonly Item[] {
+  return items
+    .map((item) => ({ item, sinceMs: downOf(item).since.pastMs }))
+    .sort((a, b) => b.sinceMs - a.sinceMs)
+    .map(({ item }) => item);
 }

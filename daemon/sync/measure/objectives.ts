@@ -5,7 +5,7 @@
 import type { Objective, ObjectiveStatus } from '../../model/objective.ts';
 import type { StateStore } from '../../store/ports.ts';
 import { stateKeys } from '../../store/state-keys.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { ReadBack } from './read-back.ts';
 
@@ -38,6 +38,7 @@ export class Objectives {
   readonly #clock: Clock;
   /** By `cluster/day`. */
   readonly #days = new Map<string, Day>();
+  readonly #started: Moment;
   #tickedMs: number | undefined;
   #savedMs = 0;
 
@@ -45,6 +46,7 @@ export class Objectives {
     this.#wanted = wanted;
     this.#store = store;
     this.#clock = clock;
+    this.#started = new Moment(clock);
   }
 
   load(state: ReadonlyMap<string, string>): void {
@@ -101,13 +103,12 @@ export class Objectives {
   /** Stores the present day, and deletes those outside the period. */
   save(): void {
     this.#savedMs = this.#clock.monotonicMs();
-    // Counted in measured days, so that a wall clock that is wrong for a while deletes only one.
     const measured = [...new Set(Array.from(this.#days.keys(), (key) => parseDayKey(key).day))];
     for (const [key, { goodMs, allMs }] of this.#days) {
       const { cluster, day } = parseDayKey(key);
       if (day === this.#today) {
         this.#store.putState(prefix + key, `${Math.round(goodMs)} ${Math.round(allMs)}`);
-      } else if (measured.filter((later) => later > day && later <= this.#today).length >= (this.#objectiveOf(cluster)?.days ?? 0)) {
+      } else if (this.#ageOf(day, measured) >= (this.#objectiveOf(cluster)?.days ?? 0)) {
         this.#days.delete(key);
         this.#store.deleteState(prefix + key);
       }
@@ -134,6 +135,12 @@ export class Objectives {
       leftMs: budgetMs - (allMs - goodMs),
       measuredMs: allMs,
     };
+  }
+
+  /** After the wall clock was set forward, only measured days count, so that a wrong date does not delete them all. */
+  #ageOf(day: number, measured: readonly number[]): number {
+    if (this.#started.stepMs < dayMs) return this.#today - day;
+    return measured.filter((other) => other > day).length;
   }
 
   get #today(): number {

@@ -111,8 +111,12 @@ export class Pauses {
     const running = this.#pauses.get(site);
     if (running === undefined) return undefined;
     const { shown, since, until } = running;
-    const dates = { ...(since && { sinceMs: since.dateMs }), ...(until && { untilMs: until.dueMs }) };
-    if (dates.sinceMs !== shown.sinceMs || dates.untilMs !== shown.untilMs) running.shown = { ...shown, ...dates };
+    const dates = {
+      ...(since && { sinceMs: since.dateMs }),
+      ...(until && { untilMs: until.dueMs }),
+    };
+    if (dates.sinceMs !== shown.sinceMs || dates.untilMs !== shown.untilMs)
+      running.shown = { ...shown, ...dates };
     return running.shown;
   }
 
@@ -121,7 +125,9 @@ export class Pauses {
   }
 
   #set(site: string | undefined, shown: Pause, momentOf: (dateMs: number) => Moment): void {
-    const [since, until] = [shown.sinceMs, shown.untilMs].map((ms) => (ms === undefined ? ms : momentOf(ms)));
+    const [since, until] = [shown.sinceMs, shown.untilMs].map((ms) =>
+      ms === undefined ? ms : momentOf(ms),
+    );
     this.#pauses.set(site, { shown, since, until, storedSinceMs: shown.sinceMs ?? 0 });
   }
 

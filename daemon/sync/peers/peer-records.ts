@@ -76,11 +76,16 @@ export interface PeerRemoval {
   readonly atMs: number;
 }
 
+interface KnownRemoval extends PeerRemoval {
+  /** When we learned of it; monotonic. */
+  readonly knownMs: number;
+}
+
 export class PeerRecords {
   readonly #services = new Map<string, PeerService>();
-  readonly #removals = boundedMap<string, PeerRemoval>(maxRemovals);
+  readonly #removals = boundedMap<string, KnownRemoval>(maxRemovals);
   /** Removals whose copies are gone. */
-  readonly #done = boundedMap<string, PeerRemoval>(maxDone);
+  readonly #done = boundedMap<string, KnownRemoval>(maxDone);
   readonly #refused = new Map<string, string>();
   readonly #digests = new DigestTable();
   readonly #changed = new Set<PeerService>();
@@ -118,6 +123,12 @@ export class PeerRecords {
     if (removal === undefined) return;
     this.#removals.delete(key);
     this.#done.set(key, removal);
+  }
+  /** `beforeMs` is monotonic. */
+  forgetRemovals(beforeMs: number): void {
+    for (const removals of [this.#removals, this.#done]) {
+      for (const [key, { knownMs }] of [...removals]) if (knownMs < beforeMs) removals.delete(key);
+    }
   }
 
   /** Yields the services that changed since the last call. Empty ones are forgotten afterwards. */
@@ -165,13 +176,13 @@ export class PeerRecords {
   }
 
   /** Takes a removal; returns whether we had the record. */
-  remove(removal: RemovalRecord): boolean {
+  remove(removal: RemovalRecord, knownMs: number): boolean {
     const { key, proof, deregistered, revision, originTimeMs: atMs } = removal;
     this.#refused.delete(key);
     const found = this.#locate(key);
     if (proof === 'tombstone') {
       if (found !== undefined) this.#delete(found.service, found.instance);
-      this.#removals.set(key, { proof, deregistered, revision, atMs });
+      this.#removals.set(key, { proof, deregistered, revision, atMs, knownMs });
     } else if (found !== undefined) {
       this.#markUnproven(found.service, found.instance);
     }
@@ -179,8 +190,8 @@ export class PeerRecords {
   }
 
   /** Deletes all unproven records: the peer's registry confirms its export up to `revision`. */
-  concludeAbsence(revision: number, atMs: number): void {
-    const removal = { proof: 'absence', revision, atMs } as const;
+  concludeAbsence(revision: number, atMs: number, knownMs: number): void {
+    const removal = { proof: 'absence', revision, atMs, knownMs } as const;
     for (const service of [...this.#services.values()]) {
       for (const instance of [...service.instances.values()]) {
         if (!instance.unproven) continue;

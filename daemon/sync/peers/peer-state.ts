@@ -232,6 +232,10 @@ export class PeerState implements ImportSink {
   removalDone(key: string): void {
     this.#records.removalDone(key);
   }
+  /** See `PeerRecords`. */
+  forgetRemovals(beforeMs: number): void {
+    this.#records.forgetRemovals(beforeMs);
+  }
 
   /** Whether it lets this site call an instance through the pool. The observer hears of each change. */
   callConsent(serviceId: string, instanceId: string): CallConsent {
@@ -282,7 +286,7 @@ export class PeerState implements ImportSink {
     this.#silence.heard(receivedAtMs);
     let isResent = false;
     for (const removal of removals) {
-      const wasHeld = this.#records.remove(removal);
+      const wasHeld = this.#records.remove(removal, this.#clock.monotonicMs());
       if (removal.proof !== 'tombstone') continue;
       this.#catchUp.left(removal);
       isResent ||= !wasHeld;
@@ -388,7 +392,11 @@ export class PeerState implements ImportSink {
   #conclude(position: Position): void {
     if (!this.#records.hasUnproven || !this.#isAuthoritative) return;
     if (!hasReached(this.#position, position)) return;
-    this.#records.concludeAbsence(position.revision, this.#clock.nowMs());
+    this.#records.concludeAbsence(
+      position.revision,
+      this.#clock.nowMs(),
+      this.#clock.monotonicMs(),
+    );
   }
 
   #announce(): void {

@@ -25,7 +25,8 @@ export class SilenceClock {
     this.#startedMs = clock.monotonicMs();
     this.#notedMs = this.#startedMs;
     if (lastHeardMs !== undefined) this.#lastHeard = Moment.stored(clock, lastHeardMs);
-    if (awayUntilMs !== undefined) this.#awayUntil = Moment.stored(clock, awayUntilMs, lastHeardMs ?? 0);
+    if (awayUntilMs !== undefined)
+      this.#awayUntil = Moment.stored(clock, awayUntilMs, lastHeardMs ?? 0);
     this.#from = this.#awayUntil ?? this.#lastHeard ?? new Moment(clock);
   }
 

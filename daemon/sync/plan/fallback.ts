@@ -8,7 +8,7 @@ const calmMs = 60_000;
 
 export class Fallbacks {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  /** By `keyText`: when too few were last up. */
+  /** By `keyText`: when too few were last up, the oldest first. */
   readonly #shortMs = new Map<string, number>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -30,10 +30,13 @@ export class Fallbacks {
       for (const { status } of natives.values()) if (status === 'UP') up += 1;
     }
     const nowMs = this.#clock.monotonicMs();
-    if (up < wanted) this.#shortMs.set(keyText, nowMs);
-    const shortMs = this.#shortMs.get(keyText);
-    if (shortMs !== undefined && nowMs - shortMs < calmMs) return undefined;
+    for (const [key, shortMs] of this.#shortMs) {
+      if (nowMs - shortMs < calmMs) break;
+      this.#shortMs.delete(key);
+    }
+    if (up >= wanted) return this.#shortMs.has(keyText) ? undefined : up;
     this.#shortMs.delete(keyText);
-    return up;
+    this.#shortMs.set(keyText, nowMs);
+    return undefined;
   }
 }

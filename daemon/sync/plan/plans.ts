@@ -126,6 +126,11 @@ export class Plans {
   noteRejection({ key, contentKey }: WriteId, reason: Reason): void {
     this.#rejections.set(key, { contentKey, reason, atMs: this.#clock.monotonicMs() });
   }
+  /** A write that is still wanted has been tried again since. `beforeMs` is monotonic. */
+  forgetRejections(beforeMs: number): void {
+    for (const [key, { atMs }] of this.#rejections)
+      if (atMs < beforeMs) this.#rejections.delete(key);
+  }
   forgetRejection(jobKey: string): void {
     this.#rejections.delete(jobKey);
   }

@@ -144,7 +144,7 @@ export class SyncState {
     if (condition.state !== this.#condition.state) {
       const silentForMs = condition.state === 'answering' ? 0 : (condition.silentForMs ?? 0);
       const { clock } = this.#options;
- this.#conditionSince = new Moment(clock, clock.nowMs() - silentForMs);
+      this.#conditionSince = new Moment(clock, clock.nowMs() - silentForMs);
     }
     this.#condition = condition;
   }

@@ -137,6 +137,7 @@ export class AbsenceGuard {
   judge(missingCopies: Iterable<MissingCopy>): void {
     const { state, held, isQueued } = this.#options;
     this.#losses.settle((site) => this.#certaintyOf(site));
+    this.#losses.forgetEnded(state.limits.windowSeconds * 1000);
     for (const site of this.#replacements.keys()) {
       this.#replacementsOf(site).forgetOld((name) => this.#losses.surplusOf(site, name) > 0);
     }

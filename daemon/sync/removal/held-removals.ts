@@ -85,7 +85,11 @@ export class HeldRemovals {
   /** How many removals wait for a person, by site. */
   get waiting(): ReadonlyMap<string, number> {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#clockWatch.wasSet() || this.#waiting === undefined || nowMs >= this.#waiting.untilMs) {
+    if (
+      this.#clockWatch.wasSet() ||
+      this.#waiting === undefined ||
+      nowMs >= this.#waiting.untilMs
+    ) {
       const counts = new Map<string, number>();
       let untilMs = Infinity;
       for (const { cluster, decision, keepUntilMs } of this.list()) {
@@ -181,7 +185,8 @@ export class HeldRemovals {
   #atPresent(held: HeldRemoval): HeldRemoval {
     const { keepUntilMs, ...rest } = held;
     if (keepUntilMs === undefined) return held;
-    const end = this.#keepEnds.get(keepUntilMs) ?? Moment.stored(this.#clock, keepUntilMs, held.heldSinceMs);
+    const end =
+      this.#keepEnds.get(keepUntilMs) ?? Moment.stored(this.#clock, keepUntilMs, held.heldSinceMs);
     this.#keepEnds.set(keepUntilMs, end);
     return end.agoMs < 0 ? { ...rest, keepUntilMs: end.dueMs } : { ...rest, decision: 'waiting' };
   }

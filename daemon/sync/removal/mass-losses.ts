@@ -77,6 +77,7 @@ export class MassLosses {
   >();
   /** By site and copy id: since when the copy has been missing. */
   readonly #missing = new Map<string, ReadonlyMap<string, number>>();
+  #forgottenMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -181,6 +182,30 @@ export class MassLosses {
     }
   }
 
+  /** Forgets the names without instances and copies, once their fall is outside the window. */
+  forgetEnded(windowMs: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#forgottenMs < surgeMs) return;
+    this.#forgottenMs = nowMs;
+    for (const [site, levels] of this.#levels) {
+      const recent = new Set(
+        Array.from(this.#removedWithin(site, windowMs).values(), ({ name }) => name),
+      );
+      for (const [name, level] of levels) {
+        const isInUse = level.versions.size > 0 || this.#changed.has(level) || recent.has(name);
+        if (!isInUse && level.highs.every(({ atMs }) => atMs < nowMs - windowMs))
+          levels.delete(name);
+      }
+    }
+  }
+
+  #removedWithin(site: string, windowMs: number) {
+    const fromMs = this.#clock.monotonicMs() - windowMs;
+    const gone = this.#removed.get(site) ?? new Map<string, never>();
+    for (const [copyId, { atMs }] of gone) if (atMs < fromMs) gone.delete(copyId);
+    return gone;
+  }
+
   #risesCount(site: string): boolean {
     return this.#clock.monotonicMs() >= (this.#countFromMs.get(site) ?? Infinity);
   }
@@ -212,8 +237,7 @@ export class MassLosses {
     unreplaced?: ReadonlyMap<string, number>,
   ): Losses {
     const nowMs = this.#clock.monotonicMs();
-    const gone = this.#removed.get(site) ?? new Map<string, never>();
-    for (const [copyId, { atMs }] of gone) if (atMs < nowMs - windowMs) gone.delete(copyId);
+    const gone = this.#removedWithin(site, windowMs);
     const before = this.#missing.get(site);
     const since = new Map(absent.map(({ copyId }) => [copyId, before?.get(copyId) ?? nowMs]));
     this.#missing.set(site, since);

@@ -50,7 +50,8 @@ async function measureDaemons(context: BenchContext): Promise<readonly Figure[]>
       oldBytes: old[site](),
     }));
     const startMs = performance.now();
-    const until = (ms: number) => wait(Math.max(0, startMs + ms - performance.now()), 0, { signal });
+    const until = (ms: number) =>
+      wait(Math.max(0, startMs + ms - performance.now()), 0, { signal });
     for (let done = 0; done < (perSecond * durationMs) / 1_000; done += 1) {
       await until((done * 1_000) / perSecond);
       await origin.replaceOne();
@@ -96,14 +97,29 @@ async function startOrigin(stack: AsyncDisposableStack) {
 }
 
 /** Starts two sites. Returns for each a function that tells how many bytes it has written. */
-async function startPair(version: string, originUrl: string, stack: AsyncDisposableStack, context: BenchContext) {
+async function startPair(
+  version: string,
+  originUrl: string,
+  stack: AsyncDisposableStack,
+  context: BenchContext,
+) {
   const { url } = stack.adopt(await startRegistry(benchRegistryKind()), (one) => one.close());
   const start = async (cluster: string, registry: string, join: readonly string[]) =>
-    stack.use(await startMeasuredDaemon(context, { cluster, registries: [registry], program: version, join }));
+    stack.use(
+      await startMeasuredDaemon(context, {
+        cluster,
+        registries: [registry],
+        program: version,
+        join,
+      }),
+    );
   const exporting = await start('beijing', originUrl, []);
   const importing = await start('shanghai', url, [exporting.daemon.gossip]);
   await importing.until(({ peers }) => isImported(peers?.peers[0], instances), 180_000, 500);
   // The log goes to a pipe here. In a file, each line may cost a page.
-  const meterOf = ({ daemon }: typeof exporting) => () => diskKb(daemon.pid) * 1024 + daemon.log.length * 4096;
+  const meterOf =
+    ({ daemon }: typeof exporting) =>
+    () =>
+      diskKb(daemon.pid) * 1024 + daemon.log.length * 4096;
   return { exporting: meterOf(exporting), importing: meterOf(importing) };
 }

@@ -42,7 +42,13 @@ const exporting: Site = (store) => {
 const importing: Site = (store) => (ids, isNew, timeMs) => {
   const cluster = 'beijing';
   const origin = { cluster, originServiceId: ids.serviceId, originInstanceId: ids.instanceId };
-  const copy = { ...ids, domain: 'default', project: 'default', hash: timeMs, leaseSeconds: 86_400 };
+  const copy = {
+    ...ids,
+    domain: 'default',
+    project: 'default',
+    hash: timeMs,
+    leaseSeconds: 86_400,
+  };
   if (isNew) store.putMapping({ ...origin, ...copy });
   else store.deleteMapping(origin);
   const reason = addressed(because('written', { revision: timeMs }), ['rest://10.20.30.40:8080']);
@@ -65,10 +71,16 @@ async function mbPerDay(site: Site, instances: number, signal: AbortSignal): Pro
   await using folder = await mkdtempDisposable(join(tmpdir(), 'syncer-bench-'));
   await using stack = new AsyncDisposableStack();
   const [clock, random] = [new VirtualClock(), seededRandom(1)];
-  const store = await openSqliteStore({ directory: folder.path }, { clock, random, logger: silentLogger });
+  const store = await openSqliteStore(
+    { directory: folder.path },
+    { clock, random, logger: silentLogger },
+  );
   stack.defer(() => store.close());
   const change = site(store);
-  const running = Array.from({ length: instances }, () => ({ serviceId: newId(), instanceId: newId() }));
+  const running = Array.from({ length: instances }, () => ({
+    serviceId: newId(),
+    instanceId: newId(),
+  }));
   for (const ids of running) change(ids, true, clock.nowMs());
   const replaceFor = async (hours: number): Promise<void> => {
     for (let count = 0; count < hours * 7_200; count += 1) {

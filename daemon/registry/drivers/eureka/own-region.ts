@@ -71,6 +71,9 @@ export function createOwnRegion(
       }
       const region = await api.all(true);
       if (!region.ok) return { ok: true, value: everything };
+      // At a busy server the hashes seldom agree, so what has left must also go here.
+      if (own.size > 2 * everything.entries.length + 1_000)
+        own = new Set(everything.entries.map(keyHashOf).filter((key) => own.has(key)));
       for (const entry of region.value.entries) own.add(keyHashOf(entry));
       const remote = everything.entries
         .filter((entry) => !own.has(keyHashOf(entry)))

@@ -127,7 +127,11 @@ export class View {
     else this.#aliases.delete(key);
     const group = this.#groupOf(key);
     const before = group.service;
-    if (before !== undefined) this.#groupsByFamily.get(familyIn(before))?.delete(key);
+    if (before !== undefined) {
+      const keys = this.#groupsByFamily.get(familyIn(before));
+      keys?.delete(key);
+      if (keys?.size === 0) this.#groupsByFamily.delete(familyIn(before));
+    }
     if (isOfApplication(before)) this.#problems = undefined;
     group.service = service;
     if (service !== undefined) {

@@ -64,6 +64,7 @@ export function createReconciler(
   };
 
   const keepFolders = async (signal: AbortSignal): Promise<void> => {
+    for (const path of keptFolders) if (tree.get(path) === undefined) keptFolders.delete(path);
     const empty = [...tree.children(roots.dubbo)].flatMap(({ path }) => {
       const folder = tree.get(`${path}/providers`);
       return folder !== undefined && isLeaf(folder) && !keptFolders.has(folder.path)

@@ -73,6 +73,9 @@ export class ManagedServices {
       this.#schedule(key);
       const former = this.#formerNames.get(key);
       if (former !== undefined) this.#schedule(former);
+      if (former !== undefined && this.#serviceAt(former) === undefined)
+        this.#formerNames.delete(key);
+      if (this.#serviceAt(key) === undefined) this.#imports.forget(key);
     });
   }
 

@@ -35,6 +35,8 @@ export interface ServiceImports {
    * Service.
    */
   sync(service: ServiceObject, signal: AbortSignal): Promise<void>;
+  /** Notes that the Service with this key is gone. */
+  forget(key: string): void;
 }
 
 interface Import {
@@ -50,6 +52,7 @@ export function createServiceImports(
   let absentUntilMs = -Infinity;
   const lastWritten = new Map<string, string>();
   return {
+    forget: (key) => void lastWritten.delete(key),
     async sync({ metadata, spec }, signal) {
       if (api === undefined) {
         if (nowMs() < absentUntilMs) return;

@@ -1,6 +1,7 @@
 // Decides when each Service is reconciled, by its key.
 
 import type { Clock, Timer } from '../../../../support/clock.ts';
+import { boundedMap } from '../../../../support/expiring-map.ts';
 
 /** Changes within this time are written together. */
 const debounceMs = 200;
@@ -12,7 +13,7 @@ export class ServiceSchedule {
   readonly #clock: Clock;
   readonly #run: (key: string) => Promise<void>;
   readonly #scheduled = new Map<string, { readonly timer: Timer; readonly dueMs: number }>();
-  readonly #lastCostMs = new Map<string, number>();
+  readonly #lastCostMs = boundedMap<string, number>(1_000);
 
   /** `run` must not reject. */
   constructor(clock: Clock, run: (key: string) => Promise<void>) {
