@@ -126,17 +126,20 @@ export abstract class BufferedStore {
 
   /** Waits until everything written so far is on the disk. Rejects with `store.unwritable`. */
   async flush(): Promise<void> {
-    for (const lane of [this.#others, this.#instances]) {
-      // It does not wait for an empty queue, because on a slow disk new writes may arrive during each transaction.
-      for (let isLast = false; !isLast;) {
-        while (this.#writing !== undefined) await this.#writing;
-        if (lane.queue.size === 0) break;
-        isLast = lane.queue.size <= lane.batchSize;
-        await this.#run(() => this.#writeBatch(lane));
-        const reason = this.writeError;
-        if (reason !== undefined)
-          throw new SyncerError('store.unwritable', { file: this.#file, reason });
-      }
+    await this.#flush(this.#others);
+    await this.#flush(this.#instances);
+  }
+
+  async #flush(lane: Lane): Promise<void> {
+    // It does not wait for an empty queue, because on a slow disk new writes may arrive during each transaction.
+    for (let isLast = false; !isLast;) {
+      while (this.#writing !== undefined) await this.#writing;
+      if (lane.queue.size === 0) break;
+      isLast = lane.queue.size <= lane.batchSize;
+      await this.#run(() => this.#writeBatch(lane));
+      const reason = this.writeError;
+      if (reason !== undefined)
+        throw new SyncerError('store.unwritable', { file: this.#file, reason });
     }
   }
 
@@ -260,7 +263,7 @@ export abstract class BufferedStore {
   /** A window that shows the activity reads it all the time, so this only writes what is due anyway. */
   async #readAudit(filter: AuditFilter): Promise<readonly AuditEntry[]> {
     const { queue, batchSize } = this.#others;
-    if (queue.size >= batchSize) await this.flush().catch(() => undefined);
+    if (queue.size >= batchSize) await this.#flush(this.#others).catch(() => undefined);
     while (this.#writing !== undefined) await this.#writing;
     const waiting = [...queue.auditWaiting()].filter((entry) => matchesFilter(entry, filter));
     const written = await this.readStoredAudit(filter);

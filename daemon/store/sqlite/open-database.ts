@@ -77,6 +77,8 @@ function open(settings: DatabaseSettings, file: 'new' | 'existing'): Database {
     database.pragma('synchronous = FULL');
     // Its size then tells what a transaction has written.
     database.pragma('journal_size_limit = 0');
+    // Otherwise a statement that deletes many rows first copies their pages to a temporary file.
+    database.pragma('temp_store = MEMORY');
     database.pragma(`cache_size = -${cacheKb}`);
     database.pragma(`wal_autocheckpoint = ${journalPages}`);
     if (settings.maxPages !== undefined) {

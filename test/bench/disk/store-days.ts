@@ -56,12 +56,14 @@ const importing: Site = (store) => (ids, isNew, timeMs) => {
   store.audit.append({ timeMs, action: isNew ? 'created' : 'removed', ...about, reason });
 };
 
-export async function measureStoreDays({ signal }: BenchContext): Promise<readonly Goal[]> {
+export async function measureStoreDays({ signal, say }: BenchContext): Promise<readonly Goal[]> {
   const goals = [];
   for (const instances of [500, 10_000]) {
     for (const [name, site] of Object.entries({ exporting, importing })) {
       const figure = `the full store of the ${name} site with ${instances} instances, MB a day`;
-      goals.push(goal(figure, { atMost: 500 }, await mbPerDay(site, instances, signal)));
+      const measured = await mbPerDay(site, instances, signal);
+      say(`${figure}: ${measured}`);
+      goals.push(goal(figure, { atMost: 500 }, measured));
     }
   }
   return goals;
