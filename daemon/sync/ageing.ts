@@ -5,6 +5,7 @@ import type { Store } from '../store/ports.ts';
 import { Moment, type Clock } from '../support/clock.ts';
 import { forgetSharedTexts } from '../support/compact-strings.ts';
 import { removalsKeptMs, type ExportLog } from './export/export-log.ts';
+import type { DecisionLog } from './history/decision-log.ts';
 import type { Plans } from './plan/plans.ts';
 import type { SyncState } from './plan/state.ts';
 
@@ -15,13 +16,21 @@ const auditKeptMs = 28 * dayMs;
 interface Dependencies {
   readonly state: SyncState;
   readonly plans: Plans;
+  readonly decisions: DecisionLog;
   readonly log: ExportLog;
   readonly store: Pick<Store, 'trimAudit'>;
   readonly clock: Clock;
 }
 
 /** Returns a function for the housekeeping, which does its work once an hour. */
-export function createAgeing({ state, plans, log, store, clock }: Dependencies): () => void {
+export function createAgeing({
+  state,
+  plans,
+  decisions,
+  log,
+  store,
+  clock,
+}: Dependencies): () => void {
   let last = new Moment(clock);
   let trustedFromMs = 0;
   return () => {
@@ -39,6 +48,7 @@ export function createAgeing({ state, plans, log, store, clock }: Dependencies):
     }
     if (monotonicMs < trustedFromMs) return;
     log.forgetOldRemovals(last.dateMs);
+    decisions.forgetOld(last.dateMs - auditKeptMs);
     store.trimAudit(last.dateMs - auditKeptMs);
   };
 }

@@ -183,6 +183,11 @@ export class DecisionLog {
     }
   }
 
+  /** See `Incidents`. */
+  forgetOld(beforeMs: number): void {
+    for (const { id } of this.#incidents.forgetOld(beforeMs)) this.#delete(id);
+  }
+
   /** Stores changed incidents, and the fact that we are alive. */
   save(): void {
     this.#followClock();
@@ -278,11 +283,13 @@ export class DecisionLog {
     this.#followClock();
     for (const incident of this.#incidents.take(entry)) {
       if ('kind' in incident) this.#changed.set(incident.id, incident);
-      else {
-        this.#changed.delete(incident.id);
-        for (const each of prefixes) this.#store.deleteState(`${each}${incident.id}`);
-      }
+      else this.#delete(incident.id);
     }
+  }
+
+  #delete(id: number): void {
+    this.#changed.delete(id);
+    for (const each of prefixes) this.#store.deleteState(`${each}${id}`);
   }
 }
 

@@ -19,6 +19,8 @@ const returnMs = 600_000;
 
 /** How many incidents are kept. The frequent kinds have their own limits, so that they displace no others. */
 const maxIncidents = { notable: 500, changes: 200, configured: 300, down: 500 };
+/** So that a quiet site still shows its last changes, however old they are. */
+const alwaysKept = 100;
 
 const beginnings: Readonly<Record<string, IncidentKind>> = {
   silent: 'silent',
@@ -144,6 +146,15 @@ export class Incidents {
       .map((incident) => this.#marked(incident));
     for (const incident of taken) this.#put(incident);
     return taken;
+  }
+
+  /** Drops the outages and the periods of changes that ended before this time, and returns them. */
+  forgetOld(beforeMs: number): readonly Pick<Incident, 'id'>[] {
+    return this.all
+      .filter(({ kind }) => kind === 'changes' || kind === 'down')
+      .slice(alwaysKept)
+      .filter(({ toMs = Infinity }) => toMs < beforeMs)
+      .map((incident) => this.#drop(incident));
   }
 
   /** Moves the dates within a span by `stepMs`, and returns the changed incidents. */
@@ -330,13 +341,17 @@ export class Incidents {
       const over = some.filter(({ toMs }) => toMs !== undefined);
       if (group === 'down') over.push(...some.filter(({ toMs }) => toMs === undefined));
       for (const incident of over.slice(0, Math.max(0, some.length - limit))) {
-        const { id } = incident;
-        if (this.#last.get(keyOf(incident))?.id === id) this.#last.delete(keyOf(incident));
-        this.#all.delete(id);
-        gone.push({ id });
+        gone.push(this.#drop(incident));
       }
     }
     return gone;
+  }
+
+  #drop(incident: Incident): Pick<Incident, 'id'> {
+    const { id } = incident;
+    if (this.#last.get(keyOf(incident))?.id === id) this.#last.delete(keyOf(incident));
+    this.#all.delete(id);
+    return { id };
   }
 }
 
