@@ -185,6 +185,13 @@ export const changes = {
         '在 Nacos 中，java-chassis 3 服务的版本取自 scb-version，而不再是 0.0.1。这可能改变匹配的规则。',
     },
   },
+  'few-call-ports': {
+    since: '0.4.0',
+    about: {
+      en: 'A shortage of ports for calls through the pool is a warning, and no longer a note.',
+      'zh-CN': '经集群池调用的端口即将用尽时会发出警告，而不再只是提示。',
+    },
+  },
   'unstable-leader': {
     since: '0.4.0',
     about: {

@@ -4,11 +4,12 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { isIP } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
+import type { Config } from '../config/schema.ts';
 import { isLoopback, readAddress } from '../support/address.ts';
 import { hostAddresses, isOwnAddress } from '../support/host-addresses.ts';
-import { tcpProbe } from '../support/tcp-probe.ts';
 import type { CallAddress } from '../sync/routes/listeners.ts';
+import type { PortSettings } from '../sync/routes/port-keeper.ts';
 
 interface Registry {
   readonly kind: string;
@@ -16,24 +17,29 @@ interface Registry {
 }
 
 /**
- * Returns `PortSettings.findAddress`. It only looks again after a failure, or if the adapters have changed.
+ * The finder only looks again after a failure, or if the adapters have changed.
  * With `hasReplicas`, an address that leaves this machine may have moved to another one that has the same ports.
  */
 export function callAddressFinder(
-  advertise: string | undefined,
+  { advertise, from }: Pick<Config['calls'], 'advertise' | 'from'>,
   registry: Registry,
   hasReplicas = false,
-): () => Promise<CallAddress | undefined> {
+): PortSettings['findAddress'] {
   let last: { readonly adapters: string; readonly found: Promise<CallAddress> } | undefined;
-  let wasOwn = false;
-  return async () => {
+  // Data may move to a machine or a container to which the address is forwarded.
+  const ownership = `${hostname()} ${advertise}`;
+  return async (formerOwnership) => {
     try {
-      if (advertise !== undefined && !hasReplicas) {
-        if (isOwnAddress(advertise)) wasOwn = true;
-        else if (wasOwn) return { host: advertise, bind: undefined };
+      if (advertise !== undefined && isIP(advertise) !== 0 && !hasReplicas) {
+        const bind = isOwnAddress(advertise) ? advertise : undefined;
+        if (bind !== undefined || formerOwnership === ownership)
+          return { host: advertise, bind, ownership };
       }
       const adapters = JSON.stringify(networkInterfaces());
-      if (last?.adapters !== adapters) last = { adapters, found: find(advertise, registry) };
+      if (last?.adapters !== adapters) {
+        const found = advertise === 'auto' ? follow(registry, from) : find(advertise, registry);
+        last = { adapters, found };
+      }
       return await last.found;
     } catch {
       last = undefined;
@@ -42,9 +48,19 @@ export function callAddressFinder(
   };
 }
 
-/** Implements `ChainSources.dialPort`. A connection counts as a call, so none is made where the gateway itself listens. */
-export async function dialPort(address: Parameters<typeof tcpProbe>[0]) {
-  return isIP(address.host) !== 0 && isOwnAddress(address.host) ? undefined : tcpProbe(address);
+/** The next network may be a public one, so its machines need `calls.from`. */
+async function follow({ addresses }: Registry, from: readonly string[]): Promise<CallAddress> {
+  const all = await hostAddresses(addresses);
+  const host = all[0]?.address ?? '127.0.0.1';
+  if (from.length > 0) return { host, bind: host };
+  const hostOnly = new Set(all.flatMap(({ address, isHostOnly }) => (isHostOnly ? address : [])));
+  const containers = Object.values(networkInterfaces())
+    .flatMap((list = []) => list)
+    // The adapter with `host` counts as a real one, whatever its name.
+    .flatMap(({ address, cidr }) =>
+      hostOnly.has(address) && address !== host ? (cidr ?? []) : [],
+    );
+  return { host, bind: host, onlyFrom: [host, ...containers] };
 }
 
 async function find(

@@ -11,7 +11,6 @@ import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { Moment } from '../support/clock.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
-import { dialPort } from './call-address.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
@@ -20,6 +19,7 @@ import { startMoves } from './move/moves.ts';
 import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
 import { formerView } from '../api/control/former-view.ts';
+import { trySites } from '../monitor/explain/calls.ts';
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
 export function onePerAddress({ failures, ...join }: JoinState): JoinState {
@@ -49,6 +49,7 @@ export function controlBackend(
   const servesCalls = (): boolean => config.peers.relayCalls || engine.allowsCalls();
   const { ports, maxConnections } = config.calls;
   const started = new Moment(clock);
+  const callPorts = ports.to - ports.from + 1;
   return {
     ...listeners,
     identity: {
@@ -66,8 +67,8 @@ export function controlBackend(
     engine,
     sites,
     gateway: site.gateway,
-    dialPort,
     servesCalls,
+    callPorts,
     dialFacts: (names) => parts.dialScope.readOnce(names),
     heldSources: engine.heldSources,
     pool: { ...calls, node, members: directory.members },
@@ -111,9 +112,10 @@ export function controlBackend(
         etcd: parts.replicas?.view().etcd,
         replicas: parts.replicas?.view(),
       }),
+      tryCalls: () => trySites(engine, site.gateway, config.clusterName),
       callFiles:
         servesCalls() || engine.importedCalls() !== undefined
-          ? ports.to - ports.from + 1 + maxConnections
+          ? callPorts + maxConnections
           : undefined,
       others: runningSites(config, clock, {
         addresses: parts.addressBook.current(),

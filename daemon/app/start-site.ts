@@ -217,7 +217,7 @@ export function createSync(
     callPorts: {
       range: config.calls.ports,
       from: config.calls.from,
-      findAddress: callAddressFinder(config.calls.advertise, registry, config.mode !== 'single'),
+      findAddress: callAddressFinder(config.calls, registry, config.mode !== 'single'),
       lostMs: coordinator.store.origin.kind === 'rebuilt' ? clock.nowMs() : restored?.().atMs,
       isProbingOff: config.reach.try.includes('off'),
     },

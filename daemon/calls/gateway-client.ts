@@ -1,7 +1,6 @@
 // The gateway as the daemon sees it: started when it is needed, and given its tables and the ways to other sites.
 
 import { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { systemProxyResolver } from '../../proto/system/system-proxy.ts';
@@ -19,6 +18,7 @@ import type {
 } from '../model/calls.ts';
 import { every, type Clock, type Timer } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
+import { tcpProbe } from '../support/tcp-probe.ts';
 import { GatewayProcess } from './gateway-process.ts';
 import {
   callsProtocol,
@@ -28,6 +28,7 @@ import {
   type GatewaySettings,
   type PortState,
 } from './gateway/api.ts';
+import { isOffered } from './gateway/handover.ts';
 
 export interface ClientOptions extends Pick<GatewayOptions, 'maxConnections' | 'handoverPath'> {
   readonly pool: ClosedPool;
@@ -60,8 +61,7 @@ export class GatewayClient implements CallGateway {
 
   constructor(options: ClientOptions) {
     this.#options = options;
-    // The calls of a gateway that the last daemon has left behind are only controlled through a new one.
-    if (options.mayRelay || existsSync(options.handoverPath)) void this.#start();
+    void (options.mayRelay ? this.#start() : this.#succeedLast());
     options.pool.onChange(() => void this.#send({}));
   }
 
@@ -105,6 +105,9 @@ export class GatewayClient implements CallGateway {
     );
   }
 
+  readonly probe: CallGateway['probe'] = async (address) =>
+    (await this.#process?.ask((gateway) => gateway.probe(address))) ?? tcpProbe(address);
+
   /** With `keepsCalls`, the process stays for the next start. */
   async stop(keepsCalls: boolean): Promise<void> {
     this.#isStopped = true;
@@ -131,6 +134,12 @@ export class GatewayClient implements CallGateway {
     this.#settings = { ...this.#settings, ...changed };
     if (this.#process !== undefined) await this.#send(changed);
     else if (this.#isNeeded && !this.#isStopped) await this.#start();
+  }
+
+  /** The calls of a gateway that the last daemon has left behind are only controlled through a new one. */
+  async #succeedLast(): Promise<void> {
+    const isLeft = await isOffered(this.#options.handoverPath);
+    if (isLeft && this.#process === undefined && !this.#isStopped) await this.#start();
   }
 
   #start(): Promise<void> {

@@ -4,6 +4,13 @@ import { hash52 } from '../support/hash.ts';
 import type { DialRefusal } from './dial-policy.ts';
 import type { ServiceKey } from './service.ts';
 
+export interface RequestedCalls {
+  /** `serviceDigest`. */
+  readonly services: number[];
+  /** `instanceDigest` of the instances whose copies it keeps without a record, as during a hold. */
+  readonly kept: number[];
+}
+
 /** What one site may call. It names exceptions, so that a new instance needs no new answer. */
 export interface CallAnswer {
   /** `serviceDigest`. */
@@ -11,6 +18,8 @@ export interface CallAnswer {
   /** `instanceDigest`. */
   readonly notListed: number[];
   readonly forbidden: number[];
+  /** Those of `RequestedCalls.kept` that are not exported. Missing before 0.4.0, which serves none of them. */
+  readonly kept?: { readonly served: number[]; readonly refused: number[] } | undefined;
   /** The lists are empty, and the last answer still holds. */
   readonly isRepeated: boolean;
 }
@@ -22,7 +31,7 @@ export const repeatedAnswer: CallAnswer = {
   isRepeated: true,
 };
 
-/** The most services in a request, and the most entries in an answer. */
+/** The most services in a request, and the most instances in it or entries in an answer. */
 export const maxRequested = 2_000;
 export const maxAnswered = 20_000;
 

@@ -30,7 +30,12 @@ export interface PortTable {
   /** The networks of the consumers that may connect. Empty: all. */
   readonly from: readonly string[];
   /** A port without `to` stays bound, so that no other program gets its callers, and resets each connection. */
-  readonly ports: readonly { readonly port: number; readonly to?: CallDestination | undefined }[];
+  readonly ports: readonly {
+    readonly port: number;
+    readonly to?: CallDestination | undefined;
+    /** Where a freed port has led. Its open calls may finish. */
+    readonly formerSite?: string | undefined;
+  }[];
   /** The sites that allow some of these calls. One that has just done so has a gateway now, so its path is tried again. */
   readonly allowedBy?: readonly string[];
   /**
@@ -56,6 +61,8 @@ export interface Grant {
 
 export interface GrantTable extends Pick<PortTable, 'rulesHash'> {
   readonly grants: readonly Grant[];
+  /** Who may call each service. That decides on the open calls of instances that have deregistered. */
+  readonly callers?: readonly (readonly [serviceId: string, sites: readonly string[]])[];
   /** The gateway applies it to the resolved address of each call. */
   readonly policy: DialPolicy;
 }
@@ -108,6 +115,9 @@ export interface CallTrial {
   readonly failure?: CallFailure | undefined;
 }
 
+/** `own`: the connection has arrived at this gateway. `open`: something else has accepted it, which may pass it on. */
+export type PortProbe = 'own' | 'open' | 'refused' | 'silent';
+
 /** The connections with one site in one direction, counted since the gateway has started. */
 export interface CallTraffic {
   readonly site: string;
@@ -141,6 +151,8 @@ export interface CallGateway {
   pathTo(site: string): CallPath;
   /** Lets the other site connect to the instance now, without sending anything. Ends within 20 s, and never rejects. */
   try(destination: CallDestination): Promise<CallTrial>;
+  /** Connects to the address of a copy, as a consumer on this machine does. Never rejects. */
+  probe(address: { readonly host: string; readonly port: number }): Promise<PortProbe>;
   /** At most a second old. */
   readonly traffic: readonly CallTraffic[];
   /** Reports changes of `portState` and `pathTo`. */

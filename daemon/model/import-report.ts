@@ -3,6 +3,7 @@
 
 import type { HeldCopies } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { hash52 } from '../support/hash.ts';
+import type { RequestedCalls } from './call-consent.ts';
 
 /** A figure measured over a window, with its age; `undefined` figures were not measured. */
 export interface LagFigures {
@@ -76,6 +77,6 @@ export interface ImportReport extends Partial<DifferenceFigures> {
   readonly lag: LagFigures;
   readonly coverage?: Coverage | undefined;
   readonly held?: HeldCopies | undefined;
-  /** `serviceDigest` of the services that it wants to call through the pool, if any. */
-  readonly calls?: { readonly services: number[] } | undefined;
+  /** What it wants to call through the pool, if anything. */
+  readonly calls?: RequestedCalls | undefined;
 }

@@ -1,7 +1,7 @@
 // What travels between sites: revisioned records of one site's native set, and the two interfaces between
 // replication (which moves them) and sync (which makes and uses them).
 
-import type { CallAnswer } from './call-consent.ts';
+import type { CallAnswer, RequestedCalls } from './call-consent.ts';
 import type { UnexportedList } from './consumer-view.ts';
 import type { ImportReport } from './import-report.ts';
 import type { Move } from './move.ts';
@@ -144,7 +144,7 @@ export interface ExportSource {
   /** Whether a person has paused the export to `site`. `onChange` reports a change of that. */
   isPausedFor?(site: string): boolean;
   /** Takes `ImportReport.calls` of a site. */
-  callsRequested?(site: string, services: readonly number[]): void;
+  callsRequested?(site: string, request: RequestedCalls | undefined): void;
 }
 
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */

@@ -19,6 +19,8 @@ export interface OriginCounts {
   readonly unreachable: number;
   /** Of `foundUp`: copies that consumers cannot call as at their site. */
   readonly impaired?: number;
+  /** The private network of a copy that is called directly; empty if its address is public. */
+  readonly network?: string;
   /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
   readonly leftOut: number;
   /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move, or as another tool's copy. */
@@ -51,6 +53,8 @@ export interface Presence {
   readonly limited: ReadonlySet<string>;
   /** The other sites at which removals wait. */
   readonly holding?: ReadonlySet<string>;
+  /** By site, the networks that only exist there, as far as is known. */
+  readonly privateNetworks?: ReadonlyMap<string, readonly string[]>;
   readonly services: readonly ServicePresence[];
 }
 
@@ -64,6 +68,8 @@ export const serviceHealths = [
   'unknown',
   /** No instance that is UP can be reached. */
   'unreachable',
+  /** The same is likely, because they are in private networks of their sites. */
+  'private',
   /** Consumers cannot call some copies as at their origin. */
   'differs',
   /** Some instances are UP, and some are not. */
@@ -88,7 +94,7 @@ export interface Found {
 
 export function foundHere(
   origins: readonly OriginCounts[],
-  { site, current }: Pick<Presence, 'site' | 'current'>,
+  { site, current, privateNetworks }: Pick<Presence, 'site' | 'current' | 'privateNetworks'>,
 ): Found {
   let [total, up, kept, unreachable, registered, leftOut] = [0, 0, 0, 0, 0, 0];
   for (const origin of origins) {
@@ -102,6 +108,13 @@ export function foundHere(
   }
   // What stands in for them may be listed under another key, or not at all.
   if (total === 0) total = up = origins.reduce((sum, { twice = 0 }) => sum + twice, 0);
+  const isOutOfReach = ({
+    site: origin,
+    foundUp,
+    twice = 0,
+    network = '',
+  }: OriginCounts): boolean =>
+    foundUp + twice === 0 || privateNetworks?.get(origin)?.includes(network) === true;
   const health = (): ServiceHealth => {
     if (!current.has(site)) return 'unknown';
     if (total === 0 && origins.some(({ isLost }) => isLost === true)) return 'down';
@@ -109,6 +122,7 @@ export function foundHere(
       return registered === 0 ? 'empty' : leftOut < registered ? 'missing' : 'left-out';
     if (up === 0) return kept === 0 ? 'down' : 'unknown';
     if (unreachable === up) return 'unreachable';
+    if (origins.every(isOutOfReach)) return 'private';
     if (origins.some(({ impaired = 0 }) => impaired > 0)) return 'differs';
     return up + kept < total ? 'partial' : 'well';
   };

@@ -123,6 +123,7 @@ export const conditionTable = {
   // Calls through the pool.
   ...area('calls', { notice: 'peers' }, {
     //                    severity   view   effect      siteState        incident clause   actions
+    'calls-address-gone': ['error',  'all', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
     'calls-unavailable': ['warning', 'all', 'degrades', _,               _,       'calls', ['sites']],
     'calls-unsupported': ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site']],
     'calls-waiting':     ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site']],
@@ -130,6 +131,7 @@ export const conditionTable = {
     'calls-failing':     ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
     'calls-blocked':     ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
     'calls-no-ports':    ['warning', 'all', 'degrades', 'differs',       _,       'calls', [{ key: 'calls.ports' }]],
+    'calls-few-ports':   ['warning', 'all', _,          _,               _,       _,       [{ key: 'calls.ports' }]],
     'calls-unbound':     ['warning', 'all', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
     'calls-loopback':    ['warning', 'all', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }]],
     'calls-unlisted':    ['warning', 'all', 'degrades', 'differs-there', _,       'calls', ['allow-calls']],

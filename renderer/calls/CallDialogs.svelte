@@ -7,11 +7,21 @@
 
   const { t } = language;
   const { change, stop } = $derived(callDialogs);
+
+  function next(): void {
+    const [site, ...others] = change?.others ?? [];
+    callDialogs.change = change && site !== undefined ? { ...change, site, others } : undefined;
+  }
 </script>
 
 {#if change !== undefined}
   {#key change}
-    <ChangeDialog {...change} onclose={() => (callDialogs.change = undefined)} />
+    <ChangeDialog
+      action={change.action}
+      site={change.site}
+      ondone={next}
+      onclose={() => (callDialogs.change = undefined)}
+    />
   {/key}
 {/if}
 {#if stop !== undefined}

@@ -3,15 +3,19 @@
   import Button from '../components/Button.svelte';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { callDialogs } from './dialogs.svelte.ts';
-  import { callsActions, type CallsAction } from './view.ts';
+  import { callDialogs, type Change } from './dialogs.svelte.ts';
+  import { callsActions } from './view.ts';
 
-  const { action, site }: { action: CallsAction; site: string } = $props();
+  const { action, site, others = [] }: Change = $props();
   const { t } = language;
 </script>
 
 {#if callsActions(daemonState.state, site).includes(action)}
-  <Button does="changeCalls" size="low" onclick={() => (callDialogs.change = { action, site })}>
+  <Button
+    does="changeCalls"
+    size="low"
+    onclick={() => (callDialogs.change = { action, site, others })}
+  >
     {t('ui.calls.verb', { action })} …<span class="spoken"> {site}</span>
   </Button>
 {/if}

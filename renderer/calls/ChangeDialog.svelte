@@ -14,20 +14,35 @@
   import { daemonAt } from '../lib/host.ts';
   import { managedSites } from '../lib/managed-sites.svelte.ts';
   import { ownSite, shownSite } from '../manage/names.ts';
+  import AllowAll from './AllowAll.svelte';
   import PlanDetails from './PlanDetails.svelte';
 
   interface Props {
     action: CallsAction;
     site: string;
+    ondone: () => void;
     onclose: () => void;
   }
-  const { action, site, onclose }: Props = $props();
+  const { action, site, ondone, onclose }: Props = $props();
   const { t } = language;
   const { daemon } = getHost();
   let busy = $state(false);
-  const change = $derived({ action, site, services: [], serve: [] });
+  let range = $state<string>();
+  const serve = $derived(range?.match(/[^\s,，]+/g) ?? []);
+  /** An entry without ports is still being typed, which is no error. */
+  const isTyping = $derived(range !== undefined && !/:\d[\d-]*$/.test(serve.at(-1) ?? ''));
+  const scope = $derived(
+    range === undefined || isTyping ? undefined : { all: true, services: [], serve },
+  );
+  const change = $derived({
+    action,
+    site,
+    services: [],
+    serve: [],
+    ...(action === 'allow' && scope),
+  });
   const plan = new Resource(() => daemon.planCalls(change));
-  void plan.refresh();
+  $effect(() => void plan.refresh());
 
   // Whoever also manages the called site gives its consent in the same step.
   const caller = $derived(shownSite());
@@ -41,7 +56,7 @@
   let alsoAllows = $state(true);
   const isOneStep = $derived(managesBoth && alsoAllows);
   const consent = new Resource(async () => {
-    const allowing = { action: 'allow' as const, site: caller, services, serve: [] };
+    const allowing = { action: 'allow' as const, site: caller, services, serve: [], ...scope };
     return { change: allowing, plan: await called.planCalls(allowing) };
   });
   $effect(() => {
@@ -67,7 +82,7 @@
       changeWatch.end();
       if (!isOneStep) toasts.done(t('ui.calls.sent', { site }));
     }
-    if (isDone) onclose();
+    if (isDone) ondone();
     else await Promise.all([plan.refresh(), isOneStep && consent.refresh()]);
     busy = false;
   }
@@ -77,7 +92,8 @@
   title={t('ui.calls.change', { action, site })}
   verb={t('ui.calls.verb', { action })}
   danger={action === 'cancel' || action === 'revoke'}
-  blocked={plan.error !== undefined ||
+  blocked={isTyping ||
+    plan.error !== undefined ||
     plan.value?.changes !== true ||
     (isOneStep && (consent.value === undefined || consent.error !== undefined))}
   {busy}
@@ -122,4 +138,5 @@
       <PlanDetails plan={consent.value.plan} />
     {/if}
   {/if}
+  {#if action === 'allow' || isOneStep}<AllowAll bind:range />{/if}
 </Dialog>

@@ -15,6 +15,12 @@
 {#if endedCalls > 0}
   <p class="note" data-tone="warn">{t('cli.calls.ends', { count: endedCalls })}</p>
 {/if}
+{#if plan.loopback.length > 0}
+  <p class="note" data-tone="warn">{t('cli.calls.loopback', { list: plan.loopback.join(', ') })}</p>
+{/if}
+{#if plan.missingPorts > 0}
+  <p class="note" data-tone="warn">{t('cli.calls.missing-ports', { count: plan.missingPorts })}</p>
+{/if}
 {#if namesSites}<p class="note">{t('cli.calls.names-sites')}</p>{/if}
 {#if skipped.length > 0}<p class="note" data-tone="warn">
     {t('cli.calls.skipped', { list: skipped.join(', ') })}

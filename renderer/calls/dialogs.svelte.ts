@@ -3,8 +3,15 @@
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { CallsAction } from './view.ts';
 
+export interface Change {
+  readonly action: CallsAction;
+  readonly site: string;
+  /** The sites whose dialogs follow, each with its own plan. */
+  readonly others?: readonly string[];
+}
+
 class CallDialogs {
-  change = $state.raw<{ readonly action: CallsAction; readonly site: string } | undefined>();
+  change = $state.raw<Change | undefined>();
   stop = $state.raw<{ readonly verb: string; answer(isAgreed: boolean): void } | undefined>();
 }
 

@@ -94,7 +94,11 @@
         <!-- Its text has the time. -->
         <ActionButton action={dismissal} {subject} />
       {:else if remedy?.key === 'health.calls-offer'}
-        <CallsButton action="request" site={textArgument(remedy, 'site') ?? ''} />
+        <CallsButton
+          action="request"
+          site={textArgument(remedy, 'site') ?? ''}
+          others={textArgument(remedy, 'others')?.match(/[^,]+/g) ?? []}
+        />
       {:else if sinceMs !== undefined}
         {t('ui.overview.since', { time: timeOfDay(sinceMs, t, clock.todayMs) })}
       {/if}

@@ -71,6 +71,9 @@ it('carries what both allow, across crashes', { tags: 'posix' }, async ({ skip }
   await expect
     .poll(() => ask(importer, 'why orders'), patiently)
     .toMatch(new RegExp(`:${copy.port} → .*shanghai → 127.0.0.1:${orders.port}`));
+  expect(await ask(importer, 'doctor calls')).toMatch(
+    new RegExp(`:${copy.port} → .*accepted the connection.(?! 127)`),
+  );
   const watched = await sites.watchNothingGoes();
 
   // Anybody can register these. The last two are even listed.

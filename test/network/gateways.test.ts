@@ -135,6 +135,35 @@ it('dials only what is granted to that site now, and names each refusal', async 
   await tried().toBe('refused');
 });
 
+it('refuses callers while the instance does, and lets a call of a deregistered one finish', async () => {
+  const { hub, north } = await startHubWithEdges();
+  const [from, to] = [gatewayOf(north), gatewayOf(hub)];
+  const { call, grant, grants, port, ports, destination, server } = await allowCalls(from, to);
+  const { host } = grant;
+  expect([await from.probe({ host, port }), await from.probe({ host, port: grant.port })]).toEqual([
+    'own',
+    'open',
+  ]);
+  server.close();
+  expect([await endOf(call()), await endOf(call())]).toEqual(['ECONNRESET', 'ECONNREFUSED']);
+  expect(from.portState(port)).toBe('open');
+  server.listen(grant.port, host);
+  await expect.poll(() => from.probe({ host, port }), patiently).toBe('own');
+
+  const open = call();
+  await echoOf(open);
+  for (const rulesHash of [1, 2]) {
+    to.serve({ ...grants, grants: [], callers: [['订单', grant.sites]], rulesHash });
+    await from.listen({ ...ports, ports: [{ port, formerSite: to.site }], rulesHash });
+  }
+  await expect
+    .poll(async () => (await from.try(destination)).failure?.code, patiently)
+    .toBe('not-allowed');
+  expect(await echoOf(open)).toBe('ping');
+  to.serve({ ...grants, grants: [], callers: [['订单', []]], rulesHash: 3 });
+  expect(await endOf(open)).toBe('ECONNRESET');
+});
+
 it('has no path to a gateway until it knows its grants, and keeps it while the copies are replaced', async () => {
   const { hub, north } = await startHubWithEdges();
   const [from, to] = [gatewayOf(north), gatewayOf(hub, { mayRelay: true })];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { freePort } from '../support/free-port.ts';
 import { patiently, type start } from '../../daemon/mesh/links/links.fixture.ts';
-import type { GrantTable } from '../../daemon/model/calls.ts';
+import { callTarget, type GrantTable } from '../../daemon/model/calls.ts';
 import { systemClock as clock } from '../../daemon/support/clock.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
 import { GatewayClient, type ClientOptions } from '../../daemon/calls/gateway-client.ts';
@@ -43,7 +43,7 @@ export async function allowCalls(from: Gateway, to: Gateway) {
   await once(server.listen({ host, port: 0, backlog: 4_096 }), 'listening');
   onTestFinished(() => void server.close());
   const grant = {
-    target: '订单',
+    target: callTarget('订单', '1', 0),
     sites: [from.site],
     host,
     port: (server.address() as AddressInfo).port,

@@ -127,7 +127,7 @@ describe('a stream in a tunnel among 200 sites', () => {
       else clock.advance(30_000);
       clock.advance(20);
     };
-    sink.reported = { calls: { services: [7] } };
+    sink.reported = { calls: { services: [7], kept: [] } };
     pass(link.importStream);
     expect(exported()?.report?.calls).toEqual({ services: [7] });
     source.health = { ...source.health, held: { other: 3 } };

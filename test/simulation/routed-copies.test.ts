@@ -1,10 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { thirdSiteCopies } from '../../daemon/api/control/move/content.ts';
 import { callTarget } from '../../daemon/model/calls.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { service } from './one-engine.ts';
 import { reasons, rulesWith, world } from './routed-world.ts';
+import { PeerCalls } from '../../daemon/sync/peers/peer-calls.ts';
+import { foundHere } from '../../daemon/model/service-presence.ts';
 
 describe('a copy through the pool', () => {
   it('is out of service after 10 s without a path, and never removed for it', async () => {
@@ -115,7 +117,27 @@ describe('a copy through the pool', () => {
     expect(atStop.map(({ status }) => status)).toEqual(Array(4).fill('OUTOFSERVICE'));
   });
 
-  it('is out of service while its removal is held, and says why', async () => {
+  it('stays in service while it is held and its site serves it, also after a broken path', async () => {
+    const w = world();
+    const servesKept = vi.spyOn(PeerCalls.prototype, 'servesKept').mockReturnValue(undefined);
+    onTestFinished(() => servesKept.mockRestore());
+    const statuses = () => [...new Set(w.all().map(({ status }) => status))];
+    const engine = await w.start();
+    await w.offer(engine, 4);
+    w.snapshot(engine, 1, 'other');
+    await w.wait(30_000);
+    expect([engine.held().length, statuses()]).toEqual([3, ['UP']]);
+    expect((servesKept.mock.contexts[0] as PeerCalls).kept).toHaveLength(3);
+    servesKept.mockReturnValue(true);
+    w.setPath(false);
+    await w.wait(15_000);
+    expect(statuses()).toEqual(['OUTOFSERVICE']);
+    w.setPath(true);
+    await w.wait();
+    expect(statuses()).toEqual(['UP']);
+  });
+
+  it('is out of service while it is held and its site does not serve it, and says why', async () => {
     const w = world();
     const engine = await w.start();
     await w.offer(engine, 4);
@@ -263,4 +285,21 @@ describe('a copy through the pool', () => {
     await w.add(engine, 1, { endpoints: [endpoint], properties });
     expect([w.copies(), reasons(engine)]).toEqual([copies, expected]);
   });
+});
+
+it('calls a service in a private network of its site well only if it has a route', async () => {
+  const w = world(defaultRules);
+  const engine = await w.start();
+  await w.offer(engine, 1);
+  const health = () => {
+    const presence = {
+      ...engine.presence(true),
+      privateNetworks: new Map([['b', ['10.0.0.0/8']]]),
+    };
+    return foundHere(presence.services[0]!.origins, presence).health;
+  };
+  expect(health()).toBe('private');
+  engine.setRules(rulesWith(), defaultGuardLimits);
+  await w.wait();
+  expect(health()).toBe('well');
 });

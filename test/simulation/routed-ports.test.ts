@@ -7,7 +7,7 @@ import { seededRandom } from '../../daemon/support/random.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
-import { coordinatorOf, record, service } from './one-engine.ts';
+import { coordinatorOf, instanceRecord, record, service } from './one-engine.ts';
 import { Gateway, hourMs, reasons, rulesWith, to, world } from './routed-world.ts';
 
 describe('the port of a copy', () => {
@@ -115,22 +115,52 @@ describe('the port of a copy', () => {
     expect(w.shown()).toEqual(['21000 UP']);
   });
 
-  it('rests for an hour, except for the same endpoint, and the oldest is reused first', async () => {
-    const w = world(undefined, 21_002);
+  it('rests for an hour, except for its own service, and the oldest is reused first', async () => {
+    const w = world(undefined, 21_003);
     const engine = await w.start();
-    await w.offer(engine, 3);
-    for (const index of [2, 1, 0]) await w.remove(engine, index);
+    await w.offer(engine, 4);
+    for (const index of [3, 2, 1, 0]) await w.remove(engine, index);
     await w.add(engine, 7, { endpoints: ['rest://10.0.0.0:80'] });
     await w.add(engine, 8);
-    expect([w.shown(), reasons(engine)]).toEqual([['21000 UP'], ['pool-no-port']]);
-    expect(w.gateway.table?.ports).toEqual([
-      { port: 21_000, to: to(7) },
-      { port: 21_001 },
-      { port: 21_002 },
+    await w.offer(engine, 1, 'c');
+    expect([w.shown(), reasons(engine)]).toEqual([['21000 UP', '21003 UP'], ['pool-no-port']]);
+    expect(w.gateway.table?.ports.map((port) => port.to)).toEqual([
+      to(7),
+      undefined,
+      undefined,
+      to(8),
     ]);
     w.clock.jumpWallClock(hourMs);
     await w.wait(70_000);
-    expect(w.shown()).toEqual(['21000 UP', '21002 UP']);
+    expect(w.shown()).toEqual(['21000 UP', '21002 UP', '21003 UP']);
+  });
+
+  it('lasts for 50 deployments an hour of 100 pods with two ports, and keeps its role', async () => {
+    const w = world();
+    const engine = await w.start();
+    await w.offer(engine, 0);
+    let revision = 1_000;
+    const pods = (round: number) =>
+      Array.from({ length: 100 }, (_, pod) => ({
+        ...instanceRecord(round * 100 + pod, {
+          endpoints: [`rest://10.1.${round}.${pod}:80`],
+          properties: { 'management.port': '81' },
+        }),
+        revision: ++revision,
+      }));
+    const mainPorts = new Set<string>();
+    for (let round = 1; round <= 51; round++) {
+      engine.peer('b').upsert(pods(round), w.clock.nowMs());
+      await w.wait();
+      engine.peer('b').remove(
+        pods(round - 1).map((pod) => Object.assign(pod, { proof: 'tombstone' as const })),
+        w.clock.nowMs(),
+      );
+      await w.wait(6_000);
+      expect(w.all().map(({ status }) => status)).toEqual(Array(100).fill('UP'));
+      for (const shown of w.shown()) mainPorts.add(shown);
+    }
+    expect([engine.importedCalls()?.freePorts, mainPorts.size]).toEqual([600, 200]);
   });
 
   it('does not go to another service at the same address', async () => {

@@ -31,6 +31,7 @@ export class Gateway implements CallGateway {
   readonly changes = new Emitter();
   readonly traffic = [];
   readonly onChange = this.changes.on;
+  readonly probe = async () => 'own' as const;
   readonly serve = () => undefined;
   readonly listen = async (table: PortTable) => void (this.table = table);
   readonly entry = (port: number) => this.table?.ports.find((each) => each.port === port);

@@ -14,6 +14,9 @@ it('requests, allows, shows and revokes calls through the pool', async ({ open }
   await page.getByRole('button', { name: /^Call through the pool.*lab-1/ }).click();
   await confirm('Call through the pool', 'out of service until lab-1 allows');
   await page.getByRole('button', { name: /^Allow calls.*shenzhen/ }).click();
+  await dialog.getByText('Allow all that this site exports').click();
+  await dialog.getByRole('textbox').fill('127.0.0.0/8:8000-8999');
+  await dialog.getByText('On loopback: 127.0.0.0/8:8000-8999.').waitFor();
   await confirm('Allow calls', 'Networks and ports that are opened');
 
   await visit('site?name=lab-1');

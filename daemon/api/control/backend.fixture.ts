@@ -186,6 +186,7 @@ export function fixtureBackend(
       read: () => ({ spans: [], samples: [], stepMs: 300_000 }),
       copiesDayAgo: () => undefined,
     },
+    callPorts: 1_000,
     servesCalls: () => false,
     dialFacts: async () => ({
       policy: { denied: [{ from: 30_100, to: 30_100 }] },

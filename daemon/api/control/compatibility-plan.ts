@@ -110,6 +110,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'return-at-address': () => [],
   'nacos-stalls': () => [],
   'eureka-list-polls': () => [],
+  'few-call-ports': () => [],
   'unstable-leader': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],

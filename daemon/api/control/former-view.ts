@@ -91,7 +91,7 @@ function withStopAsNote(found: Condition, peers: readonly PeerStatus[]): Conditi
 }
 
 function withoutCallOffer(found: Condition): Condition {
-  if (found.remedy.key !== 'health.calls-offer') return found;
+  if (!found.remedy.key.startsWith('health.calls-offer')) return found;
   const plain = found.remedy.arguments.find(({ name }) => name === 'remedy')?.value;
-  return plain?.$case === 'inner' ? { ...found, remedy: plain.inner } : found;
+  return plain?.$case === 'inner' ? withoutCallOffer({ ...found, remedy: plain.inner }) : found;
 }

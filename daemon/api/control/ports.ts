@@ -17,7 +17,6 @@ import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
 import type { CallGateway } from '../../model/calls.ts';
-import type { ChainSources } from '../../monitor/explain/calls.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
@@ -111,10 +110,13 @@ export interface ControlBackend {
   readonly engine: SyncEngine;
   readonly sites: SiteViews;
   /** Missing without a closed pool with links. */
-  readonly gateway?: Pick<CallGateway, 'pathTo' | 'portState' | 'try' | 'traffic'> | undefined;
-  readonly dialPort?: ChainSources['dialPort'];
+  readonly gateway?:
+    | Pick<CallGateway, 'pathTo' | 'portState' | 'try' | 'probe' | 'traffic'>
+    | undefined;
   /** Whether the settings let other sites call through the pool: instances here, or third sites. */
   servesCalls(): boolean;
+  /** How many ports `calls.ports` has. */
+  readonly callPorts: number;
   /** Returns what the gateway must never dial, and the addresses of these host names. */
   dialFacts(names: readonly string[]): Promise<DialFacts>;
   readonly heldSources: HeldSources;

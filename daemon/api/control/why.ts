@@ -35,7 +35,6 @@ export interface WhySources extends ViewSetting {
     Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
   readonly consumersOf?: ControlBackend['consumersOf'];
   readonly gateway?: ControlBackend['gateway'];
-  readonly dialPort?: ControlBackend['dialPort'];
   readonly sites: ControlBackend['sites'];
   readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
   readonly audit: Pick<ControlBackend['audit'], 'read'>;
@@ -90,7 +89,6 @@ export async function why(
     engine.importedCalls?.() &&
     (await tryChains(facts, {
       gateway: sources.gateway,
-      dialPort: sources.dialPort,
       chainsOf: (row) => engine.callChains?.(row) ?? [],
       nowMs: sources.clock.nowMs(),
     }));

@@ -5,6 +5,7 @@ import type { ProxyResolver } from '../../../proto/system/system-proxy.ts';
 import type { Hop, Identity } from '../../mesh/transport/types.ts';
 import type {
   CallDestination,
+  CallGateway,
   CallPath,
   CallResult,
   CallTraffic,
@@ -36,7 +37,7 @@ export interface GatewaySettings {
   readonly routes?: readonly (readonly [site: string, version: string])[];
 }
 
-export interface GatewayApi {
+export interface GatewayApi extends Pick<CallGateway, 'probe'> {
   /** Resolves after the effect was reported. */
   configure(settings: GatewaySettings): Promise<void>;
   /** Connects to a member that has asked for it. `self` is our own id on the links. */

@@ -3,7 +3,7 @@
 
 import { createBirpc } from 'birpc';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { CallTraffic } from '../../model/calls.ts';
@@ -50,6 +50,22 @@ export function offerHandover(path: string, own: Predecessor, stop: () => void):
   );
   // Without the socket, as on a full disk, calls still work, and end with the daemon.
   return server.on('error', ignore).listen(path);
+}
+
+/** Whether a gateway waits at `path`. Only a connection shows that of a named pipe. */
+export async function isOffered(path: string): Promise<boolean> {
+  const socket = connect(path);
+  const isConnected = await once(socket, 'connect').then(
+    () => true,
+    () => false,
+  );
+  socket.destroy();
+  return isConnected;
+}
+
+/** Whether a successor can find `server`. A socket goes with its data directory, but a named pipe is no file. */
+export function isFindable(server: Server, path: string): boolean {
+  return server.listening && (process.platform === 'win32' || existsSync(path));
 }
 
 function rpcOver(socket: Socket, own: Partial<Predecessor>): Predecessor {

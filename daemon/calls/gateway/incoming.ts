@@ -9,7 +9,7 @@ import {
 } from 'node:http2';
 import { isIP, Socket } from 'node:net';
 import { errorCode } from '../../../proto/error-message.ts';
-import type { CallResult, Grant, GrantTable } from '../../model/calls.ts';
+import { readCallTarget, type CallResult, type Grant, type GrantTable } from '../../model/calls.ts';
 import { compileDialPolicy } from '../../model/dial-policy.ts';
 import { hostPort } from '../../support/address.ts';
 import type { LoggedCalls } from './api.ts';
@@ -30,6 +30,7 @@ export class Incoming {
   readonly #log = new Map<string, LoggedCalls>();
   #grants: ReadonlyMap<string, Grant> | undefined;
   #refusalOf: ReturnType<typeof compileDialPolicy> = () => 'not-listed';
+  #mayFinish: (site: string, target: string) => boolean = () => false;
   #isDraining = false;
 
   constructor(traffic: Traffic, calls: OpenCalls) {
@@ -37,7 +38,13 @@ export class Incoming {
     this.#calls = calls;
   }
 
-  configure({ grants, policy, rulesHash }: GrantTable): void {
+  configure({ grants, callers, policy, rulesHash }: GrantTable): void {
+    const [before, sitesOf] = [this.#grants, new Map(callers)];
+    // New rules may have excluded an instance that was still there.
+    this.#mayFinish = (site, target) =>
+      sitesOf.size > 0 &&
+      before?.has(target) === false &&
+      sitesOf.get(readCallTarget(target)[0])?.includes(site) === true;
     this.#grants = new Map(grants.map((grant) => [grant.target, grant]));
     this.#refusalOf = compileDialPolicy(policy);
     this.#calls.review(rulesHash);
@@ -84,11 +91,13 @@ export class Incoming {
     const counter = this.#traffic.of(site, 'in');
     const isTrial = headers.trial in request;
     if (!isTrial) counter.record(result, startMs);
-    this.#note(
-      site,
-      grant ? `${grant.service} at ${hostPort(grant.host, grant.port)}` : target.slice(0, 200),
-      result,
-    );
+    // A dead instance is tried every second.
+    if (!isTrial || result !== 'refused')
+      this.#note(
+        site,
+        grant ? `${grant.service} at ${hostPort(grant.host, grant.port)}` : target.slice(0, 200),
+        result,
+      );
     if (stream.closed || stream.destroyed) reset(socket);
     else if (result === 'connected' && !isTrial) {
       stream.respond();
@@ -104,7 +113,8 @@ export class Incoming {
     let addresses: readonly string[] = [];
     const isListed = (address: string): boolean => this.#refusalOf(address, port) === undefined;
     const isAllowed = (): boolean =>
-      this.#grantOf(site, target) !== undefined && addresses.every(isListed);
+      (this.#grantOf(site, target) !== undefined || this.#mayFinish(site, target)) &&
+      addresses.every(isListed);
     if (!this.#calls.add(socket, this.#traffic.of(site, 'in'), isAllowed)) return 'limit';
     // The address that was checked is the one that is dialled, whatever the name resolves to later.
     const resolved = isIP(host) === 0 ? await resolveName(host) : [host];

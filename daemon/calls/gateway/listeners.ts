@@ -1,15 +1,16 @@
 // Keeps the ports of the copies bound.
 
 import { once } from 'node:events';
-import { createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import { errorCode } from '../../../proto/error-message.ts';
-import type { PortTable } from '../../model/calls.ts';
+import type { CallGateway, PortProbe, PortTable } from '../../model/calls.ts';
 import { hostPort } from '../../support/address.ts';
 import { backlog } from '../../support/listen.ts';
 import type { PortState } from './api.ts';
 import { ignore, socketOptions } from './splice.ts';
 
 const retryMs = 3_000;
+const probeTimeoutMs = 1_000;
 
 export class Listeners {
   readonly #accept: (socket: Socket, port: number) => void;
@@ -19,6 +20,9 @@ export class Listeners {
     string,
     { readonly server: Server; readonly state: Promise<PortState> }
   >();
+  /** They count as open: the copy of a dead instance has the status of its original. */
+  readonly #closed = new Set<number>();
+  readonly #probes = new Map<Socket, (result: PortProbe) => void>();
   #table: Pick<PortTable, 'hosts' | 'ports'> | undefined;
 
   constructor(
@@ -32,7 +36,8 @@ export class Listeners {
   /** Resolves when the state of each port was reported. */
   async bind(table: Pick<PortTable, 'hosts' | 'ports'>): Promise<void> {
     const { hosts, ports } = (this.#table = table);
-    const wanted = new Set(hosts.flatMap((host) => ports.map(({ port }) => hostPort(host, port))));
+    const bound = ports.filter(({ port }) => !this.#closed.has(port));
+    const wanted = new Set(hosts.flatMap((host) => bound.map(({ port }) => hostPort(host, port))));
     for (const [address, { server, state }] of this.#servers) {
       if (!wanted.has(address) && this.#servers.delete(address))
         void state.then(() => server.close());
@@ -50,12 +55,46 @@ export class Listeners {
     }, retryMs);
   }
 
+  setClosed(port: number, isClosed: boolean): void {
+    if (isClosed) this.#closed.add(port);
+    else this.#closed.delete(port);
+    if (this.#table !== undefined) void this.bind({ ...this.#table });
+  }
+
+  /** A probe that arrives here is no call. */
+  async probe(address: Parameters<CallGateway['probe']>[0]): Promise<PortProbe> {
+    const socket = connect({ ...address, timeout: probeTimeoutMs });
+    const result = await new Promise<PortProbe>((resolve) => {
+      this.#probes.set(socket, resolve);
+      let isConnected = false;
+      socket.on('connect', () => (isConnected = true));
+      socket.on('error', ignore).on('timeout', () => socket.destroy());
+      socket.on('close', () => {
+        if (isConnected) resolve('open');
+        else resolve(errorCode(socket.errored) === 'ECONNREFUSED' ? 'refused' : 'silent');
+      });
+    });
+    this.#probes.delete(socket.destroy());
+    return result;
+  }
+
+  #take(socket: Socket, port: number): void {
+    for (const [{ localAddress, localPort }, resolve] of this.#probes) {
+      if (localPort !== socket.remotePort || localAddress !== socket.remoteAddress) continue;
+      resolve('own');
+      socket.destroy();
+      return;
+    }
+    this.#accept(socket, port);
+  }
+
   #listen(host: string, port: number): Promise<PortState> {
+    if (this.#closed.has(port)) return Promise.resolve('open');
     const address = hostPort(host, port);
     const known = this.#servers.get(address);
     if (known !== undefined) return known.state;
     const server = createServer({ ...socketOptions, pauseOnConnect: true }, (socket) =>
-      this.#accept(socket, port),
+      this.#take(socket, port),
     );
     const state = once(
       server.on('error', ignore).listen({ host, port, backlog }),

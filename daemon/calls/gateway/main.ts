@@ -1,7 +1,6 @@
 // The process of the gateway: connects its parts with the daemon, and decides when it ends.
 
 import { createBirpc } from 'birpc';
-import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { offerSystemProxy } from '../../../proto/system/system-proxy.ts';
@@ -14,7 +13,7 @@ import type {
   GatewaySettings,
 } from './api.ts';
 import { Connector } from './connector.ts';
-import { offerHandover, takeOver } from './handover.ts';
+import { isFindable, offerHandover, takeOver } from './handover.ts';
 import { Incoming } from './incoming.ts';
 import { Listeners } from './listeners.ts';
 import { OpenCalls } from './open-calls.ts';
@@ -37,6 +36,7 @@ const daemon = createBirpc<DaemonApi, GatewayApi>(
     configure,
     stop,
     dial: (hop, self) => connector.dial(hop, self),
+    probe: (address) => listeners.probe(address),
     try: (destination) => outgoing.try(destination),
   },
   {
@@ -64,9 +64,10 @@ const outgoing: Outgoing = new Outgoing({
   connector,
   traffic,
   calls: callsOut,
+  setClosed: (port, isClosed) => listeners.setClosed(port, isClosed),
   report: (paths) => report({ paths }),
 });
-const listeners = new Listeners(outgoing.accept, (ports) => report({ ports }));
+const listeners: Listeners = new Listeners(outgoing.accept, (ports) => report({ ports }));
 let reported: readonly CallTraffic[] | undefined;
 let hasSuccessor = false;
 let secondsAlone = 0;
@@ -135,6 +136,8 @@ async function everySecond(): Promise<void> {
   if (log.length > 0) report({ log });
   const isIdle = (await reportTraffic()).every(({ open }) => open === 0);
   if (process.connected) return;
-  // If the data directory is gone, no successor can find this gateway.
-  if (hasSuccessor ? isIdle : ++secondsAlone > maxSecondsAlone || !existsSync(handoverPath)) stop();
+  if (
+    hasSuccessor ? isIdle : ++secondsAlone > maxSecondsAlone || !isFindable(handover, handoverPath)
+  )
+    stop();
 }

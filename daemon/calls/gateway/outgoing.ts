@@ -13,6 +13,7 @@ import { inNetworks } from '../../model/network.ts';
 import { plainAddress } from '../../support/address.ts';
 import { readFailureCode } from './call-error.ts';
 import type { Connector } from './connector.ts';
+import { DeadPorts } from './dead-ports.ts';
 import type { OpenCalls } from './open-calls.ts';
 import { Path, type ClientSession } from './path.ts';
 import { headers } from './session.ts';
@@ -20,27 +21,46 @@ import { aborted, ignore, reset, splice } from './splice.ts';
 import type { Counter, Traffic } from './traffic.ts';
 
 const trialTimeoutMs = 9_000;
+const restartTrials = 10;
 
 export interface OutgoingOptions {
   readonly connector: Connector;
   readonly traffic: Traffic;
   readonly calls: OpenCalls;
+  readonly setClosed: (port: number, isClosed: boolean) => void;
   report(paths: readonly [string, CallPath][]): void;
 }
 
 export class Outgoing {
   readonly #options: OutgoingOptions;
   readonly #paths = new Map<string, Path>();
+  readonly #dead: DeadPorts;
   #destinations = new Map<number, CallDestination | undefined>();
+  /** Where open calls may lead, by port. */
+  #sites = new Map<number, string | undefined>();
   #isConsumer: ((host: string) => boolean) | undefined;
 
   constructor(options: OutgoingOptions) {
     this.#options = options;
+    this.#dead = new DeadPorts({
+      setClosed: options.setClosed,
+      isRefusing: async (to, trials) => {
+        // Consumers may still have the address of a copy that was removed, and its site would only say so.
+        if (![...this.#destinations.values()].some((each) => isSame(each, to))) return true;
+        const isRefused = (await this.try(to)).failure?.code === 'refused';
+        // A closed port sees no calls, so trials stand for them once a restart would be over.
+        if (isRefused && trials > restartTrials)
+          options.traffic.of(to.site, 'out').noteFailure('refused');
+        return isRefused;
+      },
+    });
   }
 
   configure({ ports, from, allowedBy = [], rulesHash }: PortTable): void {
     for (const site of allowedBy) this.#pathTo(site).retryNow();
     this.#destinations = new Map(ports.map(({ port, to }) => [port, to]));
+    this.#sites = new Map(ports.map(({ port, to, formerSite }) => [port, to?.site ?? formerSite]));
+    this.#dead.openWhere((port, to) => !isSame(this.#destinations.get(port) ?? to, to));
     this.#isConsumer = from.length === 0 ? undefined : inNetworks(from);
     this.#options.calls.review(rulesHash);
   }
@@ -59,12 +79,14 @@ export class Outgoing {
     }
     const counter = this.#options.traffic.of(to.site, 'out');
     const isAllowed = (): boolean =>
-      this.#destinations.get(port)?.site === to.site &&
+      this.#sites.get(port) === to.site &&
       this.#isConsumer?.(plainAddress(socket.remoteAddress ?? '')) !== false;
     const settle = (result: CallResult): void => {
       // A consumer that has given up says nothing about the way.
       if (socket.destroyed && result === 'no-route') return;
       counter.record(result, startMs);
+      if (result === 'refused' && isSame(this.#destinations.get(port), to))
+        void this.#dead.close(port, to);
       if (result !== 'connected') reset(socket.on('error', ignore));
     };
     if (!isAllowed()) settle('not-allowed');
@@ -84,6 +106,7 @@ export class Outgoing {
         .resume()
         .setTimeout(trialTimeoutMs, () => stream.destroy(aborted));
     });
+    if (code === 'connected') this.#dead.openWhere((_port, to) => isSame(to, { site, target }));
     const relays = status.state === 'up' ? status.relays : [];
     return { relays, failure: code === 'connected' ? undefined : { code, site, detail: '' } };
   }
@@ -115,6 +138,10 @@ export class Outgoing {
     }
     return path;
   }
+}
+
+function isSame(one: CallDestination | undefined, other: CallDestination): boolean {
+  return one?.site === other.site && one.target === other.target;
 }
 
 /** Opens the stream of a call, and calls `settle` once. */

@@ -1,6 +1,6 @@
 // Counts connections and bytes by site.
 
-import type { CallResult, CallTraffic } from '../../model/calls.ts';
+import type { CallFailureCode, CallResult, CallTraffic } from '../../model/calls.ts';
 
 export class Counter implements CallTraffic {
   readonly site: string;
@@ -23,7 +23,11 @@ export class Counter implements CallTraffic {
     if (result === 'connected') {
       this.connectMs += performance.now() - startMs;
       this.failing = undefined;
-    } else this.failing = { count: (this.failing?.count ?? 0) + 1, atMs: Date.now(), code: result };
+    } else this.noteFailure(result);
+  }
+
+  noteFailure(code: CallFailureCode): void {
+    this.failing = { count: (this.failing?.count ?? 0) + 1, atMs: Date.now(), code };
   }
 }
 

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import { readRules } from '../../../proto/rules/rules-text.ts';
@@ -34,10 +35,11 @@ beforeEach(() => {
   const gateway: typeof backend.gateway = {
     traffic: [traffic({ direction: 'in', open: 7 }), traffic({ open: 2 })],
     pathTo: () => ({ state: 'up', relays: ['hub'], roundTripMs: 12 }),
+    probe: async () => 'own',
     portState: () => portState,
     try: async () => ({ relays: failure?.code === 'no-relay' ? [] : ['hub'], failure }),
   };
-  Object.assign(backend, { gateway, dialPort: undefined });
+  Object.assign(backend, { gateway });
   vi.spyOn(backend.engine, 'ruleInventory').mockImplementation(() =>
     inventoryOf({ subjects, rules: { ...defaultRules, serve } }),
   );
@@ -56,6 +58,35 @@ it('adds nothing to the output of a site without calls', async () => {
   for (const line of ['status --json', 'impact shanghai --json', 'leave --json'])
     expect((await say(line)).out).not.toMatch(/calls"/i);
   expect((await say('calls')).out).toContain('No calls');
+});
+
+it('allows all that is exported within a range, and takes that back', async () => {
+  const before = (text =
+    'rules:\n  export:\n    - { match: { service: stock }, action: exclude }\n');
+  expect(await say('calls allow shanghai --all --yes')).toMatchObject({
+    error: expect.stringContaining('--serve'),
+  });
+  const { out } = await say('calls allow shanghai --all --serve 192.168.1.0/24:80-8999 --yes');
+  expect(out).toMatch(/affects 1 service.*orders.*exported\s+later/s);
+  expect(parse(text).rules.export).toEqual([
+    { match: { service: 'stock' }, action: 'exclude' },
+    { match: {}, action: 'include', calls: ['shanghai'] },
+  ]);
+  await say('calls revoke shanghai --yes');
+  expect([parse(text), serve]).toEqual([parse(before), []]);
+});
+
+it('marks an address on loopback in the consent', async () => {
+  subjects.push(subjectAt('', 'shop/ssh 1', '127.0.0.1'));
+  expect((await say('calls allow shanghai --service orders')).out).not.toContain('loopback');
+  expect((await say('calls allow shanghai --service ssh')).out).toContain(
+    '! On loopback: 127.0.0.1:',
+  );
+});
+
+it('says in the plan of a request that ports are missing', async () => {
+  vi.spyOn(backend.engine, 'importedCalls').mockReturnValue(importedCalls({ freePorts: 0 }));
+  expect((await say('calls request shanghai')).out).toContain('has 1 port too few');
 });
 
 it('requests only when confirmed, and names the command for the other site', async () => {
@@ -180,11 +211,11 @@ describe('with called copies', () => {
   });
 
   it.each([
-    ['open', 0, /accepted the connection\.(?! The port)/],
-    [undefined, 0, /was not dialled/],
+    ['own', 0, /accepted the connection\.(?! 10)/],
+    ['open', 0, /10.0.0.5:21001 was tried separately/],
     ['silent', 1, /calls.advertise.*fails at 10.0.0.5:21001/],
   ])('says what the address of the copy has answered: %s', async (result, code, expected) => {
-    Object.assign(backend, { dialPort: async () => result });
+    Object.assign(backend.gateway!, { probe: async () => result });
     const answer = await why();
     expect(answer.code).toBe(code);
     expect(answer.out.replaceAll(/\s+/g, ' ')).toMatch(expected);

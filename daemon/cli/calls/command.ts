@@ -49,7 +49,13 @@ function changeCommand(
     async run(session, [site = ''], given) {
       const { t, json } = session;
       const [services, serve] = [repeatedOption(given, 'service'), repeatedOption(given, 'serve')];
-      const here = await planAt(session, { action, site, services, serve });
+      const here = await planAt(session, {
+        action,
+        site,
+        services,
+        serve,
+        all: given.all === true,
+      });
       const there = given.allow === true ? await planConsent(here) : undefined;
       // The consent comes first, so that no copy is out of service meanwhile.
       const ends = [...(there ? [there] : []), here].filter(({ plan }) => plan.changes);
@@ -132,9 +138,10 @@ export const callsCommand: CommandSpec = {
     changeCommand('cancel', ['lab-2']),
     changeCommand(
       'allow',
-      ['beijing', 'beijing --service orders --serve 192.168.1.0/24:8000-8999'],
+      ['beijing', 'beijing --service orders', 'beijing --all --serve 192.168.1.0/24:8000-8999'],
       [
         service,
+        { flags: '--all', about: 'cli.option.calls-all' },
         { flags: '--serve <network:ports>', about: 'cli.option.calls-serve', repeats: true },
       ],
     ),

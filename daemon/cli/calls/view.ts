@@ -99,7 +99,7 @@ function buildRows({ t }: Session, { site, outgoing, incoming, relayed }: SiteCa
 /** Prints no table, because that would shorten the addresses to which the operator agrees. */
 export function printCallsPlan(
   session: Session,
-  { action, site }: CallsChange,
+  { action, site, all }: CallsChange,
   plan: CallsPlan,
 ): void {
   const { t } = session;
@@ -131,6 +131,10 @@ export function printCallsPlan(
     );
   list('serve-added', plan.serveAdded);
   list('serve-removed', plan.serveRemoved);
+  if (all === true) session.paragraph(t('cli.calls.all'));
+  const warn = (text: string): void => session.paragraph(text, '  ', '! ');
+  if (plan.loopback.length > 0) warn(t('cli.calls.loopback', { list: plan.loopback.join(', ') }));
+  if (plan.missingPorts > 0) warn(t('cli.calls.missing-ports', { count: plan.missingPorts }));
   if (plan.namesSites) session.paragraph(t('cli.calls.names-sites'));
   if (plan.changes && (action === 'cancel' || action === 'revoke')) {
     session.paragraph(t('cli.calls.ends', { count: plan.endedCalls }));

@@ -115,7 +115,7 @@ export class OutgoingHeartbeats {
         ? echo.followers.filter(({ mirror }) => !mirror)
         : [{ cluster: peer, report: echo.report }];
     for (const { cluster, report } of readers) {
-      if (report !== undefined) source.callsRequested?.(cluster, report.calls?.services ?? []);
+      if (report !== undefined) source.callsRequested?.(cluster, report.calls);
     }
   }
 

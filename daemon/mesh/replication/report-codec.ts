@@ -47,7 +47,12 @@ export function importReport(message: ReportMessage | undefined): ImportReport |
     ...(message.renamed === undefined ? {} : { renamed: message.renamed }),
     ...(message.coverage === undefined ? {} : { coverage: coverageOf(message.coverage) }),
     ...(message.held === undefined ? {} : { held: heldCopiesOf(message.held) }),
-    ...(message.calls && { calls: { services: message.calls.services.slice(0, maxRequested) } }),
+    ...(message.calls && {
+      calls: {
+        services: message.calls.services.slice(0, maxRequested),
+        kept: message.calls.kept.slice(0, maxAnswered),
+      },
+    }),
     backlogWrites: message.backlogWrites,
     backlogMs: optionalTime('backlog_ms', message.backlogMs),
     lag: {
@@ -138,7 +143,10 @@ export function decodeHealth(message: HealthMessage | undefined): ExportHealth {
 /** An answer that is too long allows nothing. Cutting its exceptions off would make it untrue. */
 function answerOf(answer: CallAnswer): CallAnswer {
   const size = answer.services.length + answer.notListed.length + answer.forbidden.length;
-  return size > maxAnswered ? { ...answer, services: [], notListed: [], forbidden: [] } : answer;
+  const { served = [], refused = [] } = answer.kept ?? {};
+  return Math.max(size, served.length + refused.length) > maxAnswered
+    ? { ...answer, services: [], notListed: [], forbidden: [], kept: undefined }
+    : answer;
 }
 
 function moveIn({ from, to, sinceMs, retired }: Move): Move {

@@ -16,6 +16,7 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
 import type { HostPort } from '../../config/values.ts';
+import type { Attempt } from '../explain/calls.ts';
 
 /** etcd as a running replica sees it. */
 export interface EtcdSeen {
@@ -64,6 +65,8 @@ export interface CheckContext {
   readonly isWorkstation?: boolean;
   /** The open files that calls through the pool may need, if this site has any. */
   readonly callFiles?: number | undefined;
+  /** Dials a copy of each site that is called through the pool. Only a running daemon can. */
+  readonly tryCalls?: () => Promise<readonly Attempt[]>;
   /** The SQLite file of the store; it may not exist yet. */
   readonly storeFile: string;
   /** Whether the syncer takes part in nothing beyond its own machine, because it was told of no other. */

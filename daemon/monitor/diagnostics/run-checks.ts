@@ -6,6 +6,7 @@ import { isPeerCheck, peersCheckId } from '../../../proto/status/checks.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import { advertiseAddress } from './checks/advertise-address.ts';
 import { bindAddress } from './checks/bind-address.ts';
+import { calls } from './checks/calls.ts';
 import { dataDirectory } from './checks/data-directory.ts';
 import { diskSpace } from './checks/disk-space.ts';
 import { etcd } from './checks/etcd.ts';
@@ -44,6 +45,7 @@ export const checks: readonly Check[] = [
   joinNames,
   joinPorts,
   relays,
+  calls,
   peerClocks,
   signIn,
   site,

@@ -6,19 +6,13 @@ import type { CallFailure, CallGateway } from '../../model/calls.ts';
 import { because } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
-import type { CallChain, InstanceRow } from '../../sync/types.ts';
+import type { CallChain, CalledSite, InstanceRow, Queries } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
 import { answerFromInstances } from './present.ts';
 
 export interface ChainSources {
-  readonly gateway: Pick<CallGateway, 'portState' | 'try'> | undefined;
-  /** Connects to the address of a copy, as a consumer does. Resolves with `undefined` if it has not tried. */
-  readonly dialPort:
-    | ((
-        address: NonNullable<CallChain['local']>,
-      ) => Promise<'open' | 'refused' | 'silent' | undefined>)
-    | undefined;
+  readonly gateway: Pick<CallGateway, 'portState' | 'try' | 'probe'> | undefined;
   readonly chainsOf: (row: InstanceRow) => readonly CallChain[];
   readonly nowMs: number;
 }
@@ -26,12 +20,12 @@ export interface ChainSources {
 /** Any viewer may ask, and each attempt is a connection at another site. */
 const limits = { instances: 8, endpoints: 4 };
 
-interface Attempt {
+export interface Attempt {
   readonly steps: string[];
   readonly result: string;
   readonly failedStep?: number;
-  /** Whether the address of the copy has accepted a connection. */
-  readonly isDialled?: boolean;
+  /** Whether the address of the copy has led to this syncer. */
+  readonly isOwnPort?: boolean;
   /** Set if consumers cannot make this call. */
   readonly problem?: Answer;
 }
@@ -39,13 +33,11 @@ interface Attempt {
 /** Returns `undefined` if no instance has a chain. `answer` is set if a service cannot be called at all. */
 export async function tryChains(
   facts: WhyFacts,
-  { chainsOf, nowMs, ...dialers }: ChainSources,
+  { chainsOf, nowMs, gateway }: ChainSources,
 ): Promise<
   (Pick<WhyAnswer, 'chain' | 'probe'> & { readonly answer: Answer | undefined }) | undefined
 > {
   const all = facts.instances.map((row) => ({ row, chains: chainsOf(row) }));
-  const isUp = ({ instance, state }: InstanceRow) =>
-    instance.status === 'UP' && state !== 'left-out';
   const tried = await Promise.all(
     all
       .filter(({ chains }) => chains.length > 0)
@@ -57,7 +49,7 @@ export async function tryChains(
         );
         const chosen = asked === undefined ? chains.slice(0, limits.endpoints) : [asked];
         const attempts = await Promise.all(
-          chosen.map((chain) => attempt(row, chain, dialers, facts.cluster)),
+          chosen.map((chain) => tryChain(row, chain, gateway, facts.cluster)),
         );
         return { row, attempts, problem: attempts[0]?.problem };
       }),
@@ -78,11 +70,11 @@ export async function tryChains(
     attempts.find(({ failedStep }) => failedStep !== undefined) ??
     attempts[0];
   if (shown === undefined) return undefined;
-  const { steps, failedStep, result, problem, isDialled = false } = shown;
+  const { steps, failedStep, result, problem, isOwnPort = false } = shown;
   const chain = steps.join(' → ');
   const text =
     failedStep === undefined
-      ? textOf('why.chain.works', { chain, isDialled: String(isDialled) })
+      ? textOf('why.chain.works', { chain, address: steps[0] ?? '', isOwnPort: String(isOwnPort) })
       : textOf('why.chain.fails', {
           chain,
           step: steps[failedStep] ?? '',
@@ -96,10 +88,10 @@ export async function tryChains(
   };
 }
 
-async function attempt(
+async function tryChain(
   row: InstanceRow,
   chain: CallChain,
-  { gateway, dialPort }: Pick<ChainSources, 'gateway' | 'dialPort'>,
+  gateway: ChainSources['gateway'],
   own: string,
 ): Promise<Attempt> {
   const { local, destination, original, obstacle } = chain;
@@ -117,7 +109,7 @@ async function attempt(
   const trial = await gateway.try(destination);
   if (trial.failure === undefined) {
     const steps = stepsBy(trial.relays);
-    const result = await dialPort?.(local);
+    const result = await gateway.probe(local);
     if (result === 'refused' || result === 'silent') {
       const reason = because('pool-address-dead', { address: hostPort(local.host, local.port) });
       const problem = answer('call-blocked', { ...values, reason }, 'show-calls', site);
@@ -126,7 +118,7 @@ async function attempt(
     return {
       steps,
       result: 'open',
-      isDialled: result === 'open',
+      isOwnPort: result === 'own',
       ...(blocked && { problem: blocked }),
     };
   }
@@ -166,4 +158,34 @@ function causeOf(failure: CallFailure, { obstacle, destination }: CallChain): Ca
   return code !== undefined && isVague && failure.site === destination.site
     ? { ...failure, code }
     : failure;
+}
+
+/** Tries one copy of each called site. An instance that is dead says nothing about the way, so others are tried then. */
+export async function trySites(
+  engine: Pick<Queries, 'importedCalls' | 'instances' | 'callChains'>,
+  gateway: ChainSources['gateway'],
+  own: string,
+): Promise<Attempt[]> {
+  const trySite = async ({ site }: CalledSite): Promise<Attempt[]> => {
+    const chains = [...engine.instances({ cluster: site })]
+      .flatMap((row) =>
+        engine
+          .callChains(row)
+          .slice(0, 1)
+          .map((chain) => ({ row, chain })),
+      )
+      .filter(({ chain }) => chain.isAllowed !== false)
+      .sort((a, b) => Number(isUp(b.row)) - Number(isUp(a.row)));
+    let last: Attempt | undefined;
+    for (const { row, chain } of chains.slice(0, limits.instances)) {
+      last = await tryChain(row, chain, gateway, own);
+      if (last.failedStep !== last.steps.length - 1) break;
+    }
+    return last === undefined ? [] : [last];
+  };
+  return (await Promise.all(engine.importedCalls()?.sites.map(trySite) ?? [])).flat();
+}
+
+function isUp({ instance, state }: InstanceRow): boolean {
+  return instance.status === 'UP' && state !== 'left-out';
 }

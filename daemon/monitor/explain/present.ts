@@ -11,6 +11,7 @@ import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { invisibleCopies } from './invisible.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 
 /** The situations of an instance, the most important first: what consumers get, then what prevents the others. */
 const situations = [
@@ -176,7 +177,12 @@ function answerFor(
       return answer('unreachable', { service, site, address, how }, 'show-instances', name);
     }
     case 'private-network':
-      return answer('private-network', { service, site, address }, 'show-site', site);
+      return answer(
+        'private-network',
+        { service, site, address, word: shellWord(site) },
+        'show-site',
+        site,
+      );
     case 'own-address':
       return answer('own-address', { service, address }, 'show-instances', name);
     case 'down': {

@@ -35,6 +35,11 @@ it.each<[string, Partial<CallFacts>, string]>([
   ['failing', failedAt(nowMs), 'syncer why'],
   ['blocked', called({ outOfService: 1 }), 'syncer why'],
   ['no-ports', called({ withoutPort: 2 }), 'calls.ports'],
+  [
+    'address-gone',
+    { imported: importedCalls({ failedPorts: 1, isAddressGone: true }) },
+    'calls.advertise=auto',
+  ],
   ['unbound', { imported: importedCalls({ failedPorts: 1 }) }, 'calls.advertise'],
   ['loopback', { imported: importedCalls({ remoteNative: '10.0.0.9' }) }, '10.0.0.9'],
   ['loopback', { imported: importedCalls({ hasDubboOnLoopback: true }) }, 'Dubbo'],
@@ -84,4 +89,24 @@ it('offers calls to people in a closed pool', () => {
       renderText(remedy, english, nowMs).includes('syncer calls request shanghai'),
     ).length;
   expect([offers(true), offers(false)]).toEqual([3, 0]);
+});
+
+it.each([
+  [false, 'info'],
+  [true, 'warning'],
+])('announces a shortage of ports; by the level: %s', (warnsOfPorts, severity) => {
+  const imported = importedCalls({ freePorts: 150, restingPorts: 800 });
+  expect(assess(input({}, { calls: { ...working, imported, warnsOfPorts } }))).toMatchObject([
+    { code: 'calls-few-ports', severity },
+  ]);
+});
+
+it('offers calls for all the sites that one condition is about', () => {
+  const privateCopies = ['a', 'b', 'c', 'd'].map((cluster) => ({
+    cluster,
+    networks: ['10.0.0.0/8'],
+    rule: '',
+  }));
+  const [found] = assess(input({}, { canCall: true, privateCopies }));
+  expect(renderText(found!.remedy, english, nowMs)).toMatch(/calls request a.*same for b, c, d\./);
 });

@@ -1,9 +1,10 @@
 // Conditions of calls through the pool, and the offer of them where copies cannot be called.
 
-import { textArgument, textOf } from '../../../proto/status/health.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { CallRequest } from '../../model/call-consent.ts';
-import type { PeerStatus } from '../../sync/types.ts';
+import { isLoopback } from '../../support/address.ts';
+import type { ImportedCalls, PeerStatus } from '../../sync/types.ts';
 import { failureTexts } from '../explain/calls.ts';
 import { namesIn, type CallFacts } from './call-facts.ts';
 import { condition, type Condition } from './condition.ts';
@@ -11,6 +12,8 @@ import type { HealthInput } from './input.ts';
 
 /** Single failures are usual while a provider restarts, and old ones say nothing about the present. */
 const failing = { count: 3, withinMs: 60_000 };
+/** A rolling deployment needs about this share of the ports on top. */
+const fewPortsShare = 0.2;
 
 export function callConditions(input: HealthInput): readonly Condition[] {
   const { calls } = input;
@@ -19,17 +22,37 @@ export function callConditions(input: HealthInput): readonly Condition[] {
   const found = [
     ...calls.called.flatMap((site) => ofCalled(site, calls, input)),
     ...calls.requests.flatMap(ofCaller),
+    ...(calls.imported ? [...ofAddress(calls.imported), ...fewPorts(calls.imported, input)] : []),
   ];
-  const { address = '', failedPorts: count = 0, remoteNative: host } = calls.imported ?? {};
-  if (count > 0)
-    found.push(condition('calls-unbound', { subject: '', values: { address, count } }));
-  if (host !== undefined || calls.imported?.hasDubboOnLoopback === true) {
-    const values = { address, host: host ?? '', who: host === undefined ? 'dubbo' : 'other' };
-    found.push(condition('calls-loopback', { subject: '', values }));
-  }
   // They share one clause, which the sentence needs only once.
   const spoken = found.find(({ clause }) => clause !== undefined);
   return found.map((each) => (each === spoken ? each : { ...each, clause: undefined }));
+}
+
+function ofAddress(imported: ImportedCalls): readonly Condition[] {
+  const { address, failedPorts: count, remoteNative: host } = imported;
+  const found: Condition[] = [];
+  if (count > 0) {
+    const code = imported.isAddressGone === true ? 'calls-address-gone' : 'calls-unbound';
+    found.push(condition(code, { subject: '', values: { address, count } }));
+  }
+  if (host !== undefined || imported.hasDubboOnLoopback) {
+    const who = host === undefined ? 'dubbo' : isLoopback(address) ? 'other' : 'refused';
+    found.push(
+      condition('calls-loopback', { subject: '', values: { address, host: host ?? '', who } }),
+    );
+  }
+  return found;
+}
+
+function fewPorts(
+  { freePorts: count, restingPorts: resting, sites }: ImportedCalls,
+  { calls }: HealthInput,
+): readonly Condition[] {
+  const total = sites.reduce((sum, { ports }) => sum + ports, count + resting);
+  if (count >= total * fewPortsShare || sites.some(({ withoutPort }) => withoutPort > 0)) return [];
+  const found = condition('calls-few-ports', { subject: '', values: { count, total, resting } });
+  return [calls?.warnsOfPorts === true ? found : { ...found, severity: 'info' }];
 }
 
 function ofCalled(
@@ -116,22 +139,32 @@ export function withoutCalled(peer: PeerStatus, { calls }: HealthInput): PeerSta
 
 /** Adds the offer to the remedy of a condition that calls through the pool would resolve. */
 export function withCallOffer(found: Condition, input: HealthInput): Condition {
-  const site = input.canCall === true ? uncallableSite(found, input) : undefined;
-  if (site === undefined || input.routes?.sites.get(site)?.isOlder === true) return found;
-  const values = { site, word: shellWord(site), remedy: found.remedy };
+  const sites = input.canCall === true ? uncallableSites(found, input) : [];
+  const [site, ...others] = sites.filter((each) => input.routes?.sites.get(each)?.isOlder !== true);
+  if (site === undefined) return found;
+  const remedy =
+    others.length === 0
+      ? found.remedy
+      : textOf('health.calls-offer-more', { ...listed(others), remedy: found.remedy });
+  // The window asks about `others` in turn.
+  const values = { site, word: shellWord(site), remedy, others: others.slice(0, 20).join() };
   return { ...found, remedy: textOf('health.calls-offer', values) };
 }
 
-function uncallableSite(
-  { code, subject, text }: Condition,
-  { sync, routes }: HealthInput,
-): string | undefined {
-  if (code === 'unreachable-copies') return subject;
-  if (code === 'private-copies') return textArgument(text, 'site');
-  if (code !== 'service-conflicts') return undefined;
+function uncallableSites(
+  { code, subject }: Condition,
+  { sync, routes, privateCopies = [] }: HealthInput,
+): readonly string[] {
+  if (code === 'unreachable-copies') return [subject];
+  if (code === 'private-copies')
+    return subject === '' ? privateCopies.map(({ cluster }) => cluster) : [subject];
+  if (code !== 'service-conflicts') return [];
   // Between sites with a route, equal addresses are the same machine.
-  return sync.peers.find(
-    ({ cluster, conflicts = 0 }) =>
-      conflicts > 0 && (routes?.dialsOut === true || routes?.sites.get(cluster)?.dialsOut === true),
-  )?.cluster;
+  return sync.peers
+    .filter(
+      ({ cluster, conflicts = 0 }) =>
+        conflicts > 0 &&
+        (routes?.dialsOut === true || routes?.sites.get(cluster)?.dialsOut === true),
+    )
+    .map(({ cluster }) => cluster);
 }

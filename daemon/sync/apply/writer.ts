@@ -167,16 +167,22 @@ export class Writer {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
     const peer = state.peers.originOf(stamp.originCluster);
-    if (peer !== undefined && isRouted(instance) && state.peers.isPaused(stamp.originCluster)) {
+    if (peer !== undefined && isRouted(instance)) {
+      const isPaused = state.peers.isPaused(stamp.originCluster);
       const { status: out } = driver.normalise({
         ...instance,
         status: outOfServiceAt(driver.kind),
       });
-      if (instance.status === 'UP') return router.isBroken(copy, peer) ? out : 'UP';
-      // No record is written during a pause, so a mark has to bring the copy back too.
+      if (isPaused && instance.status === 'UP') return router.isBroken(copy, peer) ? out : 'UP';
+      // No record is written during a pause or a hold, so a mark has to bring the copy back too.
+      const isServed = peer.calls.servesKept(stamp.originService, stamp.originInstance) === true;
       const mayReturn =
-        instance.status === out && !peer.isQuarantined && !isInQuarantine(state, copy, service);
-      return mayReturn && router.isWorking(copy, peer) ? 'UP' : instance.status;
+        (isPaused || isServed) &&
+        instance.status === out &&
+        !peer.isQuarantined &&
+        !isInQuarantine(state, copy, service);
+      if (mayReturn && router.isWorking(copy, peer)) return 'UP';
+      if (isPaused) return instance.status;
     }
     // Earlier versions have marked routed copies with this word at every registry.
     if (instance.status === 'OUTOFSERVICE' && isRouted(instance))

@@ -8,12 +8,13 @@ import {
   type CallAnswer,
   type CallRequest,
 } from '../../model/call-consent.ts';
-import type { Grant } from '../../model/calls.ts';
+import type { Grant, GrantTable } from '../../model/calls.ts';
 import { compileDialPolicy, type DialPolicy, type DialRefusal } from '../../model/dial-policy.ts';
 import { serviceDigest } from '../../model/import-report.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
 import { admits } from '../rules/audience.ts';
+import { isOfferedTo } from '../rules/rules.ts';
 import type { CallableService, ExportedEndpoint } from './callable-services.ts';
 
 interface Checked {
@@ -46,8 +47,13 @@ export function endpointCheck(
   };
 }
 
+/** A change of the rules reaches the replicas one after the other, so the stricter of record and rule counts. */
+function goesTo({ offeredTo, verdict }: CallableService, site: string): boolean {
+  return isOfferedTo(site, offeredTo) && isOfferedTo(site, verdict.offeredTo);
+}
+
 function allows(callable: CallableService, site: string): boolean {
-  return admits(callable.verdict.calls ?? [], site) && callable.goesTo(site);
+  return admits(callable.verdict.calls ?? [], site) && goesTo(callable, site);
 }
 
 export function grantsOf(services: readonly CallableService[], known: readonly string[]): Grant[] {
@@ -63,6 +69,37 @@ export function grantsOf(services: readonly CallableService[], known: readonly s
       service,
     }));
   });
+}
+
+export function callersByService(
+  services: readonly CallableService[],
+  known: readonly string[],
+): NonNullable<GrantTable['callers']> {
+  return services.map((each) => [
+    each.service.serviceId,
+    known.filter((site) => allows(each, site)),
+  ]);
+}
+
+/** Says which of the copies that a site keeps are still served, although they are not exported. */
+export function answerToKept(
+  site: string,
+  kept: ReadonlySet<number>,
+  exported: readonly CallableService[],
+  lost: readonly CallableService[],
+): NonNullable<CallAnswer['kept']> {
+  if (kept.size === 0) return { served: [], refused: [] };
+  const digestsIn = (services: readonly CallableService[]) =>
+    new Set(
+      services
+        .flatMap((each) => (allows(each, site) ? each.endpoints : []))
+        .map(({ instance }) => instanceDigest(instance.serviceId, instance.instanceId)),
+    );
+  const [live, served] = [digestsIn(exported), digestsIn(lost)];
+  return {
+    served: [...kept].filter((digest) => served.has(digest)),
+    refused: [...kept].filter((digest) => !served.has(digest) && !live.has(digest)),
+  };
 }
 
 export function answerTo(
@@ -83,10 +120,10 @@ export function answerTo(
     answer.services.push(serviceDigest(service.serviceId));
     for (const each of refused) {
       const list = check(each).refusal === 'forbidden' ? answer.forbidden : answer.notListed;
-      list.push(instanceDigest(service.serviceId, each.instanceId));
+      list.push(instanceDigest(service.serviceId, each.instance.instanceId));
     }
   }
-  return answer;
+  return { ...answer, services: [...new Set(answer.services)] };
 }
 
 export function buildRequest(
@@ -98,7 +135,7 @@ export function buildRequest(
   const isRequested = ({ service }: CallableService): boolean =>
     requested?.has(serviceDigest(service.serviceId)) === true;
   const listed = services
-    .filter((each) => allows(each, site) || (isRequested(each) && each.goesTo(site)))
+    .filter((each) => allows(each, site) || (isRequested(each) && goesTo(each, site)))
     .sort((a, b) => (serviceTitle(a.service) < serviceTitle(b.service) ? -1 : 1));
   const addressesOf = (endpoints: readonly ExportedEndpoint[]) =>
     Array.from(

@@ -6,9 +6,10 @@ import { HeartbeatPolicy, type Liveness } from '../../mesh/replication/heartbeat
 import { ImporterSession } from '../../mesh/replication/importer-session.ts';
 import { defaultLimits as limits } from '../../mesh/replication/limits.ts';
 import { newFigures } from '../../mesh/replication/stream-figures.ts';
+import { instanceDigest } from '../../model/call-consent.ts';
 import type { GrantTable } from '../../model/calls.ts';
 import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
-import type { ExportSource, ImportSink } from '../../model/records.ts';
+import type { ExportSource, ImportSink, RemovalProof } from '../../model/records.ts';
 import { defaultRules, type Rule, type Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
@@ -53,12 +54,25 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
   const serve = vi.fn<(table: GrantTable) => void>();
   const read = vi.fn<() => DialFacts | undefined>(() => facts);
   const dialScope = { read, onChange: () => vi.fn() };
-  const grants = new CallGrants({ state, log, gateway: { serve }, dialScope, changed: vi.fn() });
+  const clock = new VirtualClock(1);
+  const grants = new CallGrants({
+    clock,
+    state,
+    log,
+    gateway: { serve },
+    dialScope,
+    changed: vi.fn(),
+  });
   if (!leads) exporter.follow();
   exporter.condition({ state: 'answering' }, 1);
   for (const site of ['b', 'c']) log.offerFor(site);
   /** An instance has its address as its id. */
-  const register = (serviceId: string, added: string[], removed: string[] = []): void => {
+  const register = (
+    serviceId: string,
+    added: string[],
+    removed: string[] = [],
+    proof: RemovalProof = 'tombstone',
+  ): void => {
     const instances = added.map((instanceId): Instance => ({
       serviceId,
       instanceId,
@@ -74,7 +88,7 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
     const removedInstances = removed.map((instanceId) => ({
       ...service,
       instanceId,
-      proof: 'tombstone' as const,
+      proof,
     }));
     const change = {
       services: [service],
@@ -95,7 +109,7 @@ async function exportingSite(rules: readonly Rule[], leads = true) {
   };
   const table = () => serve.mock.lastCall?.[0];
   const granted = () => table()?.grants.map(({ sites, host }) => `${sites.join()} ${host}`);
-  return { log, peers, grants, serve, read, register, setRules, table, granted };
+  return { clock, log, peers, grants, serve, read, register, setRules, table, granted };
 }
 
 function importingSite(clock: VirtualClock) {
@@ -189,10 +203,13 @@ describe('grants', () => {
   });
 
   it('return with a record that the registry confirms late', async () => {
-    const { register, granted, log, grants } = await exportingSite([allowing]);
+    const { register, granted, log, grants, clock } = await exportingSite([allowing]);
     register('orders', ['10.0.0.1:80']);
     log.markUnconfirmed(['i/orders/10.0.0.1:80']);
-    grants.requested('b', [1]);
+    grants.requested('b', { services: [1], kept: [] });
+    expect(granted()).toEqual(['b 10.0.0.1']);
+    clock.advance(60_000);
+    grants.review();
     expect(granted()).toEqual([]);
     register('orders', ['10.0.0.1:80']);
     expect(granted()).toEqual(['b 10.0.0.1']);
@@ -248,7 +265,7 @@ describe('consent', () => {
     ]);
     register('orders', ['10.0.0.1:80', '10.0.0.1:81', '127.0.0.1:30191', 'box:80', 'gone:80']);
     register('ledger', ['10.0.2.1:80']);
-    grants.requested('b', ['orders', 'ledger'].map(serviceDigest));
+    grants.requested('b', { services: ['orders', 'ledger'].map(serviceDigest), kept: [] });
     expect(grants.requests()).toMatchObject([
       {
         site: 'b',
@@ -309,5 +326,44 @@ describe('consent', () => {
       consent,
     ]);
     expect(c.peer.health).not.toHaveProperty('calls');
+  });
+});
+
+describe('an instance that nobody saw leave', () => {
+  const [lost, left] = ['10.0.0.1:80', '10.0.0.2:80'];
+  const kept = [lost, left].map((id) => instanceDigest('orders', id));
+  async function afterLoss() {
+    const site = await exportingSite([allowing]);
+    site.register('orders', [lost, left]);
+    site.register('orders', [], [lost], 'absence');
+    site.register('orders', [], [left]);
+    expect(site.granted()).toEqual(['b 10.0.0.1']);
+    site.grants.requested('b', { services: [], kept });
+    return site;
+  }
+
+  it('is served for as long as a site keeps its copy', async () => {
+    const { clock, grants, granted } = await afterLoss();
+    for (let hour = 0; hour < 50; hour++) {
+      clock.advance(3_600_000);
+      grants.review();
+    }
+    expect(granted()).toEqual(['b 10.0.0.1']);
+    expect(grants.answerTo('b')?.kept).toEqual({ served: [kept[0]], refused: [kept[1]] });
+    grants.requested('b', undefined);
+    expect(granted()).toEqual([]);
+  });
+
+  it.each<[string, (site: Awaited<ReturnType<typeof afterLoss>>) => void]>([
+    ['another service has its address', (site) => site.register('ledger', [lost])],
+    ['calls are revoked', (site) => site.setRules([])],
+    [
+      'a rule excludes it',
+      (site) => site.setRules([{ match: { address: '10.0.0.1/32' }, action: 'exclude' }, allowing]),
+    ],
+  ])('is not served once %s', async (_, change) => {
+    const site = await afterLoss();
+    change(site);
+    expect([site.granted(), site.grants.answerTo('b')?.kept?.refused]).toEqual([[], kept]);
   });
 });

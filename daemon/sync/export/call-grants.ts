@@ -3,17 +3,33 @@
 
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { repeatedAnswer, type CallAnswer, type CallRequest } from '../../model/call-consent.ts';
+import {
+  instanceDigest,
+  repeatedAnswer,
+  type CallAnswer,
+  type CallRequest,
+  type RequestedCalls,
+} from '../../model/call-consent.ts';
 import type { CallGateway, GrantTable } from '../../model/calls.ts';
 import type { DialPolicy } from '../../model/dial-policy.ts';
 import { serviceDigest } from '../../model/import-report.ts';
+import type { Instance } from '../../model/service.ts';
 import type { RegistryChange } from '../../registry/driver.ts';
+import type { Clock } from '../../support/clock.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
-import { answerTo, endpointCheck, grantsOf, buildRequest } from './call-access.ts';
+import {
+  answerTo,
+  answerToKept,
+  callersByService,
+  endpointCheck,
+  grantsOf,
+  buildRequest,
+} from './call-access.ts';
 import { CallableServices } from './callable-services.ts';
+import { FormerServices } from './former-services.ts';
 import type { CallExchange, OfferingLog } from './offers.ts';
 
 export interface DialFacts {
@@ -44,6 +60,7 @@ interface GrantDependencies {
   readonly log: OfferingLog;
   readonly gateway: Pick<CallGateway, 'serve'>;
   readonly dialScope?: DialScope | undefined;
+  readonly clock: Clock;
   readonly changed: () => void;
 }
 
@@ -51,8 +68,9 @@ const noFacts: DialFacts = { policy: {}, resolved: new Map(), isStopped: false }
 
 export class CallGrants implements CallExchange {
   readonly #deps: GrantDependencies;
-  /** `serviceDigest`, by site. A request outlasts its stream, so that it can be allowed while an edge is offline. */
-  readonly #requested = new Map<string, ReadonlySet<number>>();
+  /** By site. A request outlasts its stream, so that it can be allowed while an edge is offline. */
+  readonly #requested = new Map<string, Record<keyof RequestedCalls, ReadonlySet<number>>>();
+  readonly #former: FormerServices;
   readonly #answers = new Map<string, CallAnswer>();
   #services: CallableServices | undefined;
   /** What `#services` was made for. */
@@ -68,6 +86,7 @@ export class CallGrants implements CallExchange {
 
   constructor(deps: GrantDependencies) {
     this.#deps = deps;
+    this.#former = new FormerServices(deps.log, deps.state.view, deps.clock);
     deps.log.calls = this;
     // Before any stream listens, so that no peer has a record earlier than the gateway.
     deps.log.onChange(this.update);
@@ -79,8 +98,8 @@ export class CallGrants implements CallExchange {
     return isPending ? repeatedAnswer : this.#answers.get(site);
   }
 
-  requested(site: string, services: readonly number[]): void {
-    const digests = services.length === 0 ? undefined : new Set(services);
+  requested(site: string, request: RequestedCalls | undefined): void {
+    const digests = request && { services: new Set(request.services), kept: new Set(request.kept) };
     if (isDeepStrictEqual(digests, this.#requested.get(site))) return;
     if (digests === undefined) this.#requested.delete(site);
     else this.#requested.set(site, digests);
@@ -91,7 +110,12 @@ export class CallGrants implements CallExchange {
   requests(): readonly CallRequest[] {
     return (this.#requests ??= this.#sites
       .map((site) =>
-        buildRequest(site, this.#requested.get(site), this.#services?.all ?? [], this.#check),
+        buildRequest(
+          site,
+          this.#requested.get(site)?.services,
+          this.#services?.all ?? [],
+          this.#check,
+        ),
       )
       .filter(({ services }) => services.length > 0));
   }
@@ -100,11 +124,13 @@ export class CallGrants implements CallExchange {
     if (this.#services === undefined) return;
     for (const { serviceId } of [...services, ...instances, ...removedInstances])
       this.#services.viewChanged(serviceId);
+    this.#former.registered(instances);
+    if (this.#former.isDue) this.#publish();
   }
 
   /** No event tells of a new address of this machine or of a name, so this also runs with the housekeeping. */
   review(): void {
-    if (this.#services !== undefined && this.#readFacts()) this.#publish();
+    if (this.#services !== undefined && (this.#readFacts() || this.#former.isDue)) this.#publish();
     this.update();
   }
 
@@ -132,7 +158,7 @@ export class CallGrants implements CallExchange {
       rules,
       isLogStale,
       isRequested: (id) =>
-        [...this.#requested.values()].some((each) => each.has(serviceDigest(id))),
+        [...this.#requested.values()].some((each) => each.services.has(serviceDigest(id))),
     });
     const sites = this.#openSites();
     if (!this.#services.refresh() && !isNew && isDeepStrictEqual(sites, this.#sites)) return;
@@ -146,6 +172,11 @@ export class CallGrants implements CallExchange {
     }
     this.#publish();
   };
+
+  readonly #isKept = ({ serviceId, instanceId }: Instance): boolean =>
+    this.#sites.some(
+      (site) => this.#requested.get(site)?.kept.has(instanceDigest(serviceId, instanceId)) === true,
+    );
 
   #openSites(): readonly string[] {
     const { state, log } = this.#deps;
@@ -174,9 +205,14 @@ export class CallGrants implements CallExchange {
     if (this.#facts === undefined) return;
     const { state, log, gateway, changed } = this.#deps;
     const { isStopped } = this.#facts;
-    const services = isStopped ? [] : (this.#services?.all ?? []);
+    const exported = isStopped ? [] : (this.#services?.all ?? []);
+    this.#former.follow(exported);
+    const lost = isStopped ? [] : this.#former.lost(state.rules, this.#isKept);
+    const ended = isStopped ? [] : this.#former.ended(state.rules);
+    const services = [...exported, ...lost];
     const table = {
       grants: grantsOf(services, this.#sites),
+      callers: callersByService([...ended, ...exported], this.#sites),
       policy: this.#policy,
       rulesHash: isStopped || !state.rules.hasCalls ? 0 : hashOf(state.rules),
     };
@@ -188,7 +224,10 @@ export class CallGrants implements CallExchange {
     this.#requests = undefined;
     if (isOtherTable) gateway.serve(table);
     for (const site of new Set([...this.#sites, ...this.#answers.keys()])) {
-      const answer = answerTo(site, this.#sites.includes(site) ? services : [], this.#check);
+      const answer = {
+        ...answerTo(site, this.#sites.includes(site) ? services : [], this.#check),
+        kept: answerToKept(site, this.#requested.get(site)?.kept ?? new Set(), exported, lost),
+      };
       const before = this.#answers.get(site);
       const isConcerned = answer.services.length > 0 || this.#requested.has(site);
       if (before === undefined ? !isConcerned : isDeepStrictEqual(answer, before)) continue;

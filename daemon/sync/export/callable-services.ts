@@ -4,15 +4,15 @@
 import { callTarget } from '../../model/calls.ts';
 import { decodeInstance, decodeService } from '../../model/record-codec.ts';
 import { serviceRecordKey, splitRecordKey, type Position } from '../../model/records.ts';
-import type { Service } from '../../model/service.ts';
+import type { Instance, Service } from '../../model/service.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { callableEndpoints, type CallableEndpoint } from '../rules/callable-endpoints.ts';
-import { choiceFor, isOfferedTo, type CompiledRules } from '../rules/rules.ts';
+import { choiceFor, type CompiledRules } from '../rules/rules.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 import type { ExportLog } from './export-log.ts';
 
 export interface ExportedEndpoint extends CallableEndpoint {
-  readonly instanceId: string;
+  readonly instance: Instance;
   readonly target: string;
 }
 
@@ -21,7 +21,8 @@ export interface CallableService {
   readonly service: Service;
   readonly verdict: RuleVerdict;
   readonly endpoints: readonly ExportedEndpoint[];
-  goesTo(site: string): boolean;
+  /** Of its record. */
+  readonly offeredTo: readonly string[] | undefined;
 }
 
 export interface Selection {
@@ -114,14 +115,11 @@ export class CallableServices {
       if (instance === undefined || !choiceFor(verdict, instance, service).included) return [];
       return callableEndpoints(instance).map((each) => ({
         ...each,
-        instanceId,
+        instance,
         target: callTarget(serviceId, instanceId, each.endpoint),
       }));
     });
-    // A change of the rules reaches the replicas one after the other, so the stricter of the two counts.
-    const goesTo = (site: string): boolean =>
-      isOfferedTo(site, record.offeredTo) && isOfferedTo(site, verdict.offeredTo);
-    return { service, verdict, endpoints, goesTo };
+    return { service, verdict, endpoints, offeredTo: record.offeredTo };
   }
 }
 

@@ -176,6 +176,11 @@ export class ExportLog implements ExportSource {
     return this.#records.get(key) !== undefined || this.#unconfirmed.has(key);
   }
 
+  /** Whether a record has gone without anybody seeing it leave, or awaits its confirmation. */
+  isMissing(key: string): boolean {
+    return this.#unconfirmed.has(key) || this.#tombstones.get(key)?.proof === 'absence';
+  }
+
   record(key: string): ExportRecord | undefined {
     return this.#records.get(key);
   }

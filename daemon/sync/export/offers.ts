@@ -3,7 +3,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { Emitter } from '../../../proto/system/emitter.ts';
-import type { CallAnswer } from '../../model/call-consent.ts';
+import type { CallAnswer, RequestedCalls } from '../../model/call-consent.ts';
 import type {
   ExportHealth,
   ExportRecord,
@@ -26,7 +26,7 @@ const entriesAtOnce = 2_000;
 export interface CallExchange {
   /** The same object until it changes. */
   answerTo(site: string): CallAnswer | undefined;
-  requested(site: string, services: readonly number[]): void;
+  requested(site: string, request: RequestedCalls | undefined): void;
   update(): void;
 }
 
@@ -59,8 +59,8 @@ export class OfferingLog extends ExportLog {
     return this.#offers.keys();
   }
 
-  callsRequested(site: string, services: readonly number[]): void {
-    this.calls?.requested(site, services);
+  callsRequested(site: string, request: RequestedCalls | undefined): void {
+    this.calls?.requested(site, request);
   }
 
   isPausedFor(site: string): boolean {
@@ -129,8 +129,8 @@ class Offer implements ExportSource {
     return { ...health, withheld: (health.withheld ?? 0) + held, unexported, limited: true };
   }
 
-  callsRequested(site: string, services: readonly number[]): void {
-    this.#full.callsRequested(site, services);
+  callsRequested(site: string, request: RequestedCalls | undefined): void {
+    this.#full.callsRequested(site, request);
   }
   since(position: Position, limit: number): readonly LogEntry[] | undefined {
     return this.#log.since(position, limit);

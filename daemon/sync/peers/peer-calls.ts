@@ -3,18 +3,24 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   instanceDigest,
+  maxAnswered,
   maxRequested,
   type CallAnswer,
   type CallConsent,
+  type RequestedCalls,
 } from '../../model/call-consent.ts';
 import { serviceDigest } from '../../model/import-report.ts';
 import type { PeerHeartbeat } from '../../model/records.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import type { PeerRecords } from './peer-records.ts';
 
-type AnswerSets = Readonly<Record<'services' | 'notListed' | 'forbidden', ReadonlySet<number>>>;
+type AnswerSets = Readonly<
+  Record<'services' | 'notListed' | 'forbidden' | 'served' | 'refused', ReadonlySet<number>>
+>;
 
 export class PeerCalls {
+  /** `RequestedCalls.kept`, which `PortKeeper` sets. */
+  kept: readonly number[] = [];
   readonly #cluster: string;
   readonly #records: PeerRecords;
   #heard: CallConsent | CallAnswer = 'unknown';
@@ -40,15 +46,20 @@ export class PeerCalls {
   consentTo(serviceId: string, instanceId: string): CallConsent {
     const heard = this.#heard;
     if (typeof heard === 'string') return heard;
-    const { services, notListed, forbidden } = (this.#sets ??= {
-      services: new Set(heard.services),
-      notListed: new Set(heard.notListed),
-      forbidden: new Set(heard.forbidden),
-    });
+    const { services, notListed, forbidden } = this.#setsOf(heard);
     if (!services.has(serviceDigest(serviceId))) return 'not-allowed';
     const digest = instanceDigest(serviceId, instanceId);
     if (forbidden.has(digest)) return 'forbidden';
     return notListed.has(digest) ? 'not-listed' : 'allowed';
+  }
+
+  /** Whether the peer serves an instance that it does not export; `undefined` until it has answered. */
+  servesKept(serviceId: string, instanceId: string): boolean | undefined {
+    const heard = this.#heard;
+    if (typeof heard === 'string' || heard.kept === undefined) return false;
+    const { served, refused } = this.#setsOf(heard);
+    const digest = instanceDigest(serviceId, instanceId);
+    return served.has(digest) || (refused.has(digest) ? false : undefined);
   }
 
   recordsChanged(): void {
@@ -56,7 +67,7 @@ export class PeerCalls {
   }
 
   /** Returns the part of the import report. */
-  request(rules: CompiledRules): { readonly calls: { readonly services: number[] } } | undefined {
+  request(rules: CompiledRules): { readonly calls: RequestedCalls } | undefined {
     if (!rules.hasVia) return undefined;
     if (this.#request?.rules !== rules) {
       const wanted = [...this.#records.services()].filter(({ record }) => {
@@ -69,6 +80,17 @@ export class PeerCalls {
       this.#request = { rules, services };
     }
     const { services } = this.#request;
-    return services.length === 0 ? undefined : { calls: { services } };
+    const kept = this.kept.slice(0, maxAnswered);
+    return services.length + kept.length === 0 ? undefined : { calls: { services, kept } };
+  }
+
+  #setsOf({ services, notListed, forbidden, kept }: CallAnswer): AnswerSets {
+    return (this.#sets ??= {
+      services: new Set(services),
+      notListed: new Set(notListed),
+      forbidden: new Set(forbidden),
+      served: new Set(kept?.served),
+      refused: new Set(kept?.refused),
+    });
   }
 }

@@ -15,6 +15,10 @@ export interface CallAddress {
   readonly host: string;
   /** The address of this machine at which their calls arrive; `undefined` if it is gone, so that no port opens. */
   readonly bind: string | undefined;
+  /** Set if only this machine may connect: its address, and the networks of its containers. */
+  readonly onlyFrom?: readonly string[];
+  /** Says that a fixed address was this machine's. It is stored, or after a restart a lost one would pass for a virtual one. */
+  readonly ownership?: string;
 }
 
 /** `unsure`: calls may not work now, but that is no reason yet to change a copy. */

@@ -1,7 +1,9 @@
 // Keeps the port table in line with the plans and with the copies in the registry, and has a service planned again when
 // one of its routes changes. It does nothing until an import rule has `via: pool`.
 
-import type { CallGateway } from '../../model/calls.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { instanceDigest } from '../../model/call-consent.ts';
+import { readCallTarget, type CallGateway } from '../../model/calls.ts';
 import type { PortRange } from '../../model/dial-policy.ts';
 import { callPortsPrefix, type LeaderValues } from '../../store/leader-values.ts';
 import { sleep, type Clock, type Timer } from '../../support/clock.ts';
@@ -12,16 +14,16 @@ import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
 import type { DirtySet } from '../plan/dirty-set.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
-import { isRouted, stampedPorts, type Route } from '../rules/routed-copy.ts';
+import { isRouted, stampedPorts, type Route, type RoutePort } from '../rules/routed-copy.ts';
 import { Listeners, type CallAddress } from './listeners.ts';
 import { PortTable } from './port-table.ts';
-import type { Router } from './router.ts';
+import { instanceAt, type Router } from './router.ts';
 
 export interface PortSettings {
   readonly range: PortRange;
   readonly from: readonly string[];
   /** Asked every few seconds. Resolves with `undefined` if it cannot tell now, and never rejects. */
-  readonly findAddress: () => Promise<CallAddress | undefined>;
+  readonly findAddress: (ownership?: string) => Promise<CallAddress | undefined>;
   /** When the stored state was lost or restored, if that was recently. */
   readonly lostMs?: number | undefined;
   /** `reach.try` is `off`. */
@@ -71,6 +73,9 @@ export class PortKeeper {
     this.#lostMs = options.settings?.lostMs;
   }
 
+  get address(): CallAddress | undefined {
+    return this.#address;
+  }
   get claims(): readonly Claim[] {
     return [...this.#services.values()].flatMap(({ claims }) => claims);
   }
@@ -136,6 +141,7 @@ export class PortKeeper {
       this.#update(table);
     }
     this.#listen(table, listeners);
+    this.#requestKept(table);
     this.#save();
     for (const [keyText, { claims, signature }] of this.#services) {
       const copies = state.view.byKey(keyText)?.copies;
@@ -181,9 +187,9 @@ export class PortKeeper {
   }
 
   async #findAddress(): Promise<void> {
-    const found = await this.#options.settings?.findAddress();
-    const { host, bind } = this.#address ?? {};
-    if (found === undefined || (found.host === host && found.bind === bind)) return;
+    const { settings, router } = this.#options;
+    const found = await settings?.findAddress((this.#address ?? router.open?.table)?.ownership);
+    if (found === undefined || isDeepStrictEqual(found, this.#address)) return;
     this.#address = found;
     this.#schedule();
   }
@@ -217,8 +223,11 @@ export class PortKeeper {
     if (!writes) return;
     for (const port of this.#withdrawn) table.disconnect(port);
     // A registry that has lost copies gets them back with their ports.
-    if (state.isAnswering)
-      table.freeAllBut(new Set([...claimed, ...stamped.map(({ local }) => local)]));
+    const kept = new Set([...claimed, ...stamped.map(({ local }) => local)]);
+    const hasFreed = state.isAnswering && table.freeAllBut(kept);
+    if (hasFreed && router.denied.size > 0) this.#schedule();
+    if (state.rules.hasVia && this.#address !== undefined)
+      table.ownership = this.#address.ownership;
     if (state.rules.hasVia) table.address = router.host ?? table.address;
     else table.clearIfRested();
   }
@@ -229,30 +238,57 @@ export class PortKeeper {
     const [served, denied] = [new Set<string>(), new Set<string>()];
     // After an application has restarted, its old and its new instance share a port, which leads to the new one.
     const claims = this.claims.toSorted((a, b) => b.source.originTimeMs - a.source.originTimeMs);
+    const reusable = table.reusable(this.#wantedOwners());
     for (const { route, contribution } of claims) {
-      const lacking = new Set(
-        route.ports.map(({ owner }) => owner).filter((owner) => !table.isServed(owner)),
-      );
-      if (lacking.size > free.length) {
-        for (const owner of lacking) denied.add(owner);
+      const lacking = route.ports.filter(({ owner }) => !table.isServed(owner));
+      // Reusing comes first, or deployments would leave no port for other services.
+      const stockOf = ({ group }: RoutePort): number[] => {
+        const own = reusable.get(group) ?? [];
+        return own.length > 0 ? own : free;
+      };
+      const fresh = new Set(lacking.flatMap((each) => (stockOf(each) === free ? each.owner : [])));
+      if (fresh.size > free.length) {
+        for (const { owner } of lacking) denied.add(owner);
         continue;
       }
-      for (const { owner, target } of route.ports) {
-        if (writes && !served.has(owner))
-          table.claim(owner, { site: contribution.peer.cluster, target }, free);
-        served.add(owner);
+      for (const port of route.ports) {
+        if (writes && !served.has(port.owner))
+          table.claim(
+            port,
+            { site: contribution.peer.cluster, target: port.target },
+            stockOf(port),
+          );
+        served.add(port.owner);
       }
     }
     this.#options.router.denied = new Set([...denied].filter((owner) => !served.has(owner)));
     return Array.from(served, (owner) => table.portOf(owner));
   }
 
+  #wantedOwners(): ReadonlySet<string> {
+    return new Set(this.claims.flatMap(({ route }) => route.ports.map(({ owner }) => owner)));
+  }
+
+  /** Asks each site to go on serving the instances that have copies here, but no records. */
+  #requestKept(table: PortTable): void {
+    const used = [...table.entries.values()].flatMap(({ to, freedMs }) =>
+      to !== undefined && freedMs === undefined ? to : [],
+    );
+    const bySite = Map.groupBy(used, ({ site }) => site);
+    for (const [site, peer] of this.#options.state.peers.all) {
+      const kept = (bySite.get(site) ?? []).filter(
+        (to) => instanceAt(to, peer)?.unproven !== false,
+      );
+      peer.calls.kept = [
+        ...new Set(kept.map(({ target }) => instanceDigest(...readCallTarget(target)))),
+      ];
+    }
+  }
+
   /** Returns the ports of copies that the rules no longer send through the pool. */
   #withdrawnPorts(): readonly number[] {
     const { peers, desired, rules } = this.#options.state;
-    const wanted = new Set(
-      this.claims.flatMap(({ route }) => route.ports.map(({ owner }) => owner)),
-    );
+    const wanted = this.#wantedOwners();
     const isWithdrawn = ({ stamp }: LocalCopy): boolean => {
       const source = peers.all.get(stamp.originCluster)?.service(stamp.originService);
       const verdict = source && desired.contributionOf(source)?.verdict;
@@ -280,16 +316,17 @@ export class PortKeeper {
     }
     const ports = [...table.entries]
       .filter(([, entry]) => entry.owner !== '' && entry.isGivenUp !== true && table.isInUse(entry))
-      .map(([port, { to, freedMs }]) =>
-        freedMs !== undefined || this.#isStale || closed.has(port) ? { port } : { port, to },
-      );
+      .map(([port, { to, freedMs }]) => {
+        if (this.#isStale || closed.has(port)) return { port };
+        return freedMs === undefined ? { port, to } : { port, formerSite: to?.site };
+      });
     const sites = [
       ...this.claims.map(({ contribution }) => contribution.peer.cluster),
       ...copies.map(({ stamp }) => stamp.originCluster),
     ];
     listeners.watch(new Set([...ports.map(({ port }) => port), ...sites]));
     if (this.#address === undefined) return;
-    const from = this.#options.settings?.from ?? [];
+    const from = this.#address.onlyFrom ?? this.#options.settings?.from ?? [];
     const allowing = this.claims.flatMap(
       ({ contribution: { peer, source }, source: { instanceId } }) =>
         peer.callConsent(source.serviceId, instanceId) === 'allowed' ? peer.cluster : [],
@@ -321,9 +358,12 @@ export class PortKeeper {
             route.leftOut?.code,
           ],
       ),
-      this.#copiesIn(keyText).filter((copy) =>
-        router.isBroken(copy, state.peers.all.get(copy.stamp.originCluster)),
-      ).length,
+      this.#copiesIn(keyText).map((copy) => {
+        const peer = state.peers.all.get(copy.stamp.originCluster);
+        return copy.instance.status === 'UP'
+          ? router.isBroken(copy, peer)
+          : peer && router.isWorking(copy, peer);
+      }),
     ]);
   }
 

@@ -1,22 +1,25 @@
-// Which port belongs to which endpoint of another site. Consumers cache addresses, so a port only changes its owner after
-// it has rested.
+// Which port belongs to which endpoint of another site. Consumers cache addresses, so a port only goes to another
+// service after it has rested.
 
 import * as z from 'zod';
 import type { CallDestination } from '../../model/calls.ts';
 import { hasPort, type PortRange } from '../../model/dial-policy.ts';
 import { offeredPrefix, type LeaderValues } from '../../store/leader-values.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { OwnedPort } from '../rules/routed-copy.ts';
+import type { OwnedPort, RoutePort } from '../rules/routed-copy.ts';
 
 const restMs = 3_600_000;
 /** How many ports a lost table is assumed to have given out above the highest one that is known. */
 const lostMargin = 100;
 const addressKey = 'address';
+const ownKey = 'own';
 const moveKey = 'move';
 
 const entryShape = z.object({
   /** Empty if it is not known. */
   owner: z.string(),
+  /** `RoutePort.group`. */
+  group: z.number().optional(),
   to: z.object({ site: z.string(), target: z.string() }).optional(),
   /** Since when no copy has had it, in milliseconds since 1970. */
   freedMs: z.number().optional(),
@@ -53,6 +56,14 @@ export class PortTable {
   }
   set address(host: string | undefined) {
     this.#values.put(addressKey, host);
+  }
+
+  /** `CallAddress.ownership`. */
+  get ownership(): string | undefined {
+    return this.#values.all.get(ownKey);
+  }
+  set ownership(text: string | undefined) {
+    this.#values.put(ownKey, text);
   }
 
   /** Reads the stored table. A leader also merges the one that a single syncer has brought along. */
@@ -101,6 +112,16 @@ export class PortTable {
     return ports.sort((one, other) => freedMs(one) - freedMs(other));
   }
 
+  /** Returns the resting ports that their own service may get, by group and the oldest first. `wanted` owners keep theirs. */
+  reusable(wanted: ReadonlySet<string>): ReadonlyMap<number | undefined, number[]> {
+    const resting = [...this.#entries]
+      .filter(([, entry]) => entry.freedMs !== undefined && this.isInUse(entry))
+      .filter(([, { owner, isGivenUp }]) => isGivenUp !== true && !wanted.has(owner))
+      .sort(([, one], [, other]) => (one.freedMs ?? 0) - (other.freedMs ?? 0))
+      .map(([port]) => port);
+    return Map.groupBy(resting, (port) => this.#entries.get(port)?.group);
+  }
+
   /** Whether it has a port, or gets back the one that it had. */
   isServed(owner: string): boolean {
     const entry = this.#entries.get(this.#byOwner.get(owner) ?? 0);
@@ -108,17 +129,21 @@ export class PortTable {
   }
 
   /** Gives an owner a port, if necessary one out of `free`: its former one, or else the first. */
-  claim(owner: string, to: CallDestination, free: number[]): void {
+  claim(
+    { owner, group }: Pick<RoutePort, 'owner' | 'group'>,
+    to: CallDestination,
+    free: number[],
+  ): void {
     const former = this.#byOwner.get(owner) ?? 0;
     if (this.isServed(owner)) {
-      this.#set(former, { owner, to });
+      this.#set(former, { owner, group, to });
       return;
     }
     const [port] = free.splice(Math.max(0, free.indexOf(former)), 1);
     if (port === undefined) return;
     if (port !== former) this.#change(former, { isGivenUp: true });
     this.#unsaved.set(port, 'draft');
-    this.#set(port, { owner, to });
+    this.#set(port, { owner, group, to });
   }
 
   /** Enters the ports that copies in the registry have. Returns whether the table lacked any. */
@@ -168,11 +193,13 @@ export class PortTable {
     this.#change(port, { to: undefined });
   }
 
-  freeAllBut(kept: ReadonlySet<number>): void {
-    for (const [port, { freedMs }] of this.#entries) {
-      if (freedMs === undefined && !kept.has(port))
-        this.#change(port, { freedMs: this.#clock.nowMs() });
-    }
+  /** Returns whether there were any. */
+  freeAllBut(kept: ReadonlySet<number>): boolean {
+    const unused = [...this.#entries].filter(
+      ([port, { freedMs }]) => freedMs === undefined && !kept.has(port),
+    );
+    for (const [port] of unused) this.#change(port, { freedMs: this.#clock.nowMs() });
+    return unused.length > 0;
   }
 
   /** Deletes everything, unless a port is in use. */

@@ -4,9 +4,10 @@ import { hash } from 'node:crypto';
 import { callTarget, readCallTarget, type CallDestination } from '../../model/calls.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
-import { serviceKeyText, type Service } from '../../model/service.ts';
+import { serviceKeyText, withoutVersion, type Service } from '../../model/service.ts';
 import { announcedPorts } from '../../registry/codec/dubbo/metadata.ts';
 import type { Clock } from '../../support/clock.ts';
+import { hash52 } from '../../support/hash.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import type { Contribution } from '../plan/desired.ts';
@@ -135,11 +136,13 @@ export class Router {
     const { table, listeners } = this.open;
     const arrives = ({ local }: OwnedPort): boolean => {
       const to = table.entries.get(local)?.to;
-      const source = to && instanceAt(to, peer);
-      if (to === undefined || source === undefined) return false;
+      if (to === undefined) return false;
+      const [source, ids] = [instanceAt(to, peer), readCallTarget(to.target)];
+      const isUp =
+        source?.unproven === false ? this.#needs.get(source)?.isUp : peer.calls.servesKept(...ids);
       return (
-        this.#needs.get(source)?.isUp === true &&
-        peer.callConsent(...readCallTarget(to.target)) === 'allowed' &&
+        isUp === true &&
+        peer.callConsent(...ids) === 'allowed' &&
         listeners.healthOf(to.site, [local]) === undefined
       );
     };
@@ -154,7 +157,8 @@ export class Router {
     if (!this.#isAvailable) return this.#now(because('pool-unavailable'));
     if (this.isStopping) return this.#now(because('pool-stopped'));
     const { cluster } = peer;
-    if (unproven) return this.#now(because('pool-not-exported', { cluster }));
+    const isServed = !unproven || peer.calls.servesKept(source.serviceId, instanceId);
+    if (isServed === false) return this.#now(because('pool-not-exported', { cluster }));
     const consent = peer.callConsent(source.serviceId, instanceId);
     if (consent !== 'allowed' && consent !== 'unknown') {
       return this.#now(because(`pool-${consent}`, { cluster }));
@@ -165,7 +169,8 @@ export class Router {
       return this.#now(because('pool-no-path', { cluster }));
     }
     return (
-      this.open.listeners.healthOf(cluster, ports) ?? (consent === 'unknown' ? 'unsure' : undefined)
+      this.open.listeners.healthOf(cluster, ports) ??
+      (consent === 'unknown' || isServed === undefined ? 'unsure' : undefined)
     );
   }
 
@@ -206,6 +211,7 @@ export class Router {
     const ports = callableEndpoints(original).map((each) => ({
       ...each,
       owner: hash('sha256', `${service}\n${each.address}`, 'hex').slice(0, 20),
+      group: hash52(`${site}\n${withoutVersion(serviceKeyText(exported))}\n${each.endpoint}`),
       target: callTarget(serviceId, source.instanceId, each.endpoint),
     }));
     if (ports.length > 0) return { ...none, ports };
@@ -214,12 +220,13 @@ export class Router {
   }
 }
 
-/** A site only serves calls of what it exports now, whatever keeps the copy here. */
+/** Whether a site neither exports an instance, nor serves it for a copy that is kept here. */
 export function isUnexported(to: CallDestination, peer: Contribution['peer'] | undefined): boolean {
-  return instanceAt(to, peer)?.unproven ?? peer?.isCurrent === true;
+  const isMissing = instanceAt(to, peer)?.unproven ?? peer?.isCurrent === true;
+  return isMissing && peer?.calls.servesKept(...readCallTarget(to.target)) === false;
 }
 
-function instanceAt(
+export function instanceAt(
   { target }: CallDestination,
   peer: Contribution['peer'] | undefined,
 ): PeerInstance | undefined {

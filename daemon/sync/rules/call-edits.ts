@@ -79,6 +79,18 @@ export function allowCalls(
   return draft;
 }
 
+/** Lets a site call all that is exported to it, now and later. */
+export function allowAllCalls(rules: Rules, site: string): CallEdits {
+  const draft = new Draft(rules, 'export');
+  for (const { rule, index } of draft.candidates({}).toReversed()) {
+    const callers = callersOf(rule) ?? [];
+    const isOffered = namesOf(rules, site).some((name) => admits(offeredToOf(rule), name));
+    if (rule.action === 'exclude' || !isOffered || admits(callers, site)) continue;
+    draft.override(index, { ...rule, calls: [...callers, site] }, {});
+  }
+  return draft;
+}
+
 /** `calls` has no exceptions, so a pattern that matches the site is replaced by those of `sites` that it matches. */
 export function revokeCalls(rules: Rules, site: string, sites: readonly string[]): CallEdits {
   const draft = new Draft(rules, 'export');

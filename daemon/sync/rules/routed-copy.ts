@@ -29,6 +29,13 @@ export interface OwnedPort {
   readonly owner: string;
 }
 
+export interface RoutePort extends OwnedPort {
+  /** `callTarget`. */
+  readonly target: string;
+  /** A hash that is equal for this endpoint of all instances and versions of the service, which may take each other's ports. */
+  readonly group: number;
+}
+
 /** Why calls fail, and since when, in milliseconds since 1970. */
 export interface Obstacle {
   readonly reason: Reason;
@@ -38,8 +45,8 @@ export interface Obstacle {
 /** The ports here that lead to an instance of another site. */
 export interface Route {
   readonly host: string;
-  /** `target` is a `callTarget`. Empty if the instance cannot be called through the pool. */
-  readonly ports: readonly (CallableEndpoint & OwnedPort & { readonly target: string })[];
+  /** Empty if the instance cannot be called through the pool. */
+  readonly ports: readonly (CallableEndpoint & RoutePort)[];
   /** Of the registry here. */
   readonly kind: string;
   /** Equal for routes that give an instance the same copy. */

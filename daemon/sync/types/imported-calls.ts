@@ -9,7 +9,9 @@ export interface ImportedCalls {
   readonly isAvailable: boolean;
   /** The host in the copies; empty while it is not known. */
   readonly address: string;
-  /** Set if `address` is loopback: the host of a native instance on another machine, which cannot call the copies. */
+  /** It was an address of this machine, and no longer is. */
+  readonly isAddressGone?: boolean;
+  /** Set if only this machine may call: the host of a native instance on another machine, which cannot call the copies. */
   readonly remoteNative: string | undefined;
   /** Dubbo dials the network address of its machine instead of loopback, and the ports are not open there. */
   readonly hasDubboOnLoopback: boolean;

@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { CallGateway } from '../../model/calls.ts';
+import { inNetworks } from '../../model/network.ts';
 import { because } from '../../model/reason.ts';
 import { serviceKeyText } from '../../model/service.ts';
 import { hostPort, isLoopback } from '../../support/address.ts';
@@ -40,6 +41,7 @@ export function createCallQueries(
 function importedCalls({ state, router, portKeeper, gateway }: CallSources): ImportedCalls {
   const table = router.open?.table;
   const address = router.host ?? '';
+  const onlyFrom = isLoopback(address) ? [] : portKeeper.address?.onlyFrom;
   const inUse = [...(table?.entries ?? [])].filter(([, entry]) => table?.isInUse(entry));
   const active = inUse.filter(([, { freedMs }]) => freedMs === undefined);
   const ports = Map.groupBy(active, ([, { to }]) => to?.site);
@@ -53,7 +55,8 @@ function importedCalls({ state, router, portKeeper, gateway }: CallSources): Imp
   return {
     isAvailable: gateway !== undefined,
     address,
-    remoteNative: isLoopback(address) ? remoteNative(state) : undefined,
+    isAddressGone: portKeeper.address !== undefined && portKeeper.address.bind === undefined,
+    remoteNative: onlyFrom && remoteNative(state, inNetworks(onlyFrom)),
     hasDubboOnLoopback: isLoopback(address) && portKeeper.claims.some(isDubbo),
     freePorts: table?.free().length ?? 0,
     restingPorts: inUse.length - active.length,
@@ -106,12 +109,12 @@ function isAllowed(claim: Claim): boolean | undefined {
 }
 
 /** Ends with the first instance on another machine, so it only passes those of this one. */
-function remoteNative({ view }: SyncState): string | undefined {
+function remoteNative({ view }: SyncState, mayCall: (host: string) => boolean): string | undefined {
   const own = new Set<string>();
   for (const { endpoints } of view.natives()) {
     const host = hostOf(endpoints[0] ?? '');
     if (isIP(host) === 0 || own.has(host)) continue;
-    if (!isOwnAddress(host)) return host;
+    if (!isOwnAddress(host) && !mayCall(host)) return host;
     own.add(host);
   }
   return undefined;

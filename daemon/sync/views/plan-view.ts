@@ -104,7 +104,9 @@ function instanceItem(
   reason: Reason,
   changes: readonly string[],
 ): PlanItem {
-  const { contribution, source, copyId, endpoints } = wanted;
+  const { contribution, source, copyId, endpoints, route } = wanted;
+  // Ports are only given out once the rules are in force.
+  const lacksPorts = route?.ports.some(({ local }) => local === 0) === true;
   return {
     action,
     cluster: contribution.peer.cluster,
@@ -114,7 +116,7 @@ function instanceItem(
     reason,
     held: false,
     changes,
-    endpoints,
+    endpoints: lacksPorts ? ['via: pool'] : endpoints,
   };
 }
 

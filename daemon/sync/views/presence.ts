@@ -11,6 +11,8 @@ import type { Visibility } from '../plan/visibility.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
 import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
+import { privateNetworkOf } from '../../model/network.ts';
+import { hostOf } from '../rules/address-scope.ts';
 
 type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable' | 'consumerViews'>;
 type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] } & { twice: number };
@@ -135,6 +137,7 @@ function countOrigins(
     const counts = register(wanted, status);
     if (!isUpHere || status !== 'UP' || wanted.source.unproven) continue;
     counts.outdated -= 1;
+    counts.network ??= networkOf(wanted);
     const worst = isCompared ? consumerViews.of(wanted)?.differences[0] : undefined;
     if (worst !== undefined && affectsCalls(worst)) counts.impaired = (counts.impaired ?? 0) + 1;
     if (worst?.kind === 'unusable' || wanted.isHostLocal || whyUnreachable(wanted) !== undefined) {
@@ -149,6 +152,10 @@ function countOrigins(
     if ((code === 'twin' || code === 'other-tool') && status === 'UP') counts.twice += 1;
   }
   return [...origins.values()];
+}
+
+function networkOf({ route, endpoints: [first = ''] }: DesiredInstance): string {
+  return (route === undefined ? privateNetworkOf(hostOf(first)) : undefined) ?? '';
 }
 
 function countNatives(counts: Counts, { service, natives }: LocalService, state: SyncState): void {

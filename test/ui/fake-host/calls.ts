@@ -56,6 +56,7 @@ export function callsOf(situation: Situation, rules: () => Rules) {
       traffic({ site: caller, direction: 'relayed' }),
     ],
     pathTo: () => ({ state: 'up', relays, roundTripMs: 38 }),
+    probe: async () => 'own',
     portState: () => 'open',
     try: async () => ({ relays, failure: { code: 'refused', site: called, detail: '' } }),
   };

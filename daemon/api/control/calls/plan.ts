@@ -9,12 +9,21 @@ import { versionOf } from '../../../config/live/edit.ts';
 import { loadRules } from '../../../config/rules-file.ts';
 import { readServeEntry } from '../../../model/dial-policy.ts';
 import type { RuleInventory, RuleSubject } from '../../../model/rule-inventory.ts';
+import type { Rules } from '../../../model/rules.ts';
 import { serviceTitle } from '../../../model/service.ts';
 import { isNamed } from '../../../monitor/explain/question.ts';
-import { hostPort } from '../../../support/address.ts';
+import { hostPort, isLoopback } from '../../../support/address.ts';
 import { endpointCheck } from '../../../sync/export/call-access.ts';
 import { admits, callersOf } from '../../../sync/rules/audience.ts';
-import { allowCalls, isExact, revokeCalls, routeCalls } from '../../../sync/rules/call-edits.ts';
+import {
+  allowAllCalls,
+  allowCalls,
+  isExact,
+  revokeCalls,
+  routeCalls,
+  type CallEdits,
+} from '../../../sync/rules/call-edits.ts';
+import { callableEndpoints } from '../../../sync/rules/callable-endpoints.ts';
 import {
   compileRules,
   nameUnder,
@@ -50,17 +59,7 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
     return included && admits(offeredTo, site);
   });
   const wanted = begins ? await wantedAmong(crossing, before, change, backend, inventory) : [];
-  const draft =
-    action === 'allow'
-      ? allowCalls(rules, site, servicesOf(wanted), servicesOf(subjects))
-      : action === 'revoke'
-        ? revokeCalls(rules, site, sites)
-        : routeCalls(
-            rules,
-            site,
-            begins ? 'pool' : undefined,
-            change.services.length > 0 ? servicesOf(wanted) : undefined,
-          );
+  const draft = editsFor(change, rules, { wanted, subjects, sites });
   // The rules may still name a site that has gone.
   if (draft.edits.length === 0 && !sites.includes(site)) throw unknownSite;
 
@@ -110,10 +109,45 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
     rules: edited,
     skipped: skipped.map(titleOf),
     namesSites: patternsIn(after) < patternsIn(before),
+    loopback: allowed?.loopback ?? [],
+    missingPorts:
+      action === 'request'
+        ? missingPorts(
+            backend,
+            affected.filter((each) => !isCalled(before, each)),
+          )
+        : 0,
   };
 }
 
-function checkArguments({ action, site, services, serve }: CallsChange): void {
+function editsFor(
+  { action, site, services, all }: CallsChange,
+  rules: Rules,
+  known: Record<'wanted' | 'subjects', readonly RuleSubject[]> & { sites: readonly string[] },
+): CallEdits {
+  const wanted = servicesOf(known.wanted);
+  if (all === true) return allowAllCalls(rules, site);
+  if (action === 'allow') return allowCalls(rules, site, wanted, servicesOf(known.subjects));
+  if (action === 'revoke') return revokeCalls(rules, site, known.sites);
+  return routeCalls(
+    rules,
+    site,
+    action === 'request' ? 'pool' : undefined,
+    services.length > 0 ? wanted : undefined,
+  );
+}
+
+function missingPorts(
+  { engine, callPorts }: ControlBackend,
+  subjects: readonly RuleSubject[],
+): number {
+  const needed = subjects.flatMap((subject) => [...subject.instances()].flatMap(callableEndpoints));
+  return Math.max(0, needed.length - (engine.importedCalls()?.freePorts ?? callPorts));
+}
+
+function checkArguments({ action, site, services, serve, all }: CallsChange): void {
+  if (all === true && (action !== 'allow' || services.length > 0 || serve.length === 0))
+    throw refused('all', site);
   if (!actions.includes(action)) throw wrongArgument('action', action, actions.join(', '));
   if (site === '' || !isExact(site)) throw wrongArgument('site', site, 'a name without * and ?');
   for (const name of services) {
@@ -132,7 +166,7 @@ function checkArguments({ action, site, services, serve }: CallsChange): void {
 async function wantedAmong(
   crossing: readonly RuleSubject[],
   rules: CompiledRules,
-  { action, site, services }: CallsChange,
+  { action, site, services, all }: CallsChange,
   backend: ControlBackend,
   inventory: RuleInventory,
 ): Promise<readonly RuleSubject[]> {
@@ -154,7 +188,7 @@ async function wantedAmong(
       );
     return [...new Set(services.flatMap((name) => required(named(name), 'service', name)))];
   }
-  if (action === 'request') return crossing;
+  if (action === 'request' || all === true) return crossing;
   const requested = new Set(await requestedBy(backend, site));
   return required(
     crossing.filter(({ service }) => requested.has(service.serviceId)),
@@ -187,7 +221,14 @@ async function addressesAllowed(
     ];
     return { addresses: those(true), refusedAddresses: those(false) };
   });
-  return { added, services };
+  const onLoopback = endpoints
+    .flat()
+    .filter((each) => check(each).refusal === undefined && isLoopback(check(each).ip));
+  const loopback = [
+    ...onLoopback.map(({ host, port }) => hostPort(host, port)),
+    ...change.serve.filter((entry) => readServeEntry(entry)?.listsLoopback),
+  ];
+  return { added, services, loopback: [...new Set(loopback)] };
 }
 
 /** What no edit may change. Moves give rules meanings that a narrower rule may not have. */

@@ -1,5 +1,6 @@
 // The state of calls through the pool: of this syncer, and with the connections of all replicas.
 
+import { hasChange } from '../../../../proto/compatibility.ts';
 import type {
   CallCounts,
   Calls,
@@ -27,6 +28,7 @@ export function callFacts(backend: ControlBackend): CallFacts | undefined {
   }));
   return {
     isAvailable: gateway !== undefined,
+    warnsOfPorts: hasChange(backend.compatibility, 'few-call-ports'),
     imported,
     called,
     requests,

@@ -45,7 +45,13 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       const { listsLost, countsInvisible } = viewFor(backend, request.strict);
       const outages = listsLost ? (engine.outages() ?? []) : [];
       const presence = withLostServices(engine.presence(countsInvisible), outages);
-      const matrix = serviceMatrix(presence, backend.exportStatuses(), request);
+      const apart = countsInvisible ? backend.sites.privateCopies() : [];
+      const privateNetworks = new Map(apart.map(({ cluster, networks }) => [cluster, networks]));
+      const matrix = serviceMatrix(
+        { ...presence, privateNetworks },
+        backend.exportStatuses(),
+        request,
+      );
       const byId = new Map(outages.map((outage) => [outage.id, outage]));
       for (const row of matrix.rows) {
         const { sinceMs, formerHomes } = byId.get(row.id) ?? {};

@@ -102,6 +102,8 @@ export interface CallsChange {
   services: string[];
   /** For `allow`: entries of `calls.serve`. Empty: the present addresses and ports of those services. */
   serve: string[];
+  /** For `allow`, with `serve`: all that is exported to the site, also later services. */
+  all?: boolean | undefined;
 }
 
 export interface CallsPlan {
@@ -123,6 +125,10 @@ export interface CallsPlan {
   skipped: string[];
   /** For `revoke`: a pattern in `calls` becomes a list of the present sites, so sites that join later may not call. */
   namesSites: boolean;
+  /** For `allow`: the addresses and entries of `calls.serve` that lead to loopback. */
+  loopback: string[];
+  /** For `request`: how many more ports the copies need than are free. */
+  missingPorts: number;
 }
 
 export interface CalledService {
@@ -923,7 +929,7 @@ export const RequestedCalls: MessageFns<RequestedCalls> = {
 };
 
 function createBaseCallsChange(): CallsChange {
-  return { action: "", site: "", services: [], serve: [] };
+  return { action: "", site: "", services: [], serve: [], all: undefined };
 }
 
 export const CallsChange: MessageFns<CallsChange> = {
@@ -939,6 +945,9 @@ export const CallsChange: MessageFns<CallsChange> = {
     }
     for (const v of message.serve) {
       writer.uint32(34).string(v!);
+    }
+    if (message.all !== undefined) {
+      writer.uint32(40).bool(message.all);
     }
     return writer;
   },
@@ -988,6 +997,14 @@ export const CallsChange: MessageFns<CallsChange> = {
             message.serve.push(reader.string());
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1009,6 +1026,7 @@ export const CallsChange: MessageFns<CallsChange> = {
     message.site = object.site ?? "";
     message.services = object.services?.map((e) => e) || [];
     message.serve = object.serve?.map((e) => e) || [];
+    message.all = object.all ?? undefined;
     return message;
   },
 };
@@ -1025,6 +1043,8 @@ function createBaseCallsPlan(): CallsPlan {
     rules: "",
     skipped: [],
     namesSites: false,
+    loopback: [],
+    missingPorts: 0,
   };
 }
 
@@ -1059,6 +1079,12 @@ export const CallsPlan: MessageFns<CallsPlan> = {
     }
     if (message.namesSites !== false) {
       writer.uint32(80).bool(message.namesSites);
+    }
+    for (const v of message.loopback) {
+      writer.uint32(90).string(v!);
+    }
+    if (message.missingPorts !== 0) {
+      writer.uint32(96).uint32(message.missingPorts);
     }
     return writer;
   },
@@ -1156,6 +1182,22 @@ export const CallsPlan: MessageFns<CallsPlan> = {
             message.namesSites = reader.bool();
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.loopback.push(reader.string());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.missingPorts = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1183,6 +1225,8 @@ export const CallsPlan: MessageFns<CallsPlan> = {
     message.rules = object.rules ?? "";
     message.skipped = object.skipped?.map((e) => e) || [];
     message.namesSites = object.namesSites ?? false;
+    message.loopback = object.loopback?.map((e) => e) || [];
+    message.missingPorts = object.missingPorts ?? 0;
     return message;
   },
 };

@@ -96,7 +96,7 @@ export interface MatrixRow {
   versions: MatrixVersion[];
   /**
    * For consumers here: `down` (nothing up), `missing` (no instance has arrived), `unknown`, `unreachable`, `partial`,
-   * `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
+   * `private` (probably unreachable; only with `strict`), `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
    * `left-out` (by a rule).
    */
   health: string;

@@ -411,11 +411,21 @@ export interface CallAnswer {
   forbidden: number[];
   /** The lists are left out, and the last answer still holds. */
   isRepeated: boolean;
+  /** Missing before 0.4.0, which only serves what it exports. */
+  kept?: KeptInstances | undefined;
+}
+
+/** The answer to `RequestedCalls.kept`. An instance that is exported is in neither list. */
+export interface KeptInstances {
+  served: number[];
+  refused: number[];
 }
 
 export interface RequestedCalls {
   /** As in `CallAnswer`. */
   services: number[];
+  /** The instances that have copies at the importer although it has no record of them, as in `CallAnswer`. */
+  kept: number[];
 }
 
 export interface RegistryNames {
@@ -3688,7 +3698,7 @@ export const Health: MessageFns<Health> = {
 };
 
 function createBaseCallAnswer(): CallAnswer {
-  return { services: [], notListed: [], forbidden: [], isRepeated: false };
+  return { services: [], notListed: [], forbidden: [], isRepeated: false, kept: undefined };
 }
 
 export const CallAnswer: MessageFns<CallAnswer> = {
@@ -3716,6 +3726,9 @@ export const CallAnswer: MessageFns<CallAnswer> = {
     }
     if (message.isRepeated !== false) {
       writer.uint32(32).bool(message.isRepeated);
+    }
+    if (message.kept !== undefined) {
+      KeptInstances.encode(message.kept, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -3795,6 +3808,14 @@ export const CallAnswer: MessageFns<CallAnswer> = {
             message.isRepeated = reader.bool();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.kept = KeptInstances.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3816,12 +3837,110 @@ export const CallAnswer: MessageFns<CallAnswer> = {
     message.notListed = object.notListed?.map((e) => e) || [];
     message.forbidden = object.forbidden?.map((e) => e) || [];
     message.isRepeated = object.isRepeated ?? false;
+    message.kept = (object.kept !== undefined && object.kept !== null)
+      ? KeptInstances.fromPartial(object.kept)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseKeptInstances(): KeptInstances {
+  return { served: [], refused: [] };
+}
+
+export const KeptInstances: MessageFns<KeptInstances> = {
+  encode(message: KeptInstances, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.served.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.served) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    if (message.refused.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.refused) {
+        writer.double(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): KeptInstances {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseKeptInstances();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 9) {
+              message.served.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.served.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 17) {
+              message.refused.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.refused.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<KeptInstances>): KeptInstances {
+    return KeptInstances.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<KeptInstances>): KeptInstances {
+    const message = createBaseKeptInstances();
+    message.served = object.served?.map((e) => e) || [];
+    message.refused = object.refused?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseRequestedCalls(): RequestedCalls {
-  return { services: [] };
+  return { services: [], kept: [] };
 }
 
 export const RequestedCalls: MessageFns<RequestedCalls> = {
@@ -3830,6 +3949,13 @@ export const RequestedCalls: MessageFns<RequestedCalls> = {
       writer.uint32(10).fork();
       for (const v of message.services) {
         writer.fixed32(v);
+      }
+      writer.join();
+    }
+    if (message.kept.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.kept) {
+        writer.double(v);
       }
       writer.join();
     }
@@ -3867,6 +3993,24 @@ export const RequestedCalls: MessageFns<RequestedCalls> = {
 
             break;
           }
+          case 2: {
+            if (tag === 17) {
+              message.kept.push(reader.double());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.kept.push(reader.double());
+              }
+
+              continue;
+            }
+
+            break;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3885,6 +4029,7 @@ export const RequestedCalls: MessageFns<RequestedCalls> = {
   fromPartial(object: DeepPartial<RequestedCalls>): RequestedCalls {
     const message = createBaseRequestedCalls();
     message.services = object.services?.map((e) => e) || [];
+    message.kept = object.kept?.map((e) => e) || [];
     return message;
   },
 };
