@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
   import Choice from '../components/Choice.svelte';
-  import FileField from '../components/FileField.svelte';
+  import FileField from './FileField.svelte';
   import Switch from '../components/Switch.svelte';
   import { language } from '../lib/language.svelte.ts';
   import AbsenceControl from './AbsenceControl.svelte';

@@ -5,7 +5,7 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
-  import Button from './Button.svelte';
+  import Button from '../components/Button.svelte';
 
   interface Props extends Omit<HTMLInputAttributes, 'onchange' | 'value'> {
     /** Names the button for screen readers. The field itself needs a label from outside. */
