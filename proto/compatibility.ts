@@ -192,6 +192,13 @@ export const changes = {
       'zh-CN': '经集群池调用的端口即将用尽时会发出警告，而不再只是提示。',
     },
   },
+  'history-retention': {
+    since: '0.4.0',
+    about: {
+      en: 'Routine activity and incidents of single services are deleted after 28 days, and not only when the history is full.',
+      'zh-CN': '单个服务的常规活动和事件在 28 天后删除，而不只是在历史记录已满时删除。',
+    },
+  },
   'unstable-leader': {
     since: '0.4.0',
     about: {
