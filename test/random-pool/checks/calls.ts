@@ -48,9 +48,19 @@ export async function callKnownPorts(
       recorder.fail({ kind, sites: [site.id, instance.site], detail });
     };
     const answer = answers.get(port) ?? greetingOf(instance);
-    if (answer !== greetingOf(instance)) fail('call:misdirected', `leads to ${answer}`);
+    // A new instance may take a freed port of its own service. `unanswered` requires the very instance of a listed copy.
+    const isOfService = model.instances.some(
+      (one) =>
+        one.site === instance.site &&
+        one.service === instance.service &&
+        greetingOf(one) === answer,
+    );
+    if (!isOfService) fail('call:misdirected', `leads to ${answer}`);
     const last = known.findLast((one) => one.registry === registry && one.endpoint === endpoint)!;
-    if (last.port !== port) fail('call:port-changed', `has become ${last.port}`);
+    const isReused = known.some(
+      (one) => one.registry === registry && one.port === port && one.endpoint !== endpoint,
+    );
+    if (last.port !== port && !isReused) fail('call:port-changed', `has become ${last.port}`);
   }
   return answers;
 }
@@ -72,7 +82,7 @@ function unpermitted(
     // A replica that is out of reach learns of a decision late.
     const isKnown = [view.site, origin].every((one) => !hasReplicas(one) || isHealthy(one));
     if (
-      !answers.has(port) ||
+      answers.get(port) !== greetingOf(instance) ||
       !isKnown ||
       callsOf(model, instance, presentName(model, registry)).permitted !== 'no'
     )
@@ -99,7 +109,9 @@ function unanswered(
     const { hostname } = new URL(address);
     // Without a fault, every replica answers at the same port.
     const mustAnswer = hostname === machine.host.address || (isHealthy(site) && isMember(site));
-    const isFine = hosts.includes(hostname) && (!mustAnswer || answers.has(portOf(address)));
+    const isFine =
+      hosts.includes(hostname) &&
+      (!mustAnswer || answers.get(portOf(address)) === greetingOf(instance));
     const origin = siteOf(pool.model, instance.site);
     // In the last release, a pause stops all writes.
     const isPaused =
