@@ -14,7 +14,7 @@ import {
   usualPorts,
   type RegistryAddress,
 } from '../../../proto/text/registry-address.ts';
-import { withDefaultPort, withPlainScheme } from '../../../proto/text/typed-text.ts';
+import { withDefaultPort } from '../../../proto/text/typed-text.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import { compareSamples, sampleOf } from '../../model/registry-sample.ts';
@@ -105,8 +105,7 @@ function completed(
     const url = address.includes('://') ? address : `http://${address}`;
     const isDown = probes[at]?.ok === false;
     return String(
-      probes[at]?.detail.address ??
-        (wasAdded && isDown ? withDefaultPort(url, port) : withPlainScheme(url)),
+      probes[at]?.detail.address ?? (wasAdded && isDown ? withDefaultPort(url, port) : address),
     );
   });
 }

@@ -9,6 +9,7 @@ import {
   parseRegistryAddress,
   passwordKey,
 } from '../../../proto/text/registry-address.ts';
+import { withPlainScheme } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
 import { kindKey } from '../../config/address-settings.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
@@ -62,7 +63,7 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
     // A site that has run keeps the options that it has had.
     const edits = [
       ...editsOf(siteSettings({ isNew, kind, kindInForce: file.wasInPool ? kind : '' })),
-      ...found.edits,
+      ...found.edits.map(withSchemes),
     ];
     await file.differs(withoutLocked(file, edits));
     // With its kind and its port, nothing has to be recognised, and the registry may come later.
@@ -85,6 +86,13 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
       return attempt();
     });
   }
+}
+
+/** The file gets whole URLs, however the addresses were typed. */
+function withSchemes(edit: ConfigEdit): ConfigEdit {
+  if (edit.key !== addressesKey || !Array.isArray(edit.value)) return edit;
+  const urls = edit.value.map(String).map((one) => (one.includes('://') ? one : `http://${one}`));
+  return { key: edit.key, value: urls.map(withPlainScheme) };
 }
 
 /** Only the driver can tell whether a login works. */
