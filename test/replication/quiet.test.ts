@@ -127,9 +127,9 @@ describe('a stream in a tunnel among 200 sites', () => {
       else clock.advance(30_000);
       clock.advance(20);
     };
-    sink.reported = { calls: { services: [7], kept: [] } };
+    sink.reported = { calls: { services: [7], kept: [9] } };
     pass(link.importStream);
-    expect(exported()?.report?.calls).toEqual({ services: [7] });
+    expect(exported()?.report?.calls).toEqual({ services: [7], kept: [9] });
     source.health = { ...source.health, held: { other: 3 } };
     pass(link.exportStreams);
     expect(sink.beats.at(-1)?.health.held).toEqual({ other: 3 });
