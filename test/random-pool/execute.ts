@@ -35,6 +35,8 @@ const watchEveryMs = 500;
 const stallMs = 2_500;
 /** The manual gives the other daemons of a site "seconds" to follow a command. */
 const followMs = 1_500;
+/** Long enough for a removal to arrive, so that the next instance may get the freed port. */
+const roundMs = 2_000;
 /** Long enough for a site to become silent, so that the answers are about the faults. */
 const noticeMs = 6_000;
 
@@ -99,7 +101,12 @@ export class Execution {
       target,
       mustBeRefused: operation.mustBeRefused?.(target) === true,
     };
-    this.#running.set(running, this.#perform(step.do, running));
+    for (let left = operation.rounds?.(target) ?? 1; left > 0; left -= 1) {
+      this.#running.set(running, this.#perform(step.do, running));
+      if (left === 1) return;
+      await this.#waitFor((other) => other === running);
+      await this.#pool.clock.pass(roundMs);
+    }
   }
 
   async #perform(name: string, running: Running): Promise<void> {

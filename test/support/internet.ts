@@ -15,6 +15,8 @@ export interface Internet {
   readonly ownAddress: string;
   /** Adds a host with a public address in a subnet of its own, or moves an existing host there. */
   addHost(moved?: Host): Host;
+  /** Adds a container to a host. It reaches only the addresses of that host. */
+  addContainer(host: Host): Host;
   addRouter(options?: RouterOptions): Router;
   /** Drops everything between two public addresses. The returned function ends that. */
   block(one: Host, other: Host): () => void;
@@ -141,6 +143,12 @@ export function createInternet(): Internet {
   return {
     ownAddress,
     addHost,
+    addContainer(host) {
+      const container = hostAt('172.17.0.2');
+      connect(container, host, 'docker0');
+      run(host, 'ip addr add 172.17.0.1/24 dev docker0');
+      return container;
+    },
     addRouter(options = {}) {
       const host = addHost();
       // A second cable, which leads to the test process.

@@ -18,6 +18,8 @@ import type { ShownCondition, View } from './view.ts';
 interface Case extends View {
   readonly pool: Pool;
   readonly condition: ShownCondition;
+  /** Advice that would end the state in which calls are wrong has to wait, so that check 7 sees whether that lasts. */
+  readonly hasWrongCalls: boolean;
 }
 
 interface Advice {
@@ -45,7 +47,21 @@ const movedHub = (given: Case): Console | undefined =>
   )?.syncer;
 
 const table: readonly Advice[] = [
-  { remedy: /“syncer held approve”/, follow: ({ syncer }) => syncer.run('held approve --all') },
+  {
+    remedy: /“syncer held approve”/,
+    applies: ({ condition, hasWrongCalls }) => condition.severity !== 'info' && !hasWrongCalls,
+    follow: ({ syncer }) => syncer.run('held approve --all'),
+  },
+  {
+    remedy: /calls\.advertise.*auto/,
+    applies: ({ site, condition, hasWrongCalls }) =>
+      condition.code === 'calls-unbound' && site.hasAdvertised === true && !hasWrongCalls,
+    async follow(given) {
+      await given.syncer.run('config set --yes calls.advertise=auto');
+      given.site.undo = undefined;
+      await restart(given);
+    },
+  },
   { remedy: /“syncer (stop-waiting|config apply|accept [\w-]+)”/ },
   {
     remedy: /“syncer (dismiss [\w/-]+)”/,
@@ -62,7 +78,7 @@ const table: readonly Advice[] = [
     follow: ({ syncer, condition: { remedy, subject } }) =>
       syncer.run(`${remedy.includes('syncer retire') ? 'retire' : 'expel'} ${subject} --yes`),
   },
-  { remedy: /“syncer move grant [\w-]+”/, follow: grant },
+  { remedy: /“syncer move grant [\w-]+”/, applies: () => true, follow: grant },
   { remedy: /This warning ends .* with a restart/, follow: restart },
   {
     // The operator finds that the syncer there has another address.
@@ -120,6 +136,14 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
   });
   site.undo = undefined;
   decide(site, (await syncer.run(`move grant ${subject}`)).isOk, granted);
+  // Not every former name is a predecessor.
+  for (const name of names.slice(0, names.indexOf(subject))) {
+    decide(site, false, ({ allowed }) => ({
+      allowed: allowed.flatMap((one) =>
+        one.site === name ? [one, { ...one, site: subject }] : one,
+      ),
+    }));
+  }
 }
 
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {

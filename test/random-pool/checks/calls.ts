@@ -1,4 +1,4 @@
-// Check 7: calls through the pool reach their own instance, and only if both sites agree.
+// Check 7: a copy is in service exactly if a call reaches its instance, which needs the consent of both sites.
 
 import type { Finding } from '../history.ts';
 import { callsOf } from '../model/calls.ts';
@@ -16,7 +16,7 @@ import {
   type Model,
   type Site,
 } from '../model/model.ts';
-import { callPorts, greetingOf, portOf } from '../pool/callers.ts';
+import { callPorts, greetingOf, portOf, type KnownPort } from '../pool/callers.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import type { Pool } from '../pool/pool.ts';
 import type { Found } from '../pool/registry.ts';
@@ -38,29 +38,18 @@ export async function callKnownPorts(
     .map(({ address, endpoint }) => ({ endpoint, port: portOf(address) }));
   const ports = [...knownPorts.at(site), ...copies]
     .filter(({ endpoint }) => instanceAt(model, endpoint).isExtra !== true)
-    .map(({ port }) => port);
+    .flatMap(({ port, formerPort = port }: Pick<KnownPort, 'port' | 'formerPort'>) => [
+      port,
+      formerPort,
+    ]);
   const answers = await callPorts(machine, [...new Set(ports)]);
-  const known = knownPorts.at(site);
-  for (const { registry, port, endpoint } of known) {
+  for (const { port, endpoint } of knownPorts.at(site)) {
     const instance = instanceAt(model, endpoint);
-    const fail = (kind: string, event: string): void => {
-      const detail = `at ${machine.name}, the port ${port} of ${describe(instance)} ${event}`;
-      recorder.fail({ kind, sites: [site.id, instance.site], detail });
-    };
-    const answer = answers.get(port) ?? greetingOf(instance);
-    // A new instance may take a freed port of its own service. `unanswered` requires the very instance of a listed copy.
-    const isOfService = model.instances.some(
-      (one) =>
-        one.site === instance.site &&
-        one.service === instance.service &&
-        greetingOf(one) === answer,
-    );
-    if (!isOfService) fail('call:misdirected', `leads to ${answer}`);
-    const last = known.findLast((one) => one.registry === registry && one.endpoint === endpoint)!;
-    const isReused = known.some(
-      (one) => one.registry === registry && one.port === port && one.endpoint !== endpoint,
-    );
-    if (last.port !== port && !isReused) fail('call:port-changed', `has become ${last.port}`);
+    const answer = answers.get(port);
+    // A new instance may take a freed port of its own service.
+    if (answer?.startsWith(`${instance.site} ${instance.service} `) !== false) continue;
+    const detail = `at ${machine.name}, the port ${port} of ${describe(instance)} leads to ${answer}`;
+    recorder.fail({ kind: 'call:misdirected', sites: [site.id, instance.site], detail });
   }
   return answers;
 }
@@ -68,7 +57,38 @@ export async function callKnownPorts(
 /** Returns what may only be so until the syncers have noticed a change. */
 export async function wrongCalls(pool: Pool, view: View): Promise<readonly Finding[]> {
   const answers = await callKnownPorts(pool, view.site, view.machine, view.found);
-  return [...unpermitted(pool, view, answers), ...unanswered(pool, view, answers)];
+  return [changedPorts, unpermitted, wrongStatuses].flatMap((check) => check(pool, view, answers));
+}
+
+function changedPorts(
+  { model, knownPorts }: Pool,
+  view: View,
+  answers: ReadonlyMap<number, string>,
+): readonly Finding[] {
+  const known = knownPorts.at(view.site);
+  return known.flatMap(({ registry, port, formerPort = port, endpoint, isListed }, index) => {
+    const instance = instanceAt(model, endpoint);
+    const found = (event: string): Finding =>
+      findingAt(
+        view,
+        'call:port-changed',
+        `the port ${port} of ${describe(instance)} ${event}`,
+        siteOf(model, instance.site),
+      );
+    const later = known.slice(index + 1).filter((one) => one.registry === registry);
+    // In the last release, a port does not follow its instance to another registry.
+    const isSame = (one: KnownPort): boolean =>
+      view.site.hasRunRelease
+        ? one.endpoint === endpoint
+        : portOf(one.endpoint) === portOf(endpoint);
+    const isReused = !isListed && later.some((one) => one.port === port);
+    const next = later.find((one) => isSame(one) && one.port !== port);
+    if (next !== undefined && !isReused) return found(`has become ${next.port}`);
+    const isCarried = !isListed || answers.get(formerPort) === answers.get(port);
+    return isCarried
+      ? []
+      : found(`answers differently than ${formerPort}, its port before the move`);
+  });
 }
 
 function unpermitted(
@@ -93,7 +113,7 @@ function unpermitted(
   });
 }
 
-function unanswered(
+function wrongStatuses(
   pool: Pool,
   view: View,
   answers: ReadonlyMap<number, string>,
@@ -103,23 +123,48 @@ function unanswered(
   if (!canWrite(site) || awaitsAcceptance) return [];
   const hosts = site.machines.filter(isRunning).map((one) => pool.machine(one).host.address);
   return found.flatMap(({ endpoint, address, status }) => {
-    if (address === endpoint || status !== 'UP') return [];
     const instance = instanceAt(pool.model, endpoint);
-    if (instance.isExtra === true) return [];
+    if (address === endpoint || instance.isExtra === true) return [];
     const { hostname } = new URL(address);
-    // Without a fault, every replica answers at the same port.
-    const mustAnswer = hostname === machine.host.address || (isHealthy(site) && isMember(site));
-    const isFine =
-      hosts.includes(hostname) &&
-      (!mustAnswer || answers.get(portOf(address)) === greetingOf(instance));
+    const isHere = hostname === machine.host.address;
+    // Without a fault, every replica answers at the same port. Otherwise the view of the one with that address decides.
+    if (!isHere && hosts.includes(hostname) && !(isHealthy(site) && isMember(site))) return [];
+    const arrives =
+      hosts.includes(hostname) && answers.get(portOf(address)) === greetingOf(instance);
     const origin = siteOf(pool.model, instance.site);
-    // In the last release, a pause stops all writes.
-    const isPaused =
-      site.isReleased && barriersBetween(origin, site, instance, view.registry).pause !== 'no';
-    if (isFine || isPaused || instance.state !== 'running') return [];
-    const detail = `${describe(instance)} is in service at ${address}, but does not answer`;
-    return [findingAt(view, 'call:unanswered', detail, origin)];
+    if (status === 'UP' && !arrives && !mayBeUp(view, instance, origin)) {
+      const detail = `${describe(instance)} is in service at ${address}, but does not answer`;
+      return findingAt(view, 'call:unanswered', detail, origin);
+    }
+    if (status !== 'UP' && arrives && isHere && !mayBeOut(view, instance)) {
+      const detail = `${describe(instance)} answers at ${address}, but is out of service`;
+      return findingAt(view, 'call:out-of-service', detail, origin);
+    }
+    return [];
   });
+}
+
+function mayBeUp({ site, registry }: View, instance: Instance, origin: Site): boolean {
+  const barriers = barriersBetween(origin, site, instance, registry);
+  const hasEnded = instance.state !== 'running';
+  // In the last release, a pause stops all writes, and held copies keep their status.
+  if (site.isReleased && (barriers.pause !== 'no' || hasEnded)) return true;
+  // The end of an instance has not been sent.
+  return hasEnded && (barriers['export-pause'] !== 'no' || !isHealthy(origin));
+}
+
+/** Whether the application, a quarantine or the last release may have taken a copy out of service. */
+function mayBeOut({ site, state }: View, instance: Instance): boolean {
+  const peer = state?.peers?.peers.find(({ cluster }) => cluster === instance.registry);
+  const mayBeQuarantined =
+    peer?.link !== 'connected' &&
+    (peer?.quarantined === true || !['keep', 'grace 1h'].includes(site.absence));
+  return (
+    instance.wasDown === true ||
+    instance.state === 'deregistered' ||
+    mayBeQuarantined ||
+    site.isReleased
+  );
 }
 
 /** Whether a site can take its copies out of service. */

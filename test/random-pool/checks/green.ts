@@ -132,7 +132,9 @@ async function againstMove(
   const atNew = await pool.registry(site.movingTo).find();
   const left = pool.model.instances.find(({ endpoint, state, status, registry: home }) => {
     const [isAtOld, isAtNew] = [found, atNew].map((all) =>
-      all.some((one) => one.endpoint === endpoint),
+      all.some(
+        (one) => one.endpoint === endpoint && (one.address === endpoint || one.status === 'UP'),
+      ),
     );
     return (
       state === 'running' &&

@@ -70,10 +70,16 @@ export class Settler {
   async recover(): Promise<boolean> {
     const pool = this.#pool;
     const conditions = new Map<string, { dueMs: number; attempts: number }>();
-    const advise = async (views: readonly View[]): Promise<boolean> => {
+    const advise = async (
+      views: readonly View[],
+      findings: readonly Finding[],
+    ): Promise<boolean> => {
       for (const view of views.filter(({ site }) => site.membership === 'member')) {
+        const hasWrongCalls = findings.some(
+          ({ kind, sites }) => kind.startsWith('call:') && sites[0] === view.site.id,
+        );
         for (const condition of view.conditions) {
-          const follow = adviceFor({ ...view, pool, condition });
+          const follow = adviceFor({ ...view, pool, condition, hasWrongCalls });
           const key = `${view.syncer.name} ${condition.code} ${condition.subject}`;
           const seen = conditions.get(key) ?? {
             dueMs: performance.now() + adviceAfterMs,
@@ -111,7 +117,7 @@ export class Settler {
   async #until(
     patience: number | ((finding: Finding) => number),
     look: (views: readonly View[]) => Finding[] | Promise<Finding[]>,
-    act?: (views: readonly View[]) => Promise<boolean>,
+    act?: (views: readonly View[], findings: readonly Finding[]) => Promise<boolean>,
   ): Promise<boolean> {
     const pool = this.#pool;
     // The time of asking does not count, so a busy machine gets more time.
@@ -121,7 +127,7 @@ export class Settler {
       const views = await Promise.all(pool.daemons().map((daemon) => viewOf(pool, daemon)));
       const findings = (await look(views)).filter(({ kind }) => !this.#reported.has(kind));
       if (findings.length === 0) return true;
-      if ((await act?.(views)) === true) {
+      if ((await act?.(views, findings)) === true) {
         waitedMs = 0;
         firstSeenMs.clear();
       }

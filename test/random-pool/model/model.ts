@@ -21,6 +21,10 @@ export interface Instance {
   status: 'UP' | 'DOWN';
   /** The sites to which the export has been paused ever since it registered. */
   unsentTo?: readonly string[];
+  /** The same process was registered at the old registry of a move. Only a query tells the two endpoints apart. */
+  readonly hasMoved?: boolean;
+  /** A copy that is not kept current may still say so. */
+  wasDown?: boolean;
   /** One of a burst. To save time, nobody calls it, and a move does not replace it. */
   readonly isExtra?: boolean;
 }
@@ -83,8 +87,8 @@ export interface Site {
   /** The name of a machine, as last seen. */
   leader: string;
   isReleased: boolean;
-  /** Until it joins again. */
-  isLimited: boolean;
+  /** It has begun with the last release. */
+  readonly hasRunRelease: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
   membership: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
@@ -93,6 +97,8 @@ export interface Site {
   /** The rules before the last change of a machine's file. */
   undo: { readonly machine: string; readonly rules: Partial<Decisions> } | undefined;
   hasUsedCalls: boolean;
+  /** `calls.advertise` may be set. */
+  hasAdvertised?: boolean;
   relaysCalls: Answer;
   isRegistryDown: boolean;
   /** The sites that it has no route to. */
@@ -162,7 +168,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
     leader: id,
     isReleased: layout.isReleased === true,
-    isLimited: layout.isLimited === true,
+    hasRunRelease: layout.isReleased === true,
     membership: layout.isUninvited === true ? 'uninvited' : 'member',
     expulsion: undefined,
     decisions,
@@ -184,10 +190,9 @@ export function addInstance(
   { instances, sites }: Model,
   site: Site,
   service: string,
-  isExtra = false,
+  more: Partial<Instance> = {},
 ): void {
   instances.push({
-    ...(isExtra && { isExtra }),
     endpoint: `rest://${providers.host}:${8000 + instances.length}`,
     service,
     site: site.id,
@@ -198,6 +203,7 @@ export function addInstance(
     unsentTo: sites
       .filter((other) => site.recent.outage !== true && isExportPaused(site, other))
       .map(({ id }) => id),
+    ...more,
   });
 }
 

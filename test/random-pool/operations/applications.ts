@@ -1,7 +1,7 @@
 // Applications come, go, crash and change.
 
 import { addInstance, runningAt, servicesOf, type Instance } from '../model/model.ts';
-import { values, when, type Operation, type Operations } from './operation.ts';
+import { values, when, type Operation, type Operations, type Target } from './operation.ts';
 
 /** Returns an operation on the oldest instance of a service. */
 function onInstance(change: (instance: Instance) => Partial<Instance>): Operation {
@@ -18,6 +18,9 @@ function onInstance(change: (instance: Instance) => Partial<Instance>): Operatio
     },
   };
 }
+
+const deployed = ({ model, site, value }: Target): readonly Instance[] =>
+  runningAt(model, site).filter(({ service, isExtra }) => service === value && isExtra !== true);
 
 /** Enough for the other sites to treat it as an import. */
 const burstSize = 300;
@@ -36,10 +39,26 @@ export const applications: Operations = {
       when(!site.isRegistryDown && model.instances.length < burstSize, values(servicesOf(site))),
 
     apply({ model, site, value }) {
-      for (let count = 0; count < burstSize; count += 1) addInstance(model, site, value, true);
+      for (let count = 0; count < burstSize; count += 1)
+        addInstance(model, site, value, { isExtra: true });
+    },
+  },
+  // A rolling deployment: each instance is replaced by one at another address.
+  deploy: {
+    weight: 2,
+    needsNoDaemon: true,
+    choices: ({ site }) => when(!site.isRegistryDown, values(servicesOf(site))),
+    rounds: (target) => deployed(target).length,
+    apply(target) {
+      const [oldest] = deployed(target);
+      addInstance(target.model, target.site, target.value);
+      oldest!.state = 'deregistered';
     },
   },
   deregister: onInstance(() => ({ state: 'deregistered' })),
   crash: onInstance(() => ({ state: 'crashed' })),
-  'change-status': onInstance(({ status }) => ({ status: status === 'UP' ? 'DOWN' : 'UP' })),
+  'change-status': onInstance(({ status }) => ({
+    status: status === 'UP' ? 'DOWN' : 'UP',
+    wasDown: true,
+  })),
 };

@@ -3,12 +3,14 @@
 import {
   commonService,
   changeIdentity,
+  decide,
   isEdge,
   isHealthy,
   isMember,
   providers,
   runningAt,
   type Consent,
+  type Decisions,
   type Site,
 } from '../model/model.ts';
 import { stopped } from './maintenance.ts';
@@ -48,10 +50,16 @@ function takingBack(verb: string, list: List): Operation {
     weight: 0.5,
     choices: ({ site }) => values(sitesIn(site, list)),
     run: ({ syncer, value }) => outcomeOf(syncer.run(`calls ${verb} ${value} --yes`)),
-    apply: (target, isCertain) =>
-      changeRules(target, isCertain, (before) => ({
-        [list]: before[list].filter(({ site }) => site !== target.value),
-      })),
+    apply(target, isCertain) {
+      const without = (names: readonly string[]) => (before: Decisions) => ({
+        [list]: before[list].filter(({ site }) => !names.includes(site)),
+      });
+      changeRules(target, isCertain, without([target.value]));
+      // The rules that the site has inherited from a former name end as well.
+      const { names } = target.model.sites.find((one) => one.names.includes(target.value))!;
+      for (const name of names.slice(0, names.indexOf(target.value)))
+        decide(target.site, false, without([name]));
+    },
   };
 }
 

@@ -29,6 +29,7 @@ import {
   type Operation,
   type Operations,
   type Place,
+  type RealTarget,
 } from './operation.ts';
 
 function lasting(fault: Machine['faults'][number], run: NonNullable<Operation['run']>): Operation {
@@ -43,8 +44,27 @@ function lasting(fault: Machine['faults'][number], run: NonNullable<Operation['r
 }
 
 function dropTraffic(machine: RealMachine, address: string, negation = ''): void {
+  machine.shell(
+    'iptables -A INPUT -i docker0 -j ACCEPT && iptables -A OUTPUT -o docker0 -j ACCEPT',
+  );
   machine.shell(`iptables -A INPUT ! -i lo ${negation}-s ${address} -j DROP`);
   machine.shell(`iptables -A OUTPUT ! -o lo ${negation}-d ${address} -j DROP`);
+}
+
+/** An edge goes on running, like a laptop. */
+async function readdress({ pool, site, real }: RealTarget): Promise<void> {
+  if (!isEdge(site)) {
+    await real.stop();
+    real.hasMoved = true;
+  }
+  real.host = (pool.routers.get(site.id)?.router ?? pool.internet).addHost(real.host);
+  pool.recorder.say(`${real.name}: gets the address ${real.host.address}`);
+  await real.start();
+}
+
+function readdressed(place: Place): void {
+  outage(place);
+  place.site.recent.newAddress = !isEdge(place.site);
 }
 
 /** Replicas survive the loss of one etcd member at a time, and a backup needs room. */
@@ -117,22 +137,35 @@ export const faults: Operations = {
   'new-address': {
     // The members of etcd need fixed addresses.
     choices: ({ site }) => when(isEdge(site) || !hasReplicas(site)),
-    async run({ pool, site, real }) {
+    async run(target) {
+      const { pool, site } = target;
       const { router } = pool.routers.get(site.id) ?? {};
-      if (router !== undefined) {
-        router.changeAddress();
-        pool.recorder.say(`${site.id}: its router gets the address ${router.address}`);
-        return;
-      }
-      await real.stop();
-      real.host = pool.internet.addHost(real.host);
-      real.hasMoved = true;
-      pool.recorder.say(`${real.name}: gets the address ${real.host.address}`);
-      await real.start();
+      if (router === undefined) return readdress(target);
+      router.changeAddress();
+      pool.recorder.say(`${site.id}: its router gets the address ${router.address}`);
+    },
+    apply: readdressed,
+  },
+  // The value says what `calls.advertise` is when the machine gets another address.
+  'new-call-address': {
+    weight: 2,
+    isLocal: true,
+    choices: ({ site }) =>
+      when(
+        site.hasUsedCalls && !hasReplicas(site) && !site.isReleased,
+        values(['default', 'fixed', 'auto']),
+      ),
+    async run(target) {
+      const { real, syncer, value } = target;
+      const advertise = { default: '', fixed: real.host.address }[value] ?? value;
+      await syncer.run(`config set --yes calls.advertise=${advertise}`);
+      await syncer.restart();
+      await readdress(target);
     },
     apply(target) {
-      outage(target);
-      target.site.recent.newAddress = !isEdge(target.site);
+      readdressed(target);
+      target.site.hasAdvertised ||= target.value !== 'default';
+      target.site.undo = undefined;
     },
   },
   'fill-disk': lasting('full-disk', ({ real }) => real.fillDisk()),

@@ -66,6 +66,8 @@ export function play(model: Model, step: Step, isCertain = true): readonly strin
   if (target === undefined) return undefined;
   const pairs = pairsOf(step.do, situationsAt(target));
   const operation = operations[step.do]!;
-  if (operation.mustBeRefused?.(target) !== true) operation.apply?.(target, isCertain);
+  if (operation.mustBeRefused?.(target) === true) return pairs;
+  for (let left = operation.rounds?.(target) ?? 1; left > 0; left -= 1)
+    operation.apply?.(target, isCertain);
   return pairs;
 }

@@ -57,12 +57,18 @@ async function end(target: RealTarget, verb: 'finish' | 'cancel'): Promise<Outco
 const secondState = async ({ syncer }: RealTarget): Promise<string | undefined> =>
   (await syncer.read('listMoves', {}))?.secondDaemon?.state;
 
-function moveApplications({ model, site }: Place, home: string, services = servicesOf(site)): void {
-  for (const service of services) site.homes[service] = home;
+function moveApplications({ model, site }: Place, home: string, way = 'all'): void {
+  for (const service of way === commonService ? [way] : servicesOf(site))
+    site.homes[service] = home;
   for (const instance of runningAt(model, site)) {
     if (instance.registry === site.homes[instance.service]) continue;
     instance.state = 'deregistered';
-    if (instance.isExtra !== true) addInstance(model, site, instance.service);
+    const same = {
+      endpoint: `${instance.endpoint.split('?')[0]}?n=${model.instances.length}`,
+      hasMoved: true,
+    };
+    if (instance.isExtra !== true)
+      addInstance(model, site, instance.service, way === 'in-place' ? same : {});
   }
 }
 
@@ -102,13 +108,13 @@ export const moves: Operations = {
     weight: 4,
     needsNoDaemon: true,
     choices({ site }) {
-      const ways = isAllAt(site, site.movingTo) ? ['back'] : ['all', commonService];
+      const ways = isAllAt(site, site.movingTo) ? ['back'] : ['all', 'in-place', commonService];
       return when(site.movingTo !== undefined && !site.isRegistryDown, values(ways));
     },
     apply(target) {
       const { site, value } = target;
       const home = value === 'back' ? site.name : site.movingTo!;
-      moveApplications(target, home, value === commonService ? [value] : undefined);
+      moveApplications(target, home, value);
     },
   },
   'finish-move': {
@@ -116,7 +122,12 @@ export const moves: Operations = {
     weight: 12,
     choices: ({ site }) => when(isAllAt(site, site.movingTo)),
     mustBeRefused: hasPausedExport,
-    run: (target) => end(target, 'finish'),
+    async run(target) {
+      const expectPorts = target.pool.knownPorts.carryOver(target.site);
+      const outcome = await end(target, 'finish');
+      if (outcome === 'done' && !target.site.isReleased) expectPorts();
+      return outcome;
+    },
     apply({ site }) {
       Object.assign(site, { name: site.movingTo, movingTo: undefined });
       // A withdrawal was about the old registry.

@@ -49,6 +49,8 @@ export interface Operation {
   /** Without an outcome, it is done. Applications need no `run`, because they follow the model. */
   // oxlint-disable-next-line typescript/no-invalid-void-type -- most faults have no result
   run?(target: RealTarget): Promise<Outcome | void> | void;
+  /** How often it is done, with time for the other sites to follow. The default is once. */
+  rounds?(target: Target): number;
   /** Changes the model, unless it was refused. */
   apply?(target: Target, isCertain: boolean): void;
 }

@@ -40,6 +40,8 @@ export const replicas: Operations = {
       const { model, site } = place;
       // The last release does not refuse it.
       if (isMoving(place)) return when(canInvite(place) && !site.isReleased);
+      // With replicas, `calls.advertise` would have to be a virtual address.
+      if (site.hasAdvertised === true) return [];
       // The new machines have to reach the pool.
       const isReady = isHealthy(site) && isHealthy(model.sites[0]!) && !model.hasFastClock;
       return when(canInvite(place) && isReady && !model.sites.some(hasReplicas));

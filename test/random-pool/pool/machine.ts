@@ -1,6 +1,6 @@
 // A machine with its own network namespace, host name and disk, on which the built program runs.
 
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -34,6 +34,8 @@ export class RealMachine {
   /** The daemon of the new site during a move. */
   readonly second: Console;
   host: Host;
+  /** A container on this machine, from which its ports are called. */
+  consumer: Host | undefined;
   /** Whether it has ever got a new address. */
   hasMoved = false;
   program = syncerProgram;
@@ -180,14 +182,6 @@ export class RealMachine {
     this.#say(command);
     const [file = '', ...args] = this.host.wrap(['sh', '-ec', command]);
     execFileSync(file, args, { cwd: this.#disk, stdio: 'pipe' });
-  }
-
-  /** Returns what a script has printed on this machine, even if a fault of the machine has ended or frozen it. */
-  output(script: string): Promise<string> {
-    const [file = '', ...args] = this.host.wrap(['bash', '-c', script]);
-    return new Promise((resolve) => {
-      execFile(file, args, { timeout: 10_000, killSignal: 'SIGKILL' }, (_, out) => resolve(out));
-    });
   }
 
   /** A process may end between the list and the signal. */

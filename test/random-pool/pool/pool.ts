@@ -106,6 +106,7 @@ export class Pool {
     machine.shell(
       `iptables -t nat -A OUTPUT -d ${providers.host} -j DNAT --to ${this.internet.ownAddress}`,
     );
+    machine.consumer = this.internet.addContainer(machine.host);
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
     machine.isFramed = this.model.isFramed;
     if (site.isReleased) machine.program = releasedProgram(third);

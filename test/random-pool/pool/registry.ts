@@ -53,7 +53,8 @@ export class RealRegistry {
     const verb = before === undefined ? 'registered' : state === 'running' ? status : state;
     this.#say(`${service} at ${endpoint}: ${verb}`);
     if (before === undefined) {
-      if (!isExtra) await startProvider(new URL(this.lab.url).hostname, instance);
+      if (!isExtra && instance.hasMoved !== true)
+        await startProvider(new URL(this.lab.url).hostname, instance);
       const properties = { registeredAt: endpoint };
       const wish = { instanceId, endpoints: [endpoint], properties, healthCheck };
       await applications.instance(await applications.service({ serviceName: service }), wish);
