@@ -19,7 +19,7 @@ import { createMembership } from '../mesh/membership/membership.ts';
 import { createOwnMember } from '../mesh/own-member.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { createReplicaQueries } from '../mesh/replica-queries.ts';
-import { createReplication } from '../mesh/replication/replication.ts';
+import { createReplication, type Replication } from '../mesh/replication/replication.ts';
 import { createTransport, pinnedRelays, usesLinks } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
@@ -72,11 +72,14 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const gossipAddress = Promise.withResolvers<GossipAddress>();
   const moveFacts = createMoveFacts({
     engine,
+    reportOf: (peer) =>
+      streams.streams().find((each) => each.cluster === peer && each.report !== undefined)
+        ?.report,
     consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
     otherContent: parts.sameRegistry.driver.builtIn?.otherContent,
     clock,
   });
-  const streams = createReplication({
+  const streams: Replication = createReplication({
     mayExport: () => claim.mayExport(),
     leads: () => engine.leads,
     cluster,

@@ -210,6 +210,7 @@ export const conditionTable = {
     'successor-not-granted':   ['warning', 'all', 'degrades', 'warning', _,       'own', ['rules']],
     'successor-without-rules': ['warning', 'all', 'degrades', 'warning', _,       'own', ['rules']],
     'second-daemon-trouble':   ['warning', 'all', 'degrades', _,         _,       'own', ['move']],
+    'successor-cannot-call':   ['info',    'all', _,          _,         _,       _,     ['rules']],
   }),
 
   // Webhooks.

@@ -108,7 +108,7 @@ function listOf(names: readonly string[], t: Translate): string {
 /** Returns the obstacles by which callers miss services now, and not only after the old registry is switched off. */
 export function callerObstacles({ obstacles }: MoveReport): readonly MoveObstacle[] {
   return obstacles.filter(({ code }) =>
-    ['lacking', 'unreached', 'renamed', 'own-group'].includes(code),
+    ['lacking', 'unreached', 'uncallable', 'renamed', 'own-group'].includes(code),
   );
 }
 

@@ -46,6 +46,7 @@ export async function cancelMove(
     directory: run.second?.directory,
     copiesAtNew: isAway(state?.registry?.reason) ? undefined : state?.figures?.foreignInstances,
     onlyNew,
+    openCalls: state?.peers?.calls?.openHere,
     hasThirdSites: run.thirdSites(to).length > 0,
   });
   const answer = { steps, onlyNew, refusal: refusal && stepOf(refusal) };

@@ -5,6 +5,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {
   FinishMoveRequest,
   FinishMoveResponse,
@@ -56,6 +57,7 @@ export async function finishMove(
     isOldOff: site.cluster === from && ownRegistryReason(run) === 'unreachable',
     copiesAtNew: atNew.find(({ cluster }) => cluster === from)?.copies ?? 0,
     lostRules: lostRules(run),
+    openCalls: openCalls(run, state),
     thirdSites,
     unreached: thirdSites.filter((name) => !isHeard(name)),
   });
@@ -94,6 +96,7 @@ export async function retireOldSite(run: MoveRun, move: RunningMove): Promise<vo
     run.remember(undefined, { finished: { ...move, finishedMs, backup: '' } });
     return;
   }
+  run.shareSettings();
   run.remember({ ...move, phase: 'saving', backup: backupOf(run, from) });
   await run.second
     ?.leave(switchMs)
@@ -101,6 +104,12 @@ export async function retireOldSite(run: MoveRun, move: RunningMove): Promise<vo
   await run.stopSecond();
   logger.info({ from, to }, `restarting as ${to}`);
   context.clock.after(answerMs, () => context.requestExit('restart'));
+}
+
+function openCalls({ parts }: MoveRun, second: State | undefined): number | undefined {
+  const here = parts.site.gateway?.traffic.map(({ open }) => open) ?? [];
+  const counts = [...here, second?.peers?.calls?.openHere].filter((count) => count !== undefined);
+  return counts.length === 0 ? undefined : counts.reduce((sum, count) => sum + count);
 }
 
 /** Returns the restrictions that would end with the old site. Those in its file count, even if they are not in force yet. */

@@ -36,6 +36,8 @@ export interface FinishFacts {
   readonly copiesAtNew: number;
   /** The rules of the old site that withhold something, and that its successor lacks. */
   readonly lostRules?: readonly string[];
+  /** The open calls through the pool that may be cut; `undefined` if the site has no part in calls. */
+  readonly openCalls?: number | undefined;
   /** The other connected sites, and those of them that the new site does not hear. */
   readonly thirdSites: readonly string[];
   readonly unreached: readonly string[];
@@ -66,10 +68,15 @@ export function finishPlan(facts: FinishFacts): Plan {
     ...(own === from ? [withdrawal] : []),
     step('retire', { site: from }),
     ...(thirdSites.length > 0 ? [step('third-sites', { site: from })] : []),
+    ...(own === from ? callSteps(facts.openCalls) : []),
     ...(backup !== undefined ? [step('switch', { from, to, backup })] : []),
     ...(backup === undefined && own === from ? [step('stop', { from })] : []),
   ];
   return { steps, refusal: findRefusal(facts, lost) };
+}
+
+function callSteps(count: number | undefined): MoveStep[] {
+  return count === undefined ? [] : [step('calls', { count })];
 }
 
 function findRefusal(facts: FinishFacts, lost: number): SyncerError | undefined {
@@ -101,6 +108,8 @@ export interface CancelFacts {
   readonly copiesAtNew: number | undefined;
   /** Instances that register only at the new registry. */
   readonly onlyNew: number;
+  /** The open calls through the pool that may be cut; `undefined` if the site has no part in calls. */
+  readonly openCalls?: number | undefined;
   readonly hasThirdSites: boolean;
 }
 
@@ -112,6 +121,7 @@ export function cancelPlan(facts: CancelFacts): Plan {
     copiesAtNew === undefined
       ? step('away', { site: to })
       : step('withdraw', { site: to, count: copiesAtNew }),
+    ...callSteps(facts.openCalls),
     step('remove-second', { to, directory }),
     step('retire', { site: to }),
     ...(facts.hasThirdSites ? [step('third-sites', { site: to })] : []),

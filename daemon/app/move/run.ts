@@ -20,7 +20,7 @@ import {
   type RunningMove,
 } from './record.ts';
 import { SecondDaemon } from './second-daemon.ts';
-import { predecessorsOfNewSite } from './second-settings.ts';
+import { carrySettings, predecessorsOfNewSite } from './second-settings.ts';
 import { shareWithSecond } from './shared-decisions.ts';
 
 const pollIntervalMs = 200;
@@ -141,10 +141,21 @@ export class MoveRun {
     this.#stopping.signal.throwIfAborted();
     const { context, parts } = this;
     this.appointSuccessor(site);
+    try {
+      this.shareSettings();
+    } catch (error) {
+      this.logger.error({ err: error }, `${site} starts without the changed settings of this site`);
+    }
     this.#second = new SecondDaemon(context, site, this.localAddress('gossip'), (child) =>
       shareWithSecond(context, parts.coordinator, child),
     );
     return this.#second;
+  }
+
+  /** Throws if the files of the second daemon cannot be read or written. */
+  shareSettings(): void {
+    const { input, config, configAccess } = this.context;
+    if (input !== undefined) carrySettings(input, config.dataDir, configAccess.view().values);
   }
 
   /** Can be repeated, as is needed if the pool is closed during the move. */

@@ -2,11 +2,14 @@
 
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import { defaultLevel } from '../../../proto/compatibility.ts';
 import type { ConfigInput } from '../../config/input.ts';
 import { editedText } from '../../config/live/edit.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigEdit, ConfigView } from '../../config/live/types.ts';
+import { readConfigText } from '../../config/machine.ts';
+import { isOfRules } from '../../config/rule-values.ts';
 import type { Config } from '../../config/schema.ts';
 import type { HostPort } from '../../config/values.ts';
 import { maxPredecessors } from '../../model/succession.ts';
@@ -14,7 +17,7 @@ import { hostPort } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
 import { listenOn } from '../../support/listen.ts';
 import { configOf, loadChecked } from '../load-checked.ts';
-import { secondDirectory, secondSettingsFile } from './record.ts';
+import { readMoveRecord, secondDirectory, secondSettingsFile, updateMoveRecord } from './record.ts';
 
 /** The rules are among them, so that a service that other sites must not see stays hidden when it has moved. */
 const inheritedKey = /^(?:(?:rules|guard|calls|reach|peers|canary|tls|log)\.|gossip\.profile$)/;
@@ -60,11 +63,42 @@ export async function secondEdits(
     'move.succeeds': predecessorsOfNewSite(config),
   };
   return [
-    ...values.filter(
-      ({ key, source }) => inheritedKey.test(key) && !['default', 'derived'].includes(source),
-    ),
+    ...inherited(values),
     ...Object.entries(settings).map(([key, value]) => ({ key, value })),
   ];
+}
+
+function inherited(values: ConfigView['values']): ConfigView['values'] {
+  return values.filter(
+    ({ key, source }) => inheritedKey.test(key) && !['default', 'derived'].includes(source),
+  );
+}
+
+/** Returns what the second daemon inherits besides the rules, which the two share while they run. */
+export function sharedSettingsOf(values: ConfigView['values']): Record<string, unknown> {
+  const shared = inherited(values).filter(({ key }) => !isOfRules(key) && key !== 'log.file');
+  return Object.fromEntries(shared.map(({ key, value }) => [key, value]));
+}
+
+/** Repeats in the file of the second daemon what has changed at the first. Its other settings stay. */
+export function carrySettings(
+  input: ConfigInput,
+  dataDir: string,
+  values: ConfigView['values'],
+): void {
+  const directory = secondDirectory(dataDir);
+  const now = sharedSettingsOf(values);
+  const recorded = readMoveRecord(directory).sharedSettings;
+  if (isDeepStrictEqual(recorded, now)) return;
+  // An earlier version has recorded nothing, and may have left the ports open.
+  const before: typeof now = recorded ?? { ...now, 'calls.from': undefined };
+  const edits = Object.keys({ ...before, ...now })
+    .filter((key) => !isDeepStrictEqual(before[key], now[key]))
+    .map((key) => ({ key, value: now[key] }));
+  const file = new ConfigFile(secondInput(input, dataDir), loadChecked);
+  const text = readConfigText(file.path);
+  if (edits.length > 0) file.write(file.edited(text, edits), text);
+  updateMoveRecord(directory, { sharedSettings: now });
 }
 
 export function predecessorsOfNewSite({ clusterName, move }: Config): readonly string[] {

@@ -36,7 +36,7 @@ import {
   type RunningMove,
 } from './record.ts';
 import type { MoveRun } from './run.ts';
-import { secondEdits, secondInput, secondSettings } from './second-settings.ts';
+import { secondEdits, secondInput, secondSettings, sharedSettingsOf } from './second-settings.ts';
 import { removeSecondDirectory } from './switch-site.ts';
 
 type Started = Omit<StartMoveResponse, 'secondDaemon'>;
@@ -103,6 +103,7 @@ async function setUp(
   if (standing === 'waiting' || expelledBy !== '') throw new SyncerError('move.no-pool');
   const to = chooseName(run, request.to, sites);
   const sharedRules = run.context.rules?.values;
+  const sharedSettings = sharedSettingsOf(run.context.configAccess.view().values);
   const { text, config: second } = await settingsFor(run, request, to, by);
   await requireOtherRegistry(run, second);
 
@@ -128,7 +129,7 @@ async function setUp(
   try {
     await run.changeSetting({ from, to, sinceMs });
     await prepareDirectory(run, second, text);
-    updateMoveRecord(directory, { sharedRules });
+    updateMoveRecord(directory, { sharedRules, sharedSettings });
     await pair(run, to);
     run.remember({ ...move, phase: 'running' });
   } catch (error) {

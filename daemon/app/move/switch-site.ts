@@ -141,6 +141,7 @@ function newSiteEdits(
 
 function siteValuesIn(file: string): readonly ConfigEdit[] {
   const { values } = readYaml(readConfigText(file), file);
-  const keys = configKeys.filter((key) => isSiteKey(key.path));
+  // The copies in the new registry keep their address, and their ports the same consumers.
+  const keys = configKeys.filter((key) => isSiteKey(key.path) || key.path.startsWith('calls.'));
   return keys.map(({ path: key }) => ({ key, value: values.get(key)?.value }));
 }

@@ -1,12 +1,15 @@
-// `syncer move grant`: offers to the successor of a site what export rules offer to that site by name.
+// `syncer move grant`: gives the successor of a site the services and calls that export rules give to that site by name.
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { textArgument } from '../../../proto/status/health.ts';
 import { exportKey, parseRuleValues } from '../../config/rule-values.ts';
-import { awaitsGrant } from '../../sync/rules/audience.ts';
+import { awaitsCalls, awaitsGrant, callersOf } from '../../sync/rules/audience.ts';
 import type { OptionValues } from '../command.ts';
 import { applyConfirmed } from '../config/config-change.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import type { Session } from '../session.ts';
+
+const awaitingCodes = ['successor-not-granted', 'successor-cannot-call'];
 
 export async function runGrant(
   session: Session,
@@ -18,25 +21,26 @@ export async function runGrant(
     client.call('getState', {}),
     client.call('getConfig', {}),
   ]);
-  const predecessor = summary?.conditions
-    .find(({ code, subject }) => code === 'successor-not-granted' && subject === site)
-    ?.text?.arguments.find(({ name }) => name === 'predecessor')?.value;
-  if (predecessor?.$case !== 'text') throw new SyncerError('move.nothing-to-grant', { site });
+  const predecessors = (summary?.conditions ?? [])
+    .filter(({ code, subject }) => awaitingCodes.includes(code) && subject === site)
+    .flatMap(({ text }) => textArgument(text, 'predecessor') ?? []);
+  if (predecessors.length === 0) throw new SyncerError('move.nothing-to-grant', { site });
 
   const written = JSON.parse(
     entries.find(({ key }) => key === exportKey)?.valueJson ?? '[]',
   ) as readonly object[];
   const parsed = parseRuleValues({ [exportKey]: written })?.rules.export ?? [];
-  const rules = parsed.map((rule, at) =>
-    awaitsGrant(rule, site, [predecessor.text]) === undefined
-      ? written[at]
-      : {
-          ...written[at],
-          to: [...(rule.to ?? []), site],
-          // Calls need a consent of their own.
-          ...(rule.calls === true && { calls: rule.to }),
-        },
-  );
+  const rules = parsed.map((rule, at) => {
+    const granted = {
+      ...(awaitsGrant(rule, site, predecessors) !== undefined && {
+        to: [...(rule.to ?? []), site],
+      }),
+      ...(awaitsCalls(rule, site, predecessors) !== undefined && {
+        calls: [...(callersOf(rule) ?? []), site],
+      }),
+    };
+    return Object.keys(granted).length === 0 ? written[at] : { ...written[at], ...granted };
+  });
   const changed = rules.filter((rule, at) => rule !== written[at]);
   const isDry = options.dryRun === true;
   const { problems } = isDry

@@ -11,7 +11,12 @@ import type {
   SecondDaemon,
   StartMoveRequest,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { exclusionTexts, obstacleText, placeObstacles } from '../../../proto/text/move-text.ts';
+import {
+  callerObstacles,
+  exclusionTexts,
+  obstacleText,
+  placeObstacles,
+} from '../../../proto/text/move-text.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry } from '../../app/move/check-registry.ts';
 import type { OptionValues } from '../command.ts';
@@ -24,6 +29,8 @@ import { planJson, printPlan } from './plan-view.ts';
 const pollIntervalMs = 500;
 /** The command stops watching after this time without progress. Eureka caches its lists for 30 s. */
 const progressTimeoutMs = 90_000;
+/** The copies of third sites get less time, because they may need a decision there. */
+const thirdSitesTimeoutMs = 10_000;
 
 export async function runStart(session: Session, words: readonly string[], options: OptionValues) {
   const connection = session.connect().catch((error: unknown) => {
@@ -121,7 +128,6 @@ async function watch(
   if (!json) printPlan(session, steps);
   const report = isDry || !client || !move ? undefined : await waitForCopies(session, client, move);
   const isComplete = report !== undefined && missingIn(report) === 0;
-  const isSettled = report !== undefined && hasSettled(report);
   const notes = report === undefined ? [] : notesOn(report, t);
   if (!json) for (const note of notes) session.paragraph(note, '  ', '! ');
   if (json) {
@@ -134,20 +140,7 @@ async function watch(
       steps: planJson(session, steps),
     });
   } else if (isDry) session.line(t('cli.say.move-dry'));
-  else
-    session.paragraph(
-      t(
-        isComplete
-          ? 'cli.say.move-flows'
-          : isSettled
-            ? 'cli.say.move-excluded'
-            : 'cli.say.move-incomplete',
-        {
-          from: move?.from ?? '',
-          to: move?.to ?? '',
-        },
-      ),
-    );
+  else session.paragraph(t(adviceOn(report), { from: move?.from ?? '', to: move?.to ?? '' }));
   return isDry || isComplete ? exitCodes.ok : exitCodes.failure;
 }
 
@@ -170,7 +163,8 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
     });
     const missing = missingIn(report);
     if (missing < least) [least, progressMs] = [missing, io.clock.monotonicMs()];
-    if (hasSettled(report)) break;
+    const isOverdue = io.clock.monotonicMs() - progressMs > thirdSitesTimeoutMs;
+    if (hasSettled(report) && (isOverdue || callerObstacles(report).length === 0)) break;
     if (showsProgress && missing < Infinity)
       io.out(`\r\x1b[K${t('cli.say.move-copying', { count: missing })}`);
     await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
@@ -179,9 +173,16 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
   return report;
 }
 
+function adviceOn(report: MoveReport | undefined) {
+  if (report === undefined || !hasSettled(report)) return 'cli.say.move-incomplete';
+  if (missingIn(report) > 0) return 'cli.say.move-excluded';
+  return callerObstacles(report).length > 0 ? 'cli.say.move-callers-first' : 'cli.say.move-flows';
+}
+
 function notesOn(report: MoveReport, t: Session['t']): string[] {
   const places = report.obstacles.filter(({ code }) => code in placeObstacles);
-  return [...places.map((each) => obstacleText(each, report, t)), ...exclusionTexts(report, t)];
+  const obstacles = [...places, ...callerObstacles(report)];
+  return [...obstacles.map((each) => obstacleText(each, report, t)), ...exclusionTexts(report, t)];
 }
 
 /** Whether no more copies will come, because rules exclude all that are missing. */

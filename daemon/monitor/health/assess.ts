@@ -91,6 +91,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...secondDaemonConditions(input.secondDaemon),
     ...changedKeys(input),
     ...grantConditions('successor-not-granted', input.sync.awaitedGrants),
+    ...grantConditions('successor-cannot-call', input.sync.awaitedCalls),
     ...grantConditions('successor-without-rules', input.sync.uninheritedRules),
     ...notifyConditions(input.webhooks ?? []),
     ...(input.config?.rules === undefined ? [] : rulesConditions(input.config.rules)),

@@ -27,7 +27,7 @@ export function secondDaemonConditions(health: SecondDaemonHealth | undefined): 
 }
 
 export function grantConditions(
-  code: 'successor-not-granted' | 'successor-without-rules',
+  code: 'successor-not-granted' | 'successor-cannot-call' | 'successor-without-rules',
   grants: readonly AwaitedGrant[] = [],
 ): Condition[] {
   return grants.map(({ site: subject, predecessor, rules: count }) =>

@@ -253,6 +253,8 @@ export const schemas = {
         .optional(),
       /** At the second daemon: the rules of the first one, as they were last applied. */
       sharedRules: z.record(z.string(), z.unknown()).optional(),
+      /** The same for the other settings that it inherits. */
+      sharedSettings: z.record(z.string(), z.unknown()).optional(),
       /** Hashes of the flags and variables that describe a retired site (app/move/retired-flags.ts). */
       ignored: z.array(z.string()).default([]),
     });

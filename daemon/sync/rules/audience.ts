@@ -92,6 +92,16 @@ export function awaitsGrant(
   return deciding === undefined || except.includes(deciding) ? undefined : deciding;
 }
 
+/** Returns the predecessor that a rule lets call its services, if it neither allows nor excepts this successor. */
+export function awaitsCalls(
+  rule: Rule,
+  site: string,
+  predecessors: readonly string[],
+): string | undefined {
+  const named = awaitsGrant({ ...rule, to: callersOf(rule) ?? [] }, site, predecessors);
+  return named !== undefined && admits(offeredToOf(rule), named) ? named : undefined;
+}
+
 /** Whether the list `inner` is sure to admit no site that `outer` does not. */
 export function isWithin(inner: Rule['to'], outer: Rule['to']): boolean {
   const [narrow, wide] = [audienceOf(inner), audienceOf(outer)];

@@ -25,6 +25,14 @@ function namesOf({ moves }: Rules, site: string): readonly string[] {
   return [site, ...(moves?.successions.get(site)?.renamedFrom ?? [])];
 }
 
+/** Returns the names whose import rules decide about a site: its own, and those that it has inherited by a move. */
+export function routedNames(rules: Rules, site: string): readonly string[] {
+  const { successions, independent = [] } = rules.moves ?? {};
+  const { predecessors = [], isProven = false } = successions?.get(site) ?? {};
+  const inherited = isProven && !independent.includes(site) ? predecessors : [];
+  return [...new Set([...namesOf(rules, site), ...inherited])];
+}
+
 /** Sets or removes `via: pool` for these services of a site, or for all that it will ever have. */
 export function routeCalls(
   rules: Rules,
@@ -33,7 +41,7 @@ export function routeCalls(
   services?: readonly Service[],
 ): CallEdits {
   const draft = new Draft(rules, 'import');
-  const targets = namesOf(rules, site).flatMap((cluster) =>
+  const targets = routedNames(rules, site).flatMap((cluster) =>
     (services ?? [undefined]).map((service) => ({ cluster, service })),
   );
   for (const { cluster, service } of targets) {

@@ -4,7 +4,7 @@ import { serviceTitle, type Service } from '../../model/service.ts';
 import type { FormerNames, MoveContext } from '../../model/succession.ts';
 import { dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
-import { admits, awaitsGrant } from './audience.ts';
+import { admits, awaitsCalls, awaitsGrant } from './audience.ts';
 import { blankService } from './copy.ts';
 import { asFormer, nameText } from './former-names.ts';
 import { compileRules, nameUnder } from './rules.ts';
@@ -188,3 +188,13 @@ it.each([{ predecessor: 'other' }, { successor: { site: 'other', services: [] } 
     ]);
   },
 );
+
+it.each([
+  [{ calls: ['old'] }, 'old'],
+  [{ calls: ['old', 'new'] }, undefined],
+  [{ calls: ['old'], except: ['new'] }, undefined],
+  [{ calls: ['old'], to: ['new'] }, undefined],
+  [{ to: ['old'] }, undefined],
+])('offers a successor only the calls that its predecessor has: %j', (more, named) => {
+  expect(awaitsCalls({ match: {}, action: 'include', ...more }, 'new', ['old'])).toBe(named);
+});

@@ -178,6 +178,7 @@ export interface SyncStatus {
   /** The sites that rules name, and that have joined again with a key which nobody here has accepted. */
   readonly newKeys?: readonly string[];
   readonly awaitedGrants?: readonly AwaitedGrant[];
+  readonly awaitedCalls?: readonly AwaitedGrant[];
   /** The same for import rules that a successor has not inherited. */
   readonly uninheritedRules?: readonly AwaitedGrant[];
   /** The move in the settings of this site, even if it is over. */

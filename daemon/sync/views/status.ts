@@ -25,7 +25,7 @@ import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import { absencePhase } from '../rules/absence.ts';
-import { admits, awaitsGrant } from '../rules/audience.ts';
+import { admits, awaitsCalls, awaitsGrant } from '../rules/audience.ts';
 import type { PeerStatus, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
 
@@ -106,7 +106,11 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     ),
     merges: sources.merges.list(),
     invisible: sources.visibility.list(),
-    awaitedGrants: awaitedGrants(state),
+    awaitedGrants: awaitedGrants(state, awaitsGrant),
+    // After the move, a site without calls may be what the operator wants.
+    awaitedCalls: awaitedGrants(state, awaitsCalls).filter(({ site }) =>
+      state.moves.active.some(({ to }) => to === site),
+    ),
     uninheritedRules: uninheritedRules(state),
     newKeys: [...(state.rules.source.moves?.successions ?? [])].flatMap(([site, { hasNewKey }]) =>
       hasNewKey === true ? site : [],
@@ -119,11 +123,14 @@ export function syncStatus(sources: StatusSources): SyncStatus {
   };
 }
 
-function awaitedGrants({ rules: { source }, peers }: SyncState): readonly AwaitedGrant[] {
+function awaitedGrants(
+  { rules: { source }, peers }: SyncState,
+  awaits: typeof awaitsGrant,
+): readonly AwaitedGrant[] {
   return [...(source.moves?.successions ?? [])].flatMap(([site, succession]) => {
     if (!succession.isProven || peers.all.get(site)?.streamState !== 'connected') return [];
     const named = source.export
-      .flatMap((rule) => awaitsGrant(rule, site, succession.predecessors) ?? [])
+      .flatMap((rule) => awaits(rule, site, succession.predecessors) ?? [])
       .filter((name) => succession.renamedFrom?.includes(name) !== true);
     return named[0] === undefined ? [] : { site, predecessor: named[0], rules: named.length };
   });

@@ -12,6 +12,7 @@ import { compareStrings } from '../../../support/compare-strings.ts';
 import { pageOf } from '../page-request.ts';
 import { takePage } from '../page.ts';
 import { tellsCallers } from './caller-index.ts';
+import { failingCallers } from './calls.ts';
 import { clientFinder } from './clients.ts';
 import { gapsBetween, type KnownNames } from './content.ts';
 import { matchServices, type Match, type Matches, type Side } from './match-services.ts';
@@ -93,6 +94,7 @@ export function buildReport(
       oldFacts: old.facts,
       isLeftOut,
       gaps: oldContent && newContent && gapsBetween(oldContent, newContent, known, isLeftOut),
+      failingCallers: failingCallers(old.facts?.calls, fresh.facts?.calls, known.sites),
       knownAtOld: sum(old.services, ({ instances }) => instances),
     }),
     counts,

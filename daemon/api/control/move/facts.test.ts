@@ -4,7 +4,7 @@ import { peerStatus, syncStatus } from '../samples.fixture.ts';
 import { originDigest } from './content.ts';
 import type { FactSources } from './fact-sources.ts';
 import { createMoveFacts } from './facts.ts';
-import { registered, serviceOf } from './report.fixture.ts';
+import { inventoryOf, registered, serviceOf } from './report.fixture.ts';
 
 const names = ['orders', 'server'];
 
@@ -19,7 +19,10 @@ function siteOf(
   const facts = createMoveFacts({
     clock,
     consumersOf,
+    reportOf: () => undefined,
     engine: {
+      callRequests: () => [],
+      ruleInventory: inventoryOf,
       status: () => syncStatus({ cluster: 'old', registry, ...more }),
       services: () =>
         names.map((name) => ({

@@ -15,6 +15,7 @@ import { isOwnAddress } from '../../../support/host-addresses.ts';
 import { lookupName, namingOf } from '../../../sync/plan/lookup-names.ts';
 import type { DifferenceKind, SyncStatus } from '../../../sync/types.ts';
 import { CallerIndex, tellsCallers } from './caller-index.ts';
+import { moveCalls } from './calls.ts';
 import {
   blindSpotsOf,
   exclusionsOf,
@@ -81,6 +82,7 @@ export function createMoveFacts(
         ...(isTarget && peer !== '' ? resolveNames(engine, status, other, copied, peer) : []),
       ],
       callerNames,
+      calls: moveCalls(sources, other, wantsPlaces),
       content: {
         copies: thirdSiteCopies(engine, copied, other),
         sites: status.peers.flatMap(({ cluster: name, link }) =>

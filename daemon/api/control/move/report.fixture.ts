@@ -3,6 +3,8 @@
 import type { MoveRequest } from '../../../../proto/gen/syncer/control/v1/move.ts';
 import { MoveFacts } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { SiteService } from '../../../model/move.ts';
+import type { RuleInventory } from '../../../model/rule-inventory.ts';
+import { defaultRules } from '../../../model/rules.ts';
 import type { Instance, Service } from '../../../model/service.ts';
 import { defaultKey } from '../../../registry/codec/service-ids.ts';
 import { providerOf } from '../../../sync/plan/twins.ts';
@@ -13,6 +15,17 @@ export function serviceOf(name: string, more: Partial<Service> = {}): Service {
   const texts = { alias: '', description: '', level: '', status: 'UP', registerBy: '' };
   const content = { framework: undefined, properties: {}, tags: {}, schemas: [], paths: [] };
   return { ...defaultKey, serviceId: name, name, ...texts, ...content, ...more };
+}
+
+export function inventoryOf(rules = defaultRules): RuleInventory {
+  return {
+    cluster: 'old',
+    rules,
+    sites: [],
+    unknownSites: [],
+    subjects: [],
+    compareCopies: () => [],
+  };
 }
 
 /** An instance is its address, such as `10.0.0.1:80`, or has its own fields. */

@@ -22,6 +22,8 @@ export interface Findings {
   readonly isLeftOut: (name: string) => boolean;
   /** `undefined` if one of the sites has not told what it has. */
   readonly gaps: Gaps | undefined;
+  /** The sites whose calls through the pool do not reach the new site; `undefined` if it has not told. */
+  readonly failingCallers: readonly string[] | undefined;
   readonly oldFacts: MoveFacts | undefined;
   /** Instances of the old site that are known here, with those that the report leaves out. */
   readonly knownAtOld: number;
@@ -30,7 +32,7 @@ export interface Findings {
 const maxNames = 20;
 
 export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obstacles'> {
-  const { from, to, counts, clients, oldFacts, knownAtOld, gaps } = findings;
+  const { from, to, counts, clients, oldFacts, knownAtOld, gaps, failingCallers } = findings;
   const { copies = [], sites = [] } = oldFacts?.content ?? {};
   const hasThirdSites = copies.length + sites.length > 0;
 
@@ -45,6 +47,7 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...about(from, 'asked', clients),
     ...listing(to, 'unreached', gaps?.unreached ?? []),
     ...listing(to, 'lacking', gaps?.lacking ?? []),
+    ...listing(to, 'uncallable', failingCallers?.filter((site) => !findings.isLeftOut(site)) ?? []),
     // A former name no longer matters once all its callers have moved.
     ...(hasThirdSites || from.instances + clients > 0 ? withStep(findings, 'name', 'renamed') : []),
     ...withStep(findings, 'group', 'own-group'),
@@ -55,6 +58,7 @@ export function judgeMove(findings: Findings): Pick<MoveReport, 'verdict' | 'obs
     ...(mayBeTwins ? about(to, 'maybe-hidden', counts.onlyOld) : []),
     ...unseen(findings),
     ...when(gaps === undefined && hasThirdSites, to, 'uncompared'),
+    ...when(failingCallers === undefined, to, 'calls-unknown'),
     ...when(oldFacts?.content === undefined && from.callers !== 'not-asked', from, 'no-facts'),
     ...when(from.callers === 'failed', from, 'callers-failed'),
     ...when(from.callers === 'not-asked', from, 'callers-not-asked'),

@@ -145,11 +145,11 @@ export interface MoveExclusion {
 export interface MoveObstacle {
   /**
    * Makes the verdict `no`: only-old (instances), asked (applications and addresses), lacking (services of third
-   * sites), unreached (sites), renamed (services), own-group (services).
+   * sites), unreached (sites), uncallable (sites), renamed (services), own-group (services).
    * Makes it `unknown`: silent, registry-away, incomplete, hidden (instances), hidden-unknown,
    * maybe-hidden (instances), blind-spots, no-facts,
    * callers-failed, callers-not-asked, may-ask (services), empty, other-instances, other-configuration,
-   * other-unreadable (places), uncompared.
+   * other-unreadable (places), uncompared, calls-unknown.
    */
   code: string;
   /** The site that it is about. */

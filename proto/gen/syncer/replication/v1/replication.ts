@@ -608,6 +608,22 @@ export interface MoveFacts {
     | undefined;
   /** Empty unless the move is recorded there. */
   exclusions: MoveExclusion[];
+  /** Absent before version 0.4.0, and at a follower of the new site. */
+  calls: MoveCalls | undefined;
+}
+
+export interface MoveCalls {
+  callers: MoveCaller[];
+}
+
+/** A third site that calls through the pool. */
+export interface MoveCaller {
+  /** As in `MoveContent.sites`. */
+  site: number;
+  /** The services of the new site that it should be able to call, as in `MoveServiceFacts.origins`. */
+  wanted: number[];
+  /** Those that it can call. Only the new site tells them. */
+  working: number[];
 }
 
 /** A rule that keeps instances from being copied between the two sites of a move. */
@@ -5531,6 +5547,7 @@ function createBaseMoveFacts(): MoveFacts {
     services: [],
     content: undefined,
     exclusions: [],
+    calls: undefined,
   };
 }
 
@@ -5565,6 +5582,9 @@ export const MoveFacts: MessageFns<MoveFacts> = {
     }
     for (const v of message.exclusions) {
       MoveExclusion.encode(v!, writer.uint32(82).fork()).join();
+    }
+    if (message.calls !== undefined) {
+      MoveCalls.encode(message.calls, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -5662,6 +5682,14 @@ export const MoveFacts: MessageFns<MoveFacts> = {
             message.exclusions.push(MoveExclusion.decode(reader, reader.uint32()));
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.calls = MoveCalls.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5691,6 +5719,171 @@ export const MoveFacts: MessageFns<MoveFacts> = {
       ? MoveContent.fromPartial(object.content)
       : undefined;
     message.exclusions = object.exclusions?.map((e) => MoveExclusion.fromPartial(e)) || [];
+    message.calls = (object.calls !== undefined && object.calls !== null)
+      ? MoveCalls.fromPartial(object.calls)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseMoveCalls(): MoveCalls {
+  return { callers: [] };
+}
+
+export const MoveCalls: MessageFns<MoveCalls> = {
+  encode(message: MoveCalls, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.callers) {
+      MoveCaller.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveCalls {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveCalls();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.callers.push(MoveCaller.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveCalls>): MoveCalls {
+    return MoveCalls.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveCalls>): MoveCalls {
+    const message = createBaseMoveCalls();
+    message.callers = object.callers?.map((e) => MoveCaller.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseMoveCaller(): MoveCaller {
+  return { site: 0, wanted: [], working: [] };
+}
+
+export const MoveCaller: MessageFns<MoveCaller> = {
+  encode(message: MoveCaller, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== 0) {
+      writer.uint32(9).fixed64(message.site);
+    }
+    if (message.wanted.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.wanted) {
+        writer.fixed64(v);
+      }
+      writer.join();
+    }
+    if (message.working.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.working) {
+        writer.fixed64(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveCaller {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveCaller();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.site = longToNumber(reader.fixed64());
+            continue;
+          }
+          case 2: {
+            if (tag === 17) {
+              message.wanted.push(longToNumber(reader.fixed64()));
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.wanted.push(longToNumber(reader.fixed64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 3: {
+            if (tag === 25) {
+              message.working.push(longToNumber(reader.fixed64()));
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.working.push(longToNumber(reader.fixed64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MoveCaller>): MoveCaller {
+    return MoveCaller.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MoveCaller>): MoveCaller {
+    const message = createBaseMoveCaller();
+    message.site = object.site ?? 0;
+    message.wanted = object.wanted?.map((e) => e) || [];
+    message.working = object.working?.map((e) => e) || [];
     return message;
   },
 };
