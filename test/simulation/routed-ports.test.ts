@@ -291,3 +291,33 @@ describe('the port of a copy', () => {
     expect(w.gateway.table?.ports).toEqual(ports);
   });
 });
+
+it.each([
+  ['successor', new Map([['c', { predecessors: ['b'], isProven: true }]])],
+  ['site that existed before', new Map()],
+])('keeps the port of an instance that moves to a %s', async (_, successions) => {
+  const w = world();
+  let engine = await w.start();
+  engine.setSuccessions(successions);
+  engine.setMove({ from: 'b', to: 'c' });
+  await w.offer(engine, 1);
+  await w.offer(engine, 1, 'c');
+  await w.remove(engine, 0);
+  expect([w.shown(), w.gateway.entry(21_000)?.to?.site]).toEqual([['21000 UP'], 'c']);
+
+  await w.stop(engine);
+  engine = await w.start();
+  await w.offer(engine, 1, 'c');
+  expect(w.shown()).toEqual(['21000 UP']);
+});
+
+it('keeps the port that a successor has got under its own name', async () => {
+  const w = world();
+  let engine = await w.start();
+  await w.offer(engine, 1, 'c');
+  await w.stop(engine);
+  engine = await w.start();
+  engine.setSuccessions(new Map([['c', { predecessors: ['b'], isProven: true }]]));
+  await w.offer(engine, 1, 'c');
+  expect(w.shown()).toEqual(['21000 UP']);
+});

@@ -110,6 +110,11 @@ export class PeerRegistry {
     return this.#peers;
   }
 
+  /** With the sites that only an earlier process has heard or retired. */
+  get knownNames(): ReadonlySet<string> {
+    return new Set([...this.#peers.keys(), ...this.#heard.keys(), ...this.#retired]);
+  }
+
   setSuccessions(successions: Successions): void {
     this.#forgetReopened();
     this.pauses.successions = successions;
@@ -131,6 +136,15 @@ export class PeerRegistry {
   }
   firstNameOf(site: string): string {
     return this.pauses.successions.get(site)?.renamedFrom?.at(-1) ?? site;
+  }
+  /** Returns the proven ones, the nearest first, without those whose name another site uses now. */
+  predecessorsOf(site: string): readonly string[] {
+    const succession = this.pauses.successions.get(site);
+    if (succession?.isProven !== true) return [];
+    return succession.predecessors.filter((name) => {
+      const peer = this.#peers.get(name);
+      return peer?.isCurrent !== true || peer.health.move !== undefined;
+    });
   }
 
   get awayUntilMs(): ReadonlyMap<string, number> {

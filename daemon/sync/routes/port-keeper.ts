@@ -224,6 +224,7 @@ export class PortKeeper {
     for (const port of this.#withdrawn) table.disconnect(port);
     // A registry that has lost copies gets them back with their ports.
     const kept = new Set([...claimed, ...stamped.map(({ local }) => local)]);
+    for (const port of table.keepFollowers(kept)) kept.add(port);
     const hasFreed = state.isAnswering && table.freeAllBut(kept);
     if (hasFreed && router.denied.size > 0) this.#schedule();
     if (state.rules.hasVia && this.#address !== undefined)
@@ -326,6 +327,11 @@ export class PortKeeper {
     ];
     listeners.watch(new Set([...ports.map(({ port }) => port), ...sites]));
     if (this.#address === undefined) return;
+    const byPort = new Map(ports.map((each) => [each.port, each]));
+    for (const [port, entry] of table.entries) {
+      if (entry.follows === undefined || !table.isInUse(entry)) continue;
+      ports.push({ ...byPort.get(table.portOf(entry.follows)), port });
+    }
     const from = this.#address.onlyFrom ?? this.#options.settings?.from ?? [];
     const allowing = this.claims.flatMap(
       ({ contribution: { peer, source }, source: { instanceId } }) =>

@@ -23,6 +23,8 @@ const entryShape = z.object({
   to: z.object({ site: z.string(), target: z.string() }).optional(),
   /** Since when no copy has had it, in milliseconds since 1970. */
   freedMs: z.number().optional(),
+  /** Its owner at the old site of a move. It leads where the present port of that owner does. */
+  follows: z.string().optional(),
   /** Its owner needs another port. */
   isGivenUp: z.boolean().optional(),
 });
@@ -193,6 +195,20 @@ export class PortTable {
     this.#change(port, { to: undefined });
   }
 
+  /** Takes the ports that follow one of `used` into use, and returns them. */
+  keepFollowers(used: ReadonlySet<number>): readonly number[] {
+    const ports = [...this.#entries].flatMap(([port, entry]) =>
+      entry.follows !== undefined &&
+      this.isInUse(entry) &&
+      hasPort(this.#range, port) &&
+      used.has(this.#byOwner.get(entry.follows) ?? -1)
+        ? port
+        : [],
+    );
+    for (const port of ports) this.#change(port, { freedMs: undefined });
+    return ports;
+  }
+
   /** Returns whether there were any. */
   freeAllBut(kept: ReadonlySet<number>): boolean {
     const unused = [...this.#entries].filter(
@@ -266,8 +282,10 @@ function readEntry(text: string): PortEntry {
 
 /** Returns what the successor of a site stores for a port of the old site, given what it has itself. */
 export function inheritedPort(old: string, own: string | undefined): string {
-  const { freedMs } = readEntry(old);
+  const { owner, follows = owner, freedMs } = readEntry(old);
   const isOwnNewer =
     own !== undefined && (readEntry(own).freedMs ?? Infinity) >= (freedMs ?? Infinity);
-  return isOwnNewer ? own : JSON.stringify({ owner: '', freedMs });
+  return isOwnNewer
+    ? own
+    : JSON.stringify({ owner: '', freedMs, ...(follows !== '' && { follows }) });
 }

@@ -1,6 +1,5 @@
 // Answers a plan: which ports an instance has, and whether calls get through. It changes nothing, so previews can ask too.
 
-import { hash } from 'node:crypto';
 import { callTarget, readCallTarget, type CallDestination } from '../../model/calls.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
@@ -21,6 +20,7 @@ import {
   type Route,
 } from '../rules/routed-copy.ts';
 import type { Listeners, RouteHealth } from './listeners.ts';
+import { existingOwner, oldestName, ownerOf, type KnownSites } from './port-owner.ts';
 import type { PortTable } from './port-table.ts';
 
 /** What follows from the record of an instance alone. */
@@ -33,9 +33,8 @@ interface Needs {
   obstacle?: Obstacle | undefined;
 }
 
-interface RouterState {
+interface RouterState extends KnownSites {
   readonly leads: boolean;
-  readonly peers: { firstNameOf(site: string): string };
 }
 
 /** Only previews show it. */
@@ -76,7 +75,7 @@ export class Router {
     const needs = this.#needsOf(contribution, source);
     if (needs === undefined) return undefined;
     const table = this.open?.table;
-    const ports = needs.ports.map((each) => ({ ...each, local: table?.portOf(each.owner) ?? 0 }));
+    const ports = this.#portsOf(contribution, needs, present);
     const locals = ports.map(({ local }) => local);
     const isDenied = ports.some(({ owner }) => this.denied.has(owner));
     const health = isDenied
@@ -106,10 +105,12 @@ export class Router {
   }
 
   /** Whether calls of a copy fail as it is in the registry. For those that cannot be written from their record. */
-  isBroken({ instance, stamp }: LocalCopy, peer: Contribution['peer'] | undefined): boolean {
+  isBroken(copy: LocalCopy, origin: Contribution['peer'] | undefined): boolean {
+    const { instance } = copy;
     if (!isRouted(instance)) return false;
     if (this.open === undefined || this.isStopping) return true;
-    const consent = peer?.callConsent(stamp.originService, stamp.originInstance) ?? 'unknown';
+    const { site, peer, ids } = this.#calledBy(copy, origin);
+    const consent = peer?.callConsent(...ids) ?? 'unknown';
     if (consent !== 'allowed' && consent !== 'unknown') return true;
     const { table, listeners } = this.open;
     if (this.host !== undefined && hostOf(instance.endpoints[0] ?? '') !== this.host) return true;
@@ -125,14 +126,13 @@ export class Router {
       );
     };
     const locals = ports.map(({ local }) => local);
-    return (
-      ports.some(isLost) || typeof listeners.healthOf(stamp.originCluster, locals) === 'object'
-    );
+    return ports.some(isLost) || typeof listeners.healthOf(site, locals) === 'object';
   }
 
   /** Whether calls of a copy are known to reach an instance that is up. An uncertain route is neither this nor broken. */
-  isWorking(copy: LocalCopy, peer: Contribution['peer']): boolean {
-    if (this.open === undefined || this.isBroken(copy, peer)) return false;
+  isWorking(copy: LocalCopy, origin: Contribution['peer']): boolean {
+    if (this.open === undefined || this.isBroken(copy, origin)) return false;
+    const { peer = origin } = this.#calledBy(copy, origin);
     const { table, listeners } = this.open;
     const arrives = ({ local }: OwnedPort): boolean => {
       const to = table.entries.get(local)?.to;
@@ -147,6 +147,44 @@ export class Router {
       );
     };
     return stampedPorts(copy.instance).every(arrives);
+  }
+
+  #portsOf(
+    { peer, exported }: Contribution,
+    needs: Needs,
+    present: LocalCopy | undefined,
+  ): Route['ports'] {
+    const table = this.open?.table;
+    const stamped = present === undefined ? [] : stampedPorts(present.instance);
+    return needs.ports.map((each) => {
+      let { owner } = each;
+      if (!stamped.some((port) => port.owner === owner)) {
+        const endpoint = {
+          site: peer.cluster,
+          service: serviceKeyText(exported),
+          address: each.address,
+        };
+        owner = existingOwner(this.#state(), table, endpoint, stamped) ?? owner;
+      }
+      return { ...each, owner, local: table?.portOf(owner) ?? 0 };
+    });
+  }
+
+  /** Returns what the ports of a copy lead to. During a move, that may be its twin at the other site. */
+  #calledBy({ instance, stamp }: LocalCopy, peer: Contribution['peer'] | undefined) {
+    const [port] = stampedPorts(instance);
+    const { owner, to } = this.open?.table.entries.get(port?.local ?? 0) ?? {};
+    return to === undefined || owner !== port?.owner || to.site === stamp.originCluster
+      ? {
+          site: stamp.originCluster,
+          peer,
+          ids: [stamp.originService, stamp.originInstance] as const,
+        }
+      : {
+          site: to.site,
+          peer: this.#state().peers.all.get(to.site),
+          ids: readCallTarget(to.target),
+        };
   }
 
   #healthOf(
@@ -205,13 +243,12 @@ export class Router {
         leftOut: { code: 'import-rule', reason: because('pool-dubbo-application') },
       };
     }
-    // Consumers cache addresses, so the ports outlast a rename.
-    const site = this.#state().peers.firstNameOf(peer.cluster);
-    const service = `${site}\n${serviceKeyText(exported)}`;
+    const site = oldestName(this.#state(), peer.cluster);
+    const service = serviceKeyText(exported);
     const ports = callableEndpoints(original).map((each) => ({
       ...each,
-      owner: hash('sha256', `${service}\n${each.address}`, 'hex').slice(0, 20),
-      group: hash52(`${site}\n${withoutVersion(serviceKeyText(exported))}\n${each.endpoint}`),
+      owner: ownerOf({ site, service, address: each.address }),
+      group: hash52(`${site}\n${withoutVersion(service)}\n${each.endpoint}`),
       target: callTarget(serviceId, source.instanceId, each.endpoint),
     }));
     if (ports.length > 0) return { ...none, ports };

@@ -21,6 +21,7 @@ import {
   isExact,
   revokeCalls,
   routeCalls,
+  routedNames,
   type CallEdits,
 } from '../../../sync/rules/call-edits.ts';
 import { callableEndpoints } from '../../../sync/rules/callable-endpoints.ts';
@@ -53,9 +54,11 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
   if (!loaded.ok) throw new SyncerError('config.invalid', { count: loaded.problems.length });
   const rules = { ...inventory.rules, export: loaded.rules.export, import: loaded.rules.import };
   const before = compileRules(rules);
-  const subjects = inventory.subjects.filter((subject) => subject.cluster === siteName);
-  const crossing = subjects.filter(({ service }) => {
-    const { included, offeredTo } = verdictOn(before, service, siteName);
+  // A rule that a successor has inherited also ends for the old site of a running move.
+  const origins = action === 'cancel' ? routedNames(rules, site) : [siteName];
+  const subjects = inventory.subjects.filter(({ cluster }) => origins.includes(cluster));
+  const crossing = subjects.filter(({ service, cluster }) => {
+    const { included, offeredTo } = verdictOn(before, service, cluster);
     return included && admits(offeredTo, site);
   });
   const wanted = begins ? await wantedAmong(crossing, before, change, backend, inventory) : [];
@@ -64,8 +67,8 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
   if (draft.edits.length === 0 && !sites.includes(site)) throw unknownSite;
 
   const after = compileRules(draft.after);
-  const isCalled = (under: CompiledRules, { service }: RuleSubject): boolean => {
-    const { via, calls = [] } = verdictOn(under, service, siteName);
+  const isCalled = (under: CompiledRules, { service, cluster }: RuleSubject): boolean => {
+    const { via, calls = [] } = verdictOn(under, service, cluster);
     return via !== undefined || admits(calls, site);
   };
   const skipped = wanted.filter((each) => !isCalled(after, each));
@@ -73,7 +76,9 @@ export async function planCalls(backend: ControlBackend, change: CallsChange): P
     subjects.find(
       (each) => !isDeepStrictEqual(otherEffects(before, each), otherEffects(after, each)),
     ) ??
-    (begins ? undefined : crossing.find((each) => isCalled(after, each))) ??
+    (begins
+      ? undefined
+      : crossing.find((each) => each.cluster === siteName && isCalled(after, each))) ??
     (change.services.length > 0 || skipped.length === wanted.length ? skipped[0] : undefined);
   if (obstacle !== undefined) throw refused('rules', site, titleOf(obstacle));
 
