@@ -39,8 +39,11 @@ export class Listeners {
     const bound = ports.filter(({ port }) => !this.#closed.has(port));
     const wanted = new Set(hosts.flatMap((host) => bound.map(({ port }) => hostPort(host, port))));
     for (const [address, { server, state }] of this.#servers) {
-      if (!wanted.has(address) && this.#servers.delete(address))
-        void state.then(() => server.close());
+      if (wanted.has(address)) continue;
+      this.#servers.delete(address);
+      // A caller that is reset next must find the port of a dead instance closed when it retries.
+      if (server.listening) server.close();
+      else void state.then(() => server.close());
     }
     const states = await Promise.all(
       ports.map(async ({ port }): Promise<[number, PortState]> => {
