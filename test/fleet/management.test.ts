@@ -175,7 +175,10 @@ it('sets up calls at both ends in one command', async () => {
     done: true,
     allowed: { done: true },
   });
-  expect(await json(lab, 'calls allow shanghai --dry-run')).toMatchObject({ changes: false });
+  // The request reaches the lab with the next report of shanghai.
+  await eventually(() => json(lab, 'calls allow shanghai --dry-run')).toMatchObject({
+    changes: false,
+  });
 });
 
 it.each([
