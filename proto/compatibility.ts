@@ -192,6 +192,13 @@ export const changes = {
       'zh-CN': '经集群池调用的端口即将用尽时会发出警告，而不再只是提示。',
     },
   },
+  'ended-services': {
+    since: '0.4.0',
+    about: {
+      en: 'A service that has had no instances for seven days is no longer reported, even if nobody dismisses it.',
+      'zh-CN': '连续七天没有实例的服务不再报告，无需人工忽略。',
+    },
+  },
   'history-retention': {
     since: '0.4.0',
     about: {

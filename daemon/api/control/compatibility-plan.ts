@@ -111,6 +111,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'nacos-stalls': () => [],
   'eureka-list-polls': () => [],
   'few-call-ports': () => [],
+  'ended-services': () => [],
   'history-retention': () => [],
   'unstable-leader': () => [],
   'members-relay': reroutedMembers,
