@@ -73,8 +73,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const moveFacts = createMoveFacts({
     engine,
     reportOf: (peer) =>
-      streams.streams().find((each) => each.cluster === peer && each.report !== undefined)
-        ?.report,
+      streams.streams().find((each) => each.cluster === peer && each.report !== undefined)?.report,
     consumersOf: parts.sameRegistry.driver.builtIn?.consumersOf,
     otherContent: parts.sameRegistry.driver.builtIn?.otherContent,
     clock,

@@ -90,8 +90,9 @@ it(
     );
     await untilCopy(north.url, 'orders', 'DOWN');
     await soon(importer, 'move --check').toMatch(/^1 .*syncer move grant north/);
-    await soon(exporter, 'status').toContain('syncer move grant north');
-    await run(exporter, 'move grant north');
+    await soon(exporter, 'status').toContain('syncer move grant north --calls');
+    expect(await ask(exporter, 'move grant north')).toMatch(/^[^0].*--calls/);
+    await run(exporter, 'move grant north --calls');
     const moved = await untilCallable(north.url, 'orders');
 
     const answers = () => Promise.all([copy, moved].map(call));

@@ -37,8 +37,8 @@ export const moveStepCommands: readonly CommandSpec[] = [
     name: 'grant',
     arguments: '<site>',
     about: 'cli.about.move-grant',
-    examples: ['syncer move grant guangzhou-2 --dry-run', 'syncer move grant guangzhou-2'],
-    options: [dryRunOption],
+    examples: ['syncer move grant guangzhou-2 --dry-run', 'syncer move grant guangzhou-2 --calls'],
+    options: [{ flags: '--calls', about: 'cli.option.move-grant-calls' }, dryRunOption],
     exits: ['notFound', 'config'],
     run: async (session, words, options) =>
       (await import('./grant.ts')).runGrant(session, words, options),

@@ -1,4 +1,4 @@
-// `syncer move grant`: gives the successor of a site the services and calls that export rules give to that site by name.
+// `syncer move grant`: gives the successor of a site the services, and on request the calls, that export rules give to that site by name.
 
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { textArgument } from '../../../proto/status/health.ts';
@@ -8,8 +8,6 @@ import type { OptionValues } from '../command.ts';
 import { applyConfirmed } from '../config/config-change.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import type { Session } from '../session.ts';
-
-const awaitingCodes = ['successor-not-granted', 'successor-cannot-call'];
 
 export async function runGrant(
   session: Session,
@@ -21,6 +19,8 @@ export async function runGrant(
     client.call('getState', {}),
     client.call('getConfig', {}),
   ]);
+  const withCalls = options.calls === true;
+  const awaitingCodes = ['successor-not-granted', ...(withCalls ? ['successor-cannot-call'] : [])];
   const predecessors = (summary?.conditions ?? [])
     .filter(({ code, subject }) => awaitingCodes.includes(code) && subject === site)
     .flatMap(({ text }) => textArgument(text, 'predecessor') ?? []);
@@ -34,10 +34,13 @@ export async function runGrant(
     const granted = {
       ...(awaitsGrant(rule, site, predecessors) !== undefined && {
         to: [...(rule.to ?? []), site],
+        // Calls need a consent of their own.
+        ...(rule.calls === true && { calls: rule.to }),
       }),
-      ...(awaitsCalls(rule, site, predecessors) !== undefined && {
-        calls: [...(callersOf(rule) ?? []), site],
-      }),
+      ...(withCalls &&
+        awaitsCalls(rule, site, predecessors) !== undefined && {
+          calls: [...(callersOf(rule) ?? []), site],
+        }),
     };
     return Object.keys(granted).length === 0 ? written[at] : { ...written[at], ...granted };
   });

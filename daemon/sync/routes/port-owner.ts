@@ -55,8 +55,7 @@ export function existingOwner(
   const known = stamped.length === 0 ? [] : [site, ...partners, ...peers.knownNames];
   const moved =
     partners.length + peers.predecessorsOf(site).length === 0 ? [] : [site, ...partners];
-  return (
-    ownersAt(known).find((one) => stamped.some(({ owner }) => owner === one)) ??
-    ownersAt(moved).find((one) => table?.isServed(one) === true)
-  );
+  for (const one of ownersAt(known)) if (stamped.some(({ owner }) => owner === one)) return one;
+  for (const one of ownersAt(moved)) if (table?.isServed(one) === true) return one;
+  return undefined;
 }

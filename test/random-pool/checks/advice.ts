@@ -55,7 +55,7 @@ const table: readonly Advice[] = [
   {
     remedy: /calls\.advertise.*auto/,
     applies: ({ site, condition, hasWrongCalls }) =>
-      condition.code === 'calls-unbound' && site.hasAdvertised === true && !hasWrongCalls,
+      condition.code === 'calls-address-gone' && site.hasAdvertised === true && !hasWrongCalls,
     async follow(given) {
       await given.syncer.run('config set --yes calls.advertise=auto');
       given.site.undo = undefined;
@@ -78,7 +78,7 @@ const table: readonly Advice[] = [
     follow: ({ syncer, condition: { remedy, subject } }) =>
       syncer.run(`${remedy.includes('syncer retire') ? 'retire' : 'expel'} ${subject} --yes`),
   },
-  { remedy: /“syncer move grant [\w-]+”/, applies: () => true, follow: grant },
+  { remedy: /“syncer move grant [\w-]+( --calls)?”/, applies: () => true, follow: grant },
   { remedy: /This warning ends .* with a restart/, follow: restart },
   {
     // The operator finds that the syncer there has another address.
@@ -135,7 +135,11 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
     ),
   });
   site.undo = undefined;
-  decide(site, (await syncer.run(`move grant ${subject}`)).isOk, granted);
+  decide(
+    site,
+    (await syncer.run(`move grant ${subject}${site.isReleased ? '' : ' --calls'}`)).isOk,
+    granted,
+  );
   // Not every former name is a predecessor.
   for (const name of names.slice(0, names.indexOf(subject))) {
     decide(site, false, ({ allowed }) => ({

@@ -87,6 +87,8 @@ export interface Site {
   /** The name of a machine, as last seen. */
   leader: string;
   isReleased: boolean;
+  /** Until it joins again. */
+  isLimited: boolean;
   /** It has begun with the last release. */
   readonly hasRunRelease: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
@@ -168,6 +170,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     machines: machines.map((name) => ({ ...createMachine(name), backup: decisions })),
     leader: id,
     isReleased: layout.isReleased === true,
+    isLimited: layout.isLimited === true,
     hasRunRelease: layout.isReleased === true,
     membership: layout.isUninvited === true ? 'uninvited' : 'member',
     expulsion: undefined,
