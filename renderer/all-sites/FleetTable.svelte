@@ -29,6 +29,13 @@
   const reported = $derived(reportedConditions(fleet.sites));
   const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
 
+  /** Rows are most of the page, so those that no screen has room for follow the first paint. */
+  let drawnRows = $state(30);
+  $effect(() => {
+    const frame = requestAnimationFrame(() => setTimeout(() => (drawnRows = Infinity)));
+    return () => cancelAnimationFrame(frame);
+  });
+
   function choose(some: readonly string[], isChosen: boolean): void {
     for (const name of some) chosen[isChosen ? 'add' : 'delete'](name);
   }
@@ -65,7 +72,7 @@
     </tr>
   </thead>
   <tbody>
-    {#each sites as site (site.name)}
+    {#each sites.slice(0, drawnRows) as site (site.name)}
       {@const { name, managed, standing, tone, needsYou, version, isBehind } = site}
       {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
       {@const address = managed?.report?.registryAddress ?? ''}

@@ -15,7 +15,8 @@ export function showInvisibleCharacters(root: Element): void {
 
 function replaceBelow(node: Node): void {
   if (node.nodeType === Node.TEXT_NODE) replaceIn(node);
-  for (const child of node.childNodes) replaceBelow(child);
+  const texts = document.createTreeWalker(node, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode() !== null) replaceIn(texts.currentNode);
 }
 
 function replaceIn(node: Node): void {

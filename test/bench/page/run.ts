@@ -42,9 +42,10 @@ const parts: Readonly<Record<string, (context: BenchContext) => Promise<[object,
     return [{ cores }, goal('page: topology of 50 clusters, cores', { atMost: 0.05 }, cores)];
   },
   async 'all-sites'(context) {
-    const openMs = distribution(await measureAllSites(context, page, context.quick ? 5 : 11));
+    const loads = await measureAllSites(context, page, context.quick ? 5 : 11);
+    const openMs = distribution(loads.map(([firstScreenMs]) => firstScreenMs));
     return [
-      { openMs },
+      { openMs, allRowsMs: distribution(loads.map(([, allRowsMs]) => allRowsMs)) },
       goal('page: All sites with 100 managed sites, p50 ms', { atMost: 1000 }, openMs.p50),
     ];
   },

@@ -118,8 +118,8 @@ export class World {
   async #change(next: State): Promise<void> {
     await this.#callers.get('new')?.kill();
     const former = this.#state;
-    if (former.silent && !next.silent) await this.#endSilence();
     this.#state = next;
+    if (former.silent && !next.silent) this.far.setSilent(false);
     if (next.prefix !== former.prefix && next.localBuild === undefined) await this.restartLocal();
     // Such copies never have an address that works.
     if (next.address === 'nowhere') await this.setImportRules();
@@ -140,13 +140,6 @@ export class World {
       // If it cannot register, the calls show that.
       await this.restartLocal().catch(() => undefined);
     }
-  }
-
-  /** A syncer that wakes up to an empty registry takes that for a loss of data, so it has to see its providers first. */
-  async #endSilence(): Promise<void> {
-    this.far.setSilent(false);
-    await this.#untilCopies(() => true);
-    await wait(5 * pullMs);
   }
 
   /** Sets the situation's rule. `remedy` has further effects for the service with a local instance. */
