@@ -1,4 +1,4 @@
-// Decides whether invitations and tokens have expired, so that a clock that is set back does not extend them.
+// Decides whether invitations, tokens and sessions have expired, so that a clock that is set back does not extend them.
 
 import type { Clock } from './clock.ts';
 
@@ -29,6 +29,10 @@ export class Expiry {
     );
     this.#deadlines.set(id, deadline);
     return monotonicMs >= deadline;
+  }
+
+  forget(id: string): void {
+    this.#deadlines.delete(id);
   }
 
   /** Whether the clock shows a time before its beginning. Then nobody knows how much of it is left. */

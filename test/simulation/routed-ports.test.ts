@@ -57,7 +57,7 @@ describe('the port of a copy', () => {
     engine.setMove(undefined);
     await w.add(engine, 1);
     expect(w.shown()).toEqual(['21001 UP', '21003 UP']);
-    w.clock.jumpWallClock(hourMs);
+    await w.wait(hourMs);
     await w.add(engine, 2);
     expect(w.shown()).toContain('21000 UP');
   });
@@ -130,7 +130,7 @@ describe('the port of a copy', () => {
       undefined,
       to(8),
     ]);
-    w.clock.jumpWallClock(hourMs);
+    await w.wait(hourMs);
     await w.wait(70_000);
     expect(w.shown()).toEqual(['21000 UP', '21002 UP', '21003 UP']);
   });

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { blockWrites } from '../../../proto/system/replace-file.fixture.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
@@ -57,4 +57,18 @@ it('takes a link a second time only if it is reusable', () => {
     [1, 2].map(() => sessions.open(secret) !== undefined);
   expect(opens(sessions.makeLink(visitor))).toEqual([true, false]);
   expect(opens(sessions.makeLink(visitor, true))).toEqual([true, true]);
+});
+
+it('extends neither a link nor a stored session when the clock is set back', () => {
+  const clock = new VirtualClock();
+  const sessions = createSessions(clock, () => true);
+  const link = sessions.makeLink({
+    person: { name: 'li', via: 'local', role: 'viewer' },
+    sinceMs: 0,
+  });
+  clock.jumpWallClock(-3_600_000);
+  clock.advance(300_000);
+  expect(sessions.open(link.secret)).toBeUndefined();
+  const { file, secret } = storedSession();
+  expect(createSessions(clock, () => true, dirname(file)).find(secret)).toBeUndefined();
 });

@@ -8,6 +8,7 @@ import { removeDataFile } from '../../store/data-dir/files.ts';
 import { readJson, writeJson, type ContentOf } from '../../store/data-dir/json.ts';
 import type { Access } from '../auth/auth.ts';
 import type { Clock } from '../../support/clock.ts';
+import { Expiry } from '../../support/expiry.ts';
 
 /** How long a link is valid. Short, because links stay visible in the terminal. */
 const linkValidityMs = 5 * 60_000;
@@ -15,6 +16,8 @@ const linkValidityMs = 5 * 60_000;
 const sessionValidityMs = 12 * 60 * 60_000;
 /** Maximum number of links, and of sessions. Then the oldest is removed. Each needs about 300 bytes. */
 const maxCount = 1_000;
+/** A clock may be corrected by this much without ending the sessions. */
+const clockToleranceMs = 600_000;
 
 type Kept = NonNullable<ContentOf<'page-sessions.json'>[string]>;
 
@@ -56,6 +59,14 @@ export function createSessions(
   const reusableLinks = new Map<string, Kept>();
   const sessions = new Map<string, Kept>(dataDir === undefined ? [] : readSessions(dataDir));
   const save = (): boolean => dataDir === undefined || writeSessions(dataDir, sessions);
+  const expiry = new Expiry(clock, clockToleranceMs);
+  const isOver = (hash: string, { endMs }: Kept): boolean => {
+    const lifetime = { fromMs: endMs - sessionValidityMs, untilMs: endMs };
+    return expiry.isOver(hash, lifetime) || expiry.isEarly(lifetime);
+  };
+  const remove = (kept: Map<string, Kept>, hash: string): void => {
+    if (kept.delete(hash)) expiry.forget(hash);
+  };
 
   const issue = (
     kept: Map<string, Kept>,
@@ -67,17 +78,14 @@ export function createSessions(
     const token = idToken === undefined ? {} : { sealedToken: sealingOf(secret).seal(idToken) };
     const expiresMs = clock.nowMs() + validityMs;
     kept.set(hashOf(secret), { ...visitor, ...token, endMs: expiresMs });
-    for (const [hash, { endMs }] of kept) {
-      if (endMs > clock.nowMs() && kept.size <= maxCount) break;
-      kept.delete(hash);
+    for (const [hash, each] of kept) {
+      if (isOver(hash, each) || kept.size > maxCount) remove(kept, hash);
     }
     return { secret, expiresMs };
   };
   const findValid = (kept: ReadonlyMap<string, Kept>, hash: string): Kept | undefined => {
     const found = kept.get(hash);
-    return found !== undefined && found.endMs > clock.nowMs() && mayStill(found)
-      ? found
-      : undefined;
+    return found !== undefined && !isOver(hash, found) && mayStill(found) ? found : undefined;
   };
   const begin = (visitor: Visitor, idToken?: string): OpenedSession => {
     const { secret } = issue(sessions, visitor, sessionValidityMs, idToken);
@@ -94,7 +102,7 @@ export function createSessions(
     open(linkSecret) {
       const hash = hashOf(linkSecret);
       const visitor = findValid(links, hash) ?? findValid(reusableLinks, hash);
-      links.delete(hash);
+      remove(links, hash);
       return visitor === undefined ? undefined : begin(visitor);
     },
     begin,
@@ -106,7 +114,7 @@ export function createSessions(
     },
     end(secret) {
       const { sealedToken } = sessions.get(hashOf(secret)) ?? {};
-      sessions.delete(hashOf(secret));
+      remove(sessions, hashOf(secret));
       // A restart must not bring the session back. Removing a file works even on a full disk.
       if (!save() && dataDir !== undefined) removeDataFile(dataDir, 'page-sessions.json');
       return sealedToken === undefined ? undefined : sealingOf(secret).open(sealedToken);

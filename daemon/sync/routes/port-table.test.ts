@@ -54,3 +54,14 @@ it('gives up a port outside the range, and leaves nothing behind when all have r
   table.clearIfRested();
   expect(values.all.size).toBe(0);
 });
+
+it.each([-365, 365])('rests a port for an hour if the clock is set by %i days', async (days) => {
+  const { table, clock } = await open(stateOf({ 1: { owner: 'pay' } }));
+  table.freeAllBut(new Set());
+  clock.jumpWallClock(days * 86_400_000);
+  table.disconnect(1);
+  clock.advance(3_599_000);
+  expect(table.free()).not.toContain(1);
+  clock.advance(1_000);
+  expect(table.free()).toContain(1);
+});

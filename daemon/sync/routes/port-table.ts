@@ -5,7 +5,7 @@ import * as z from 'zod';
 import type { CallDestination } from '../../model/calls.ts';
 import { hasPort, type PortRange } from '../../model/dial-policy.ts';
 import { offeredPrefix, type LeaderValues } from '../../store/leader-values.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { OwnedPort, RoutePort } from '../rules/routed-copy.ts';
 
 const restMs = 3_600_000;
@@ -33,13 +33,15 @@ export type PortEntry = Readonly<z.output<typeof entryShape>>;
 export class PortTable {
   readonly #values: LeaderValues;
   readonly #range: PortRange;
-  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #clock: Clock;
   readonly #entries = new Map<number, PortEntry>();
   readonly #byOwner = new Map<string, number>();
   /** A `draft` is only stored once it is open, so that no replica on this machine binds it first. */
   readonly #unsaved = new Map<number, 'draft' | 'saving'>();
+  /** When each port was freed, so that setting the clock neither ends nor extends its rest. */
+  readonly #freed = new WeakMap<PortEntry, Moment>();
 
-  constructor(values: LeaderValues, range: PortRange, clock: Pick<Clock, 'nowMs'>) {
+  constructor(values: LeaderValues, range: PortRange, clock: Clock) {
     this.#values = values;
     this.#range = range;
     this.#clock = clock;
@@ -97,8 +99,9 @@ export class PortTable {
     return port !== 0 && !this.#unsaved.has(port);
   }
   /** Whether a consumer may still call it. */
-  isInUse({ freedMs }: PortEntry): boolean {
-    return freedMs === undefined || this.#clock.nowMs() - freedMs < restMs;
+  isInUse(entry: PortEntry): boolean {
+    if (entry.freedMs === undefined) return true;
+    return (this.#freed.get(entry) ?? new Moment(this.#clock, entry.freedMs)).agoMs < restMs;
   }
 
   /** Returns the ports that a new owner may get: those that were never used, and then the one that has rested longest. */
@@ -264,8 +267,12 @@ export class PortTable {
   }
 
   #enter(port: number, entry: PortEntry): void {
-    const former = this.#entries.get(port)?.owner ?? '';
-    if (this.#byOwner.get(former) === port) this.#byOwner.delete(former);
+    const former = this.#entries.get(port) ?? { owner: '' };
+    if (this.#byOwner.get(former.owner) === port) this.#byOwner.delete(former.owner);
+    if (entry.freedMs !== undefined) {
+      const known = former.freedMs === entry.freedMs ? this.#freed.get(former) : undefined;
+      this.#freed.set(entry, known ?? Moment.stored(this.#clock, entry.freedMs));
+    }
     this.#entries.set(port, entry);
     if (entry.owner !== '' && entry.isGivenUp !== true) this.#byOwner.set(entry.owner, port);
   }
