@@ -120,6 +120,8 @@ export class World {
     const former = this.#state;
     this.#state = next;
     if (former.silent && !next.silent) this.far.setSilent(false);
+    // A registry that is suddenly empty may have lost its data, so the syncer would keep the copies.
+    if (next.provider === 'killed') await this.#start(this.#there, 'billing', firstBuild);
     if (next.prefix !== former.prefix && next.localBuild === undefined) await this.restartLocal();
     // Such copies never have an address that works.
     if (next.address === 'nowhere') await this.setImportRules();
