@@ -56,11 +56,12 @@ const table: readonly Advice[] = [
     remedy: /calls\.advertise.*auto/,
     applies: ({ site, condition, hasWrongCalls }) =>
       condition.code === 'calls-address-gone' && site.hasAdvertised === true && !hasWrongCalls,
-    async follow(given) {
-      await given.syncer.run('config set --yes calls.advertise=auto');
-      given.site.undo = undefined;
-      await restart(given);
-    },
+    follow: (given) => setAndRestart(given, 'calls.advertise=auto'),
+  },
+  {
+    remedy: /^List their network in calls\.from/,
+    // The networks of the applications, and of the consumer's container.
+    follow: (given) => setAndRestart(given, 'calls.from=["203.0.113.0/24","172.17.0.0/24"]'),
   },
   { remedy: /“syncer (stop-waiting|config apply|accept [\w-]+)”/ },
   {
@@ -83,12 +84,8 @@ const table: readonly Advice[] = [
   {
     // The operator finds that the syncer there has another address.
     remedy: /^Check (that a syncer is running there|the network and the firewalls in between)/,
-    async follow(given) {
-      const { pool, site, syncer } = given;
-      await syncer.run(`config set --yes gossip.join=${JSON.stringify(pool.joinAddresses(site))}`);
-      site.undo = undefined;
-      await restart(given);
-    },
+    follow: (given) =>
+      setAndRestart(given, `gossip.join=${JSON.stringify(given.pool.joinAddresses(given.site))}`),
   },
   {
     remedy: /new address, run “syncer invite” there, and pass the code to “syncer join” here/,
@@ -123,6 +120,12 @@ export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
 async function restart({ site, syncer }: Case): Promise<void> {
   site.recent.outage = true;
   await syncer.restart();
+}
+
+async function setAndRestart(given: Case, assignment: string): Promise<void> {
+  await given.syncer.run(`config set --yes ${assignment}`);
+  given.site.undo = undefined;
+  await restart(given);
 }
 
 async function grant({ pool, site, syncer, condition: { subject } }: Case): Promise<void> {
