@@ -7,7 +7,7 @@ import {
   passwordKey,
   usualPorts,
 } from '../text/registry-address.ts';
-import { withDefaultPort } from '../text/typed-text.ts';
+import { withDefaultPort, withScheme } from '../text/typed-text.ts';
 import { probeRegistry, type ProbeHints } from './registry-probe.ts';
 import type { ProbeResult } from './result.ts';
 
@@ -31,7 +31,7 @@ export async function findRegistry(typed: string, given: ProbeHints = {}): Promi
   const isSettled = ok ? found === (kind ?? found) : (detail.address ?? detail.login) !== undefined;
   if (isSettled) return result;
 
-  const address = (first.includes('://') ? first : `http://${first}`).replace(/\/+$/, '');
+  const address = withScheme(first).replace(/\/+$/, '');
   const ports = [...usualPorts].filter(([name]) => name === (kind ?? name));
   const withPorts = ports.map(([, port]) => withDefaultPort(address, port));
   const atPorts = await registriesAt(

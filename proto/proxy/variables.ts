@@ -1,6 +1,7 @@
 // Finds the proxy on the way to a server in the environment, by the same rules as kubectl and other Go programs.
 
 import { BlockList, isIP } from 'node:net';
+import { withScheme } from '../text/typed-text.ts';
 
 /**
  * Returns the proxy that `HTTPS_PROXY`, or `HTTP_PROXY` for plain HTTP, names for this server.
@@ -16,7 +17,7 @@ export function environmentProxy(server: string, env: NodeJS.ProcessEnv): string
     isNamedBy(entry.toLowerCase(), target),
   );
   if (proxy === '' || isDirect) return undefined;
-  return proxy.includes('://') ? proxy : `http://${proxy}`;
+  return withScheme(proxy);
 }
 
 export function variableFor(server: string): 'HTTPS_PROXY' | 'HTTP_PROXY' {

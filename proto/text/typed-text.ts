@@ -91,6 +91,11 @@ export function withoutBrackets(text: string): string {
     : text;
 }
 
+/** An address without a scheme means HTTP. */
+export function withScheme(address: string): string {
+  return address.includes('://') ? address : `http://${address}`;
+}
+
 /** Returns `http://host` out of `http:/host`, `http:\\host` and `HTTP://host`. */
 export function withPlainScheme(text: string): string {
   return text

@@ -3,6 +3,7 @@
 import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { isLimited } from '../../proto/status/limited.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
+import { withScheme } from '../../proto/text/typed-text.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 
 /** A member at which this window can make invitations. */
@@ -50,8 +51,7 @@ export function nameProblem(name: string, state: State | undefined): 'taken' | '
 /** Only the new machine can try the address. */
 export function isRegistryAddress(typed: string): boolean {
   const { addresses, problem } = parseRegistryAddress(typed);
-  const isUrl = (text: string): boolean =>
-    URL.canParse(text.includes('://') ? text : `http://${text}`);
+  const isUrl = (text: string): boolean => URL.canParse(withScheme(text));
   return (
     problem === undefined &&
     addresses.length > 0 &&

@@ -14,7 +14,7 @@ import {
   usualPorts,
   type RegistryAddress,
 } from '../../../proto/text/registry-address.ts';
-import { withDefaultPort } from '../../../proto/text/typed-text.ts';
+import { withDefaultPort, withScheme } from '../../../proto/text/typed-text.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import { compareSamples, sampleOf } from '../../model/registry-sample.ts';
@@ -102,7 +102,7 @@ function completed(
     ({ detail }, at) => hasPort(detail.address) && !hasPort(addresses[at]),
   );
   return addresses.map((address, at) => {
-    const url = address.includes('://') ? address : `http://${address}`;
+    const url = withScheme(address);
     const isDown = probes[at]?.ok === false;
     return String(
       probes[at]?.detail.address ?? (wasAdded && isDown ? withDefaultPort(url, port) : address),

@@ -4,6 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { createReadStream, existsSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
+import { withScheme } from '../../../proto/text/typed-text.ts';
 import { decodeText, encodingOf } from '../../../proto/text/decode-text.ts';
 import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -35,7 +36,7 @@ export async function loadSource(
     const content = await readFile(given, interrupt);
     return () => setupIn(content, given, options);
   }
-  const url = URL.parse(given.includes('://') ? given : `http://${given}`);
+  const url = URL.parse(withScheme(given));
   // The error does not repeat the address, whose password could be anywhere in it.
   if (
     url === null ||

@@ -4,6 +4,7 @@ import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { isPreset } from '../../../proto/setup/presets.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
+import { withScheme } from '../../../proto/text/typed-text.ts';
 import { addressesKey, parseRegistryAddress } from '../../../proto/text/registry-address.ts';
 import { kindKey } from '../../config/address-settings.ts';
 import { optionsKey } from '../../config/driver-options.ts';
@@ -64,9 +65,7 @@ export function requireSameSite(file: SiteFile, known: KnownSite, settings: Sett
 
 /** Whether recognising the registry at `typed` may have led to `stored`, by adding a port and a path. */
 function means(typed: string, stored: string): boolean {
-  const [one, other] = [typed, stored].map((text) =>
-    URL.parse(text.includes('://') ? text : `http://${text}`),
-  );
+  const [one, other] = [typed, stored].map((text) => URL.parse(withScheme(text)));
   if (!one || !other) return false;
   const hasPort = /:\d+(?:\/|$)/.test(typed);
   return (

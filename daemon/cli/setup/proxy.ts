@@ -8,6 +8,7 @@ import { readProxy } from '../../../proto/proxy/url.ts';
 import { valueOf } from '../../../proto/proxy/variables.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
+import { withScheme } from '../../../proto/text/typed-text.ts';
 import { readGiven } from '../read-file.ts';
 
 export interface ProxyPlan {
@@ -44,7 +45,7 @@ export function planProxy(
 }
 
 function checked(typed: string): string {
-  const url = typed.includes('://') ? typed : `http://${typed}`;
+  const url = withScheme(typed);
   try {
     readProxy(url, '--proxy');
     return url.replaceAll("'", '%27');

@@ -9,7 +9,7 @@ import {
   parseRegistryAddress,
   passwordKey,
 } from '../../../proto/text/registry-address.ts';
-import { withPlainScheme } from '../../../proto/text/typed-text.ts';
+import { withPlainScheme, withScheme } from '../../../proto/text/typed-text.ts';
 import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
 import { kindKey } from '../../config/address-settings.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
@@ -91,7 +91,7 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
 /** The file gets whole URLs, however the addresses were typed. */
 function withSchemes(edit: ConfigEdit): ConfigEdit {
   if (edit.key !== addressesKey || !Array.isArray(edit.value)) return edit;
-  const urls = edit.value.map(String).map((one) => (one.includes('://') ? one : `http://${one}`));
+  const urls = edit.value.map(String).map(withScheme);
   return { key: edit.key, value: urls.map(withPlainScheme) };
 }
 

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { withScheme } from '../../../../proto/text/typed-text.ts';
 import { nearest } from '../../../support/nearest.ts';
 import {
   emptyUser,
@@ -223,7 +224,7 @@ function contextIn(config: Merged, name: string, isWanted: boolean): KubeContext
 
 /** kubectl speaks plain HTTP with a server without a scheme, even if it has an authority. */
 function addressOf(server: string): string {
-  const address = server.includes('://') ? server : `http://${server}`;
+  const address = withScheme(server);
   // The address is shown to people, so it must not contain a password.
   return address
     .replace(/^(\w+:\/\/)(?:[^/]*@)?/, (_all, scheme: string) => scheme.toLowerCase())

@@ -3,6 +3,7 @@
 // without it.
 
 import { errorMessage } from '../../../../proto/error-message.ts';
+import { withScheme } from '../../../../proto/text/typed-text.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import { readRenewable } from '../../../support/renewed-certificates.ts';
 import type { DriverOption } from '../../plugin/definition.ts';
@@ -94,7 +95,7 @@ export function resolveEtcdAccess(settings: EtcdSettings): EtcdAccess | undefine
 }
 
 function endpointOf(text: string): string {
-  const address = text.includes('://') ? text : `http://${text}`;
+  const address = withScheme(text);
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol) || !/^\/?$/.test(url.pathname)) {
     throw new InvalidSettingError('etcd', `'${text}' is no address; write it as http://host:2379`, {
