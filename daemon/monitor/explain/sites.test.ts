@@ -23,6 +23,12 @@ describe('the answer for each site', () => {
     ]);
   });
 
+  it('does not count a held copy as offered', () => {
+    const instances = [found('shanghai', 'in-sync'), found('shanghai', 'held')];
+    const [, line] = siteLines(factsOf('payments', { instances, sites: [site('shanghai')] }));
+    expect(renderText(line!.text, say, nowMs)).toBe('offers 1 instance; 1 removal is held here');
+  });
+
   it('says which instances of a site are left out, also if local ones are here', () => {
     const instances = [found('beijing', 'native'), found('shanghai', 'left-out')];
     const lines = siteLines(factsOf('payments', { instances, sites: [site('shanghai')] }));

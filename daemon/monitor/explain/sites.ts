@@ -16,8 +16,8 @@ export interface SiteLine {
   readonly route?: Text;
 }
 
-type Counts = Readonly<Record<'count' | 'up' | 'leftOut', number>>;
-const none: Counts = { count: 0, up: 0, leftOut: 0 };
+type Counts = Readonly<Record<'count' | 'up' | 'leftOut' | 'held', number>>;
+const none: Counts = { count: 0, up: 0, leftOut: 0, held: 0 };
 
 export function siteLines(facts: WhyFacts): readonly SiteLine[] {
   const { cluster, sites, instances, traces, question, registry } = facts;
@@ -36,10 +36,11 @@ export function siteLines(facts: WhyFacts): readonly SiteLine[] {
       lost += 1;
       continue;
     }
-    const { count, up, leftOut } = counts.get(originCluster) ?? none;
+    const { count, up, leftOut, held } = counts.get(originCluster) ?? none;
     const isUp = instance.status === 'UP';
     counts.set(originCluster, {
       count: count + 1,
+      held: held + Number(state === 'held'),
       up: up + Number(isUp),
       leftOut: leftOut + Number(state === 'left-out' && !isRegisteredTwice(row.stateReason)),
     });
@@ -88,6 +89,8 @@ function lineOf(site: Site, counts: Counts, blocked = 0): Text | undefined {
   if (site.isWhole === false && how !== 'paused') return textOf('why.site.not-read');
   if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;
+  if (counts.held > 0)
+    return textOf('why.site.held', { count: counts.count - counts.held, held: counts.held });
   if (site.paused) return textOf('why.site.paused', { ...counts });
   // The status of these copies is ours, and says nothing about their originals.
   if (blocked > 0) return textOf('why.site.uncallable', { count: counts.count, blocked });
