@@ -46,6 +46,12 @@ export const situations = {
     unused: true,
   }),
   returns: situation('its provider returns', '提供者恢复服务'),
+  // Not right after a silence: what is missing then has no proof of its end, and waits for an operator.
+  killed: situation('its provider is killed', '提供者被强制终止', {
+    provider: 'killed',
+    unused: true,
+  }),
+  restarts: situation('its provider restarts', '提供者重启'),
 
   excluded: situation('an import rule excludes it', '导入规则将其排除', {
     import: { action: 'exclude' },
@@ -94,11 +100,6 @@ export const situations = {
     unused: true,
   }),
 
-  killed: situation('its provider is killed', '提供者被强制终止', {
-    provider: 'killed',
-    unused: true,
-  }),
-  restarts: situation('its provider restarts', '提供者重启'),
   'new-contract': situation('a new contract in the same version', '版本不变，契约更新', {
     build: changedBuild,
     replacesContract: true,
