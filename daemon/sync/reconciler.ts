@@ -22,6 +22,8 @@ import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
 import type { PortKeeper } from './routes/port-keeper.ts';
+import type { RouteProber } from './routes/route-prober.ts';
+import type { Router } from './routes/router.ts';
 import { isRouted } from './rules/routed-copy.ts';
 
 export interface ReconcilerOptions {
@@ -35,6 +37,8 @@ export interface ReconcilerOptions {
   readonly writer: Writer;
   readonly clock: Clock;
   readonly prober: Prober;
+  readonly router: Router;
+  readonly routeProber: RouteProber | undefined;
   readonly portKeeper: PortKeeper;
   readonly downWatch: DownWatch;
   readonly changed: () => void;
@@ -50,7 +54,16 @@ export class Reconciler {
     this.#options = options;
     const { state, dirty, held, queue, writer, clock, prober } = options;
     const recheck = (): void => dirty.markMissing();
-    this.refused = new RefusedEndpoints({ view: state.view, prober, clock, recheck });
+    this.refused = new RefusedEndpoints({
+      view: state.view,
+      prober,
+      clock,
+      recheck,
+      async probeRouted(copy) {
+        const to = options.router.destinationOf(copy);
+        return to && options.routeProber?.probe(to);
+      },
+    });
     this.#replicationWait = new ReplicationWait(state, clock);
     this.#absences = new AbsenceGuard({
       state,

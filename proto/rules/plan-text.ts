@@ -126,7 +126,10 @@ export function planParts({ changes }: RuleEffects, t: Translate): readonly Plan
           name,
           title: name,
           before: hostsOf(before, after),
-          after: hostsOf(after, before),
+          // A copy gets its port for calls through the pool only when the rule applies.
+          after: /:0(?:[/?]|$)/.test(after[0] ?? '')
+            ? t('ui.rules.plan.own-port')
+            : hostsOf(after, before),
           isBad: false,
         })),
       },

@@ -131,7 +131,7 @@ export const conditionTable = {
     'calls-failing':     ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
     'calls-blocked':     ['warning', 'all', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
     'calls-no-ports':    ['warning', 'all', 'degrades', 'differs',       _,       'calls', [{ key: 'calls.ports' }]],
-    'calls-few-ports':   ['warning', 'all', _,          _,               _,       _,       [{ key: 'calls.ports' }]],
+    'calls-few-ports':   ['warning', 'all', _,          _,               _,       'calls', [{ key: 'calls.ports' }]],
     'calls-unbound':     ['warning', 'all', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
     'calls-loopback':    ['warning', 'all', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }]],
     'calls-unlisted':    ['warning', 'all', 'degrades', 'differs-there', _,       'calls', ['allow-calls']],

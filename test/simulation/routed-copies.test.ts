@@ -128,6 +128,9 @@ describe('a copy through the pool', () => {
     await w.wait(30_000);
     expect([engine.held().length, statuses()]).toEqual([3, ['UP']]);
     expect((servesKept.mock.contexts[0] as PeerCalls).kept).toHaveLength(3);
+    expect(engine.held().map(({ id }) => engine.heldSources.answerOf(id))).toEqual(
+      Array(3).fill('open'),
+    );
     servesKept.mockReturnValue(true);
     w.setPath(false);
     await w.wait(15_000);

@@ -97,7 +97,11 @@ it.each([
 ])('announces a shortage of ports; by the level: %s', (warnsOfPorts, severity) => {
   const imported = importedCalls({ freePorts: 150, restingPorts: 800 });
   expect(assess(input({}, { calls: { ...working, imported, warnsOfPorts } }))).toMatchObject([
-    { code: 'calls-few-ports', severity },
+    {
+      code: 'calls-few-ports',
+      severity,
+      clause: warnsOfPorts ? { key: 'health.clause.calls' } : undefined,
+    },
   ]);
 });
 

@@ -52,7 +52,7 @@ function fewPorts(
   const total = sites.reduce((sum, { ports }) => sum + ports, count + resting);
   if (count >= total * fewPortsShare || sites.some(({ withoutPort }) => withoutPort > 0)) return [];
   const found = condition('calls-few-ports', { subject: '', values: { count, total, resting } });
-  return [calls?.warnsOfPorts === true ? found : { ...found, severity: 'info' }];
+  return [calls?.warnsOfPorts === true ? found : { ...found, severity: 'info', clause: undefined }];
 }
 
 function ofCalled(

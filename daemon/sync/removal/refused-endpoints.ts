@@ -29,6 +29,8 @@ const maxControlProbes = 3;
 export interface RefusedEndpointsOptions {
   readonly view: Pick<LocalView, 'keysWithCopiesOf' | 'byKey'>;
   readonly prober: Prober;
+  /** Has its site try the instance of a copy that is called through the pool. */
+  readonly probeRouted?: (copy: LocalCopy) => Promise<ProbeResult | undefined>;
   readonly clock: Clock;
   /** Runs when there is a new proof, and when further copies may be probed. */
   readonly recheck: () => void;
@@ -87,6 +89,10 @@ export class RefusedEndpoints {
   /** Returns whether all endpoints of the copy refuse while a neighbour of each answers. */
   async #judge(copy: LocalCopy, neighbours: Neighbours, round: ProbeRound): Promise<boolean> {
     this.#verdicts.set(idOf(copy), false);
+    if (isRouted(copy.instance)) {
+      await this.#askSite(copy);
+      return false;
+    }
     const endpoints = directEndpoints(copy);
     const targets = this.#options.prober.chooseTargets(copy.stamp.originCluster, endpoints);
     const [first] = targets;
@@ -101,6 +107,12 @@ export class RefusedEndpoints {
     }
     this.#verdicts.set(idOf(copy), first.endpoint);
     return true;
+  }
+
+  /** The answer is only shown, and costs an edge traffic, so it is not renewed before it has expired. */
+  async #askSite(copy: LocalCopy): Promise<void> {
+    if (copy.instance.status !== 'UP' || this.answerOf(idOf(copy)) !== undefined) return;
+    this.#answers.set(idOf(copy), (await this.#options.probeRouted?.(copy)) ?? false);
   }
 
   /** Returns the addresses of copies that their site still exports. */

@@ -149,6 +149,13 @@ export class Router {
     return stampedPorts(copy.instance).every(arrives);
   }
 
+  /** Returns where the first port of a copy leads. */
+  destinationOf({ instance }: LocalCopy): CallDestination | undefined {
+    const [port] = stampedPorts(instance);
+    const { owner, to } = this.open?.table.entries.get(port?.local ?? 0) ?? {};
+    return owner === port?.owner ? to : undefined;
+  }
+
   #portsOf(
     { peer, exported }: Contribution,
     needs: Needs,
@@ -171,10 +178,10 @@ export class Router {
   }
 
   /** Returns what the ports of a copy lead to. During a move, that may be its twin at the other site. */
-  #calledBy({ instance, stamp }: LocalCopy, peer: Contribution['peer'] | undefined) {
-    const [port] = stampedPorts(instance);
-    const { owner, to } = this.open?.table.entries.get(port?.local ?? 0) ?? {};
-    return to === undefined || owner !== port?.owner || to.site === stamp.originCluster
+  #calledBy(copy: LocalCopy, peer: Contribution['peer'] | undefined) {
+    const { stamp } = copy;
+    const to = this.destinationOf(copy);
+    return to === undefined || to.site === stamp.originCluster
       ? {
           site: stamp.originCluster,
           peer,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { RuleEffects } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { planParts, confirmationOf } from '../../../proto/rules/plan-text.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { defaultRules, type Rules } from '../../model/rules.ts';
@@ -197,4 +198,10 @@ it('says who may newly call through the pool, and who no longer, although no cop
   ]);
   expect(effects.unchangedSites).toEqual(['frankfurt']);
   expect(effects.warnings).toMatchObject([{ field: 'calls', suggestion: 'frankfurt' }]);
+});
+
+it('names no port that a copy has yet to get', () => {
+  const addresses = [{ name: 'orders', before: ['rest://10.0.0.1:80'], after: ['rest://pool:0'] }];
+  const effects = RuleEffects.create({ changes: [{ here: true, addresses, addressCount: 1 }] });
+  expect(planParts(effects, t)[0]?.lines).toMatchObject([{ after: 'a port of this syncer' }]);
 });
