@@ -6,7 +6,7 @@ import type { DriverName } from '../driver-names.ts';
 /** The oldest first. Eureka reports no version, and is named by the release of Spring Cloud that contains it. */
 export const testedVersions: Readonly<Record<DriverName, readonly string[]>> = {
   servicecenter: ['1.4.8', '2.2.0'],
-  eureka: ['2025.0.0'],
+  eureka: ['2021.0.9', '2025.0.0', '2026.0.1'],
   consul: ['1.7.3', '1.22.5'],
   nacos: ['1.4.8', '2.0.3', '2.1.2', '2.2.4', '2.5.1', '3.1.0'],
   kubernetes: ['1.21.0', '1.34.3'],

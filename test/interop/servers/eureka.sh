@@ -3,12 +3,19 @@
 #        eureka.sh --install                    prints the path of its jar
 # EUREKA_JAR names the executable jar of a Spring Cloud Eureka server. Without it, Maven builds one from `eureka/`:
 # Spring Cloud releases the server only as a library.
+# EUREKA_VERSION builds it with another release of Spring Cloud.
 # EUREKA_PEERS=http://localhost:PORT/eureka/,… names the other servers of a cluster. Not by 127.0.0.1, because a server
 # takes a peer with its own host name for itself.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
+declare -A spring_boot=([2021.0.9]=2.7.18 [2026.0.1]=4.2.1)
 build() {
   cp -r "$here"/eureka/{pom.xml,src} .
+  if [ -n "${EUREKA_VERSION:-}" ]; then
+    # Maven takes no property for the version of a parent.
+    sed -i -e "/spring-boot-starter-parent/{n;s/>.*</>${spring_boot[$EUREKA_VERSION]}</}" \
+      -e "/spring-cloud-dependencies/{n;s/>.*</>$EUREKA_VERSION</}" pom.xml
+  fi
   mvn -q -B -DskipTests package
   mv target/eureka-peer.jar out
 }
@@ -25,7 +32,9 @@ options=(-Xms64m -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 properties=(--server.address=127.0.0.1 --eureka.instance.hostname=127.0.0.1 --eureka.client.registerWithEureka=false
   --eureka.client.fetchRegistry=false --logging.level.root=WARN --spring.main.banner-mode=off)
 jar=${EUREKA_JAR:-}
-if [ -z "$jar" ]; then
+if [ -n "${EUREKA_VERSION:-}" ]; then
+  jar=$(cached "eureka/eureka-$EUREKA_VERSION-$(digest eureka).jar" build)
+elif [ -z "$jar" ]; then
   name=eureka/eureka-$(digest eureka)
   packed=$(cached "$name.jar" build)
   jar=$(cached "$name" unpack)/eureka.jar
