@@ -26,6 +26,11 @@ export class TunnelServer {
 
   #connect(stream: Duplex, tunnel: Tunnel): void {
     const socket = connect({ ...this.#rpc, noDelay: true }, () => {
+      // `pipeline` throws for a tunnel that has closed meanwhile.
+      if (stream.destroyed) {
+        socket.destroy();
+        return;
+      }
       const caller = `${socket.localAddress ?? ''}:${socket.localPort ?? 0}`;
       this.#tunnels.set(caller, tunnel);
       socket.once('close', () => this.#tunnels.delete(caller));
