@@ -48,6 +48,13 @@ describe('if shanghai fails', () => {
     ]);
   });
 
+  it('a copy counts although the registry has refused a change of it', async () => {
+    const sources = sourcesOf([]);
+    const refused = { ...row('orders shanghai left-out'), view: { differences: [] } as never };
+    const engine = { ...sources.engine, instances: () => [refused] };
+    expect(await ask({ ...sources, engine })).toMatchObject({ lost: 1 });
+  });
+
   it('an edge lists what is behind it, also of a site that has been away since its start', async () => {
     const uplink = { site: 'shanghai', direction: 'out' } as OpenLink;
     const links = { dialsOut: true, links: [uplink], sites: new Map(), failures: [] };

@@ -105,7 +105,7 @@ function collectSupplies(
     const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);
     if (!isLost && (row.instance.status !== 'UP' || row.state === 'quarantined')) continue;
     // If this site fails, it does not matter which instances its own consumers get.
-    const isLeftOut = row.state === 'left-out' && failing !== status.cluster;
+    const isLeftOut = row.state === 'left-out' && !isOutdated(row) && failing !== status.cluster;
     if (isLeftOut && !isLost && !standsIn(row, failing)) continue;
     const { key, originCluster, state } = row;
     const name = withoutVersion(serviceKeyText(key));
@@ -118,7 +118,7 @@ function collectSupplies(
       supply.failingVersions.add(key.version);
       // Its applications go on running, and the absence policy decides about their copies.
       if (originCluster !== failing) supply.uncertainSites.add(originCluster);
-    } else if (unreliable.has(originCluster) || isDoubtful(row)) {
+    } else if (unreliable.has(originCluster) || isDoubtful(row) || isOutdated(row)) {
       supply.uncertainSites.add(originCluster);
     } else supply.remainingVersions.add(key.version);
   }
@@ -144,6 +144,11 @@ function emptySupply(key: ServiceKey): Supply {
     uncertainSites: new Set(),
     serviceIds: new Set(),
   };
+}
+
+/** Whether a copy is in the registry, and only a change of it was refused. Only a written copy has a view. */
+function isOutdated(row: InstanceRow): boolean {
+  return row.state === 'left-out' && row.view !== undefined;
 }
 
 function isDoubtful({ state, unreachable, view }: InstanceRow): boolean {
