@@ -46,6 +46,9 @@ const movedHub = (given: Case): Console | undefined =>
       site.recent.newAddress === true || (machine.hasMoved && given.site.wasRestored),
   )?.syncer;
 
+const hubHasMoved =
+  /new address, run “syncer invite” there, and pass the code to “syncer join” here/;
+
 const table: readonly Advice[] = [
   {
     remedy: /“syncer held approve”/,
@@ -88,7 +91,7 @@ const table: readonly Advice[] = [
       setAndRestart(given, `gossip.join=${JSON.stringify(given.pool.joinAddresses(given.site))}`),
   },
   {
-    remedy: /new address, run “syncer invite” there, and pass the code to “syncer join” here/,
+    remedy: hubHasMoved,
     applies: (given) => movedHub(given) !== undefined,
     follow: (given) => admit(movedHub(given)!, given.syncer),
   },
@@ -115,6 +118,16 @@ export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
     return () => advice.follow?.(given) ?? syncer.run(match[1]!);
   }
   return undefined;
+}
+
+/** Returns whether the workstation has asked for the new address of a hub, and got it. */
+export async function reconnectWorkstation(pool: Pool): Promise<boolean> {
+  const { syncer } = pool.workstation!;
+  const hubs = pool.model.sites.filter((site) => isMember(site) && !isEdge(site));
+  const hub = pool.daemons(hubs).find(({ machine }) => machine.hasMoved);
+  if (hub === undefined) return false;
+  const conditions: ShownCondition[] = (await syncer.ask('status')).json?.summary.conditions ?? [];
+  return conditions.some(({ remedy }) => hubHasMoved.test(remedy)) && admit(hub.syncer, syncer);
 }
 
 async function restart({ site, syncer }: Case): Promise<void> {

@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Finding } from '../history.ts';
 import { hasReplicas, isMember, siteOf, type Model } from '../model/model.ts';
 import type { Pool } from '../pool/pool.ts';
-import { adviceFor } from './advice.ts';
+import { adviceFor, reconnectWorkstation } from './advice.ts';
 import { mayLackCalls, wrongCalls } from './calls.ts';
 import { lostDecisions } from './decisions.ts';
 import { falseGreens } from './green.ts';
@@ -56,7 +56,13 @@ export class Settler {
 
   async checkReports(isRecovered: boolean): Promise<void> {
     if (this.#pool.workstation?.isStarted !== true) return;
-    await this.#until(networkPatienceMs, () => wrongReports(this.#pool, isRecovered));
+    let mayAdvise = isRecovered;
+    const advise = async (): Promise<boolean> => {
+      if (!mayAdvise || !(await reconnectWorkstation(this.#pool))) return false;
+      mayAdvise = false;
+      return true;
+    };
+    await this.#until(networkPatienceMs, () => wrongReports(this.#pool, isRecovered), advise);
   }
 
   async checkReplicas(): Promise<void> {
@@ -179,6 +185,10 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
       state === undefined ? 'the daemon does not answer' : 'the daemon is still starting';
     findings.push(findingAt(view, 'stuck:start', detail));
   }
+  // Right after a start, a site that reaches nobody does not warn yet.
+  const isAlone = state?.peers?.peers.every(({ link }) => link !== 'connected') === true;
+  if (isAlone && sites.some((other) => other !== site && isMember(other)))
+    findings.push(findingAt(view, 'stuck:alone', 'no other site is connected'));
   for (const { code, subject, text } of warnings) {
     const other = sites.find(({ names }) => names.includes(subject));
     // It is right to warn of a site that is outside, and keeps trying.
