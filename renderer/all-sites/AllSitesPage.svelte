@@ -6,7 +6,6 @@
   import { judgeFleet, type FleetSite } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
-  import AddMachine from '../add-machine/AddMachine.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -16,7 +15,9 @@
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { loadPart } from '../lib/load-part.ts';
   import { managedSites } from '../lib/managed-sites.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
@@ -169,7 +170,13 @@
 </Page>
 
 {#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
-{#if isAdding}<AddMachine onclose={() => (isAdding = false)} />{/if}
+{#if isAdding}
+  {#await loadPart(import('../add-machine/AddMachine.svelte')) then { default: AddMachine }}
+    <AddMachine onclose={() => (isAdding = false)} />
+  {:catch error}
+    <p role="alert">{describeFailure(error, t).text}</p>
+  {/await}
+{/if}
 {#if isExplaining}
   <Dialog ofSeveralSites title={t('ui.fleet.add')} oncancel={() => (isExplaining = false)}>
     <GrantSteps />

@@ -29,8 +29,9 @@
   const reported = $derived(reportedConditions(fleet.sites));
   const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
 
-  /** Rows are most of the page, so those that no screen has room for follow the first paint. */
-  let drawnRows = $state(30);
+  const rowHeight = 46;
+  /** Rows are most of the page, so those that the window has no room for follow the first paint. */
+  let drawnRows = $state(Math.ceil(innerHeight / rowHeight));
   $effect(() => {
     const frame = requestAnimationFrame(() => setTimeout(() => (drawnRows = Infinity)));
     return () => cancelAnimationFrame(frame);
@@ -76,7 +77,7 @@
       {@const { name, managed, standing, tone, needsYou, version, isBehind } = site}
       {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
       {@const address = managed?.report?.registryAddress ?? ''}
-      <tr class:chosen={chosen.has(name)}>
+      <tr class:chosen={chosen.has(name)} style:height="{rowHeight}px">
         <th scope="row">
           <span class="site row">
             {@render tick(managed ? [name] : [], t('ui.held.choose', { instance: name }))}
@@ -123,9 +124,6 @@
 </table>
 
 <style>
-  tbody tr {
-    height: 46px;
-  }
   tbody tr:hover {
     background: var(--surface-hover);
   }

@@ -7,11 +7,12 @@
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import type { MenuItem } from '../components/menu.ts';
+  import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { loadPart } from '../lib/load-part.ts';
   import type { Decision } from './batch.svelte.ts';
   import { pauseDecision, restartDecision, resumeDecision } from './decisions.ts';
   import { retireOffer, type Propose } from './offers.ts';
-  import SettingDialog from './SettingDialog.svelte';
 
   const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
   const { t } = language;
@@ -60,5 +61,9 @@
 <Menu compact label={t('desktop.tray.more-menu')} items={others} />
 
 {#if isChoosing}
-  <SettingDialog count={sites.length} onchoose={begin} oncancel={() => (isChoosing = false)} />
+  {#await loadPart(import('./SettingDialog.svelte')) then { default: SettingDialog }}
+    <SettingDialog count={sites.length} onchoose={begin} oncancel={() => (isChoosing = false)} />
+  {:catch error}
+    <p role="alert">{describeFailure(error, t).text}</p>
+  {/await}
 {/if}

@@ -12,7 +12,7 @@ const watchRows = `{
         ? look(resolve)
         : setTimeout(() => resolve(Math.round(performance.now()))));
   });
-  globalThis.drawn = Promise.all([painted(20), painted(101)]);
+  globalThis.drawn = Promise.all([painted(18), painted(101)]);
 }`;
 
 type Load = readonly [firstScreenMs: number, allRowsMs: number];
