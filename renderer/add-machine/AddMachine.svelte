@@ -47,6 +47,7 @@
     ),
   );
   const site = $derived(sites.find((one) => one.name === typed.site) ?? sites[0]);
+  const maxNamed = 5;
   const older = $derived.by(() => {
     const versions = syncerVersions(current);
     return (current?.pool?.sites ?? []).filter(
@@ -177,7 +178,10 @@
           <span class="small quiet">
             {older.length === 0
               ? t('invitations.limited-about')
-              : t('ui.add.problem.older', { sites: older.join(t('ui.app.list-separator')) })}
+              : t('ui.add.problem.older', {
+                  sites: older.slice(0, maxNamed).join(t('ui.app.list-separator')),
+                  more: older.slice(maxNamed).length,
+                })}
           </span>
         </span>
       </label>
