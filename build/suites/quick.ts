@@ -14,6 +14,7 @@ export const quickSets = [
 
 /** The system tests that start the most processes, or take the most processor time. */
 export const heavy = [
+  'test/calls/move.test.ts',
   'test/cluster/{bad-input,etcd-pod,etcd-tls,rules-at-three,simulation}.test.ts',
   'test/driver-{kit/conformance,kit/faults,zoo/zoo}.test.ts',
   'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
