@@ -40,6 +40,7 @@ export const callsChange = z.strictObject({
   site: name,
   services: z.array(name).max(1000),
   serve: z.array(name).max(1000),
+  all: z.boolean().optional(),
 });
 export const heldPage = {
   cluster: name,

@@ -42,7 +42,7 @@
     ...(action === 'allow' && scope),
   });
   const plan = new Resource(() => daemon.planCalls(change));
-  $effect(() => void plan.refresh());
+  $effect(() => void plan.refreshAbout(JSON.stringify(change)));
 
   // Whoever also manages the called site gives its consent in the same step.
   const caller = $derived(shownSite());
@@ -60,7 +60,7 @@
     return { change: allowing, plan: await called.planCalls(allowing) };
   });
   $effect(() => {
-    if (isOneStep) void consent.refresh();
+    if (isOneStep) void consent.refreshAbout(JSON.stringify(scope ?? {}));
   });
 
   /** It comes before the request, so that the copies are not out of service in between. */
@@ -100,6 +100,8 @@
   onconfirm={() => void apply()}
   oncancel={onclose}
 >
+  <!-- Above the plan, which grows while the range is typed. -->
+  {#if action === 'allow' || isOneStep}<AllowAll bind:range />{/if}
   {#if plan.error !== undefined}
     <Failed
       inDialog
@@ -138,5 +140,4 @@
       <PlanDetails plan={consent.value.plan} />
     {/if}
   {/if}
-  {#if action === 'allow' || isOneStep}<AllowAll bind:range />{/if}
 </Dialog>
