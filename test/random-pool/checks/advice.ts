@@ -127,7 +127,10 @@ export async function reconnectWorkstation(pool: Pool): Promise<boolean> {
   const hub = pool.daemons(hubs).find(({ machine }) => machine.hasMoved);
   if (hub === undefined) return false;
   const conditions: ShownCondition[] = (await syncer.ask('status')).json?.summary.conditions ?? [];
-  return conditions.some(({ remedy }) => hubHasMoved.test(remedy)) && admit(hub.syncer, syncer);
+  return (
+    conditions.some(({ remedy }) => remedy.includes(hubHasMoved.source)) &&
+    admit(hub.syncer, syncer)
+  );
 }
 
 async function restart({ site, syncer }: Case): Promise<void> {
