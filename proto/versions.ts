@@ -2,6 +2,8 @@
 
 /** Only the numbers count, so that no release is behind its own preview. */
 export function compareVersions(one: string, other: string): number {
+  // Most are equal, and `localeCompare` builds a collator each time.
+  if (one === other) return 0;
   return numbersOf(one).localeCompare(numbersOf(other), 'en', { numeric: true });
 }
 

@@ -193,10 +193,11 @@ function ownSite(state: State, level: string): ManagedSite | undefined {
 
 /** Members that no site follows are workstations. A name that is only in a report may be made up. */
 function sitesOfPool({ pool }: State, all: readonly ManagedSite[]): readonly string[] {
-  const peers = all.flatMap(({ report }) => report?.peers ?? []);
-  const followed = new Set(
-    peers.filter(({ state }) => state !== 'retired').map(({ site }) => site),
-  );
+  const followed = new Set<string>();
+  // Each site lists all others, so there may be tens of thousands of entries.
+  for (const { report } of all) {
+    for (const { site, state } of report?.peers ?? []) if (state !== 'retired') followed.add(site);
+  }
   return pool?.sites.filter((name) => followed.has(name)) ?? [];
 }
 

@@ -10,7 +10,7 @@
   import { helpOf, labelOf, places } from '../settings/layout.ts';
   import ValueControl from '../settings/ValueControl.svelte';
   import type { Decision } from './batch.svelte.ts';
-  import { settingDecision } from './decisions.ts';
+  import { settingDecision } from './setting-decision.ts';
 
   interface Props {
     count: number;

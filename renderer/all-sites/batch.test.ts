@@ -17,8 +17,8 @@ import {
   restartDecision,
   resumeDecision,
   retireDecision,
-  settingDecision,
 } from './decisions.ts';
+import { settingDecision } from './setting-decision.ts';
 
 beforeAll(defineRunes);
 afterAll(() => vi.unstubAllGlobals());

@@ -2,20 +2,15 @@
 
 import { answerText, countsOf, listOf, lossText } from '../../proto/control/held-facts.ts';
 import type { pauseChoices } from '../../proto/control/pause-choices.ts';
-import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { renderText, textArgument } from '../../proto/status/health.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { decide, siteSubject } from '../removals/decision.ts';
-import { kindOf } from '../settings/keys.ts';
-import { labelOf } from '../settings/layout.ts';
-import { describeProblem } from '../settings/problem.ts';
-import { valueWords } from '../settings/value-words.ts';
 import type { Decision, Outcome } from './batch.svelte.ts';
 
-const done = (text: string): Outcome => ({ state: 'done', text });
-const needless = (text: string): Outcome => ({ state: 'needless', text });
-const notDone = (text: string): Outcome => ({ state: 'not-done', text });
+export const done = (text: string): Outcome => ({ state: 'done', text });
+export const needless = (text: string): Outcome => ({ state: 'needless', text });
+export const notDone = (text: string): Outcome => ({ state: 'not-done', text });
 
 /** Removes or keeps the held copies that came from `origin`. */
 export function heldDecision(origin: string, method: 'approve' | 'keep', t: Translate): Decision {
@@ -160,68 +155,10 @@ export function restartDecision(t: Translate): Decision {
   };
 }
 
-/** `entry` describes the key, and comes from this machine. Without a value, the key goes back to its default. */
-export function settingDecision(
-  entry: ConfigEntry,
-  valueJson: string | undefined,
-  t: Translate,
-): Decision {
-  const { key } = entry;
-  const changes = [valueJson === undefined ? { key } : { key, valueJson }];
-  const after =
-    valueJson === undefined ? t('ui.settings.to-default') : valueWords(entry, valueJson, t);
-  const refusal = (problem: ConfigProblem): Outcome => {
-    const { text, remedy } = describeProblem(problem, t);
-    return notDone(`${text} ${remedy}`);
-  };
-  const planAt = async (daemon: DaemonClient, withChecks = false) => {
-    const plan = await daemon.validateConfig({ changes, withChecks });
-    const counts = plan.losses.map((one) => [`${one.cluster} ${one.service}`, one.count] as const);
-    return { ...plan, counts };
-  };
-  return {
-    method: 'applyConfig',
-    title: t('ui.many.setting.title', { label: labelOf(key, t) }),
-    about: t('ui.many.setting.about'),
-    verb: t('ui.settings.apply'),
-    async plan(daemon) {
-      const { version: expectedVersion, entries } = await daemon.config({});
-      const beforeJson = entries.find((one) => one.key === key)?.valueJson ?? 'null';
-      if (beforeJson === valueJson && !kindOf(entry).secret)
-        return needless(t('ui.many.setting.same'));
-      const { problems, losses, restartKeys, counts, trial } = await planAt(daemon, true);
-      if (problems[0] !== undefined) return refusal(problems[0]);
-      // To apply it anyway is a decision for the settings of that one site.
-      const failed = trial?.checks.find(({ result }) => result === 'failed');
-      if (failed !== undefined) return notDone(t('remote.check', { ...failed }));
-      const count = losses.reduce((sum, loss) => sum + loss.count, 0);
-      const services = listOf([...new Set(losses.map(({ service }) => service))], t);
-      const before = valueWords(entry, beforeJson, t);
-      return {
-        state: 'planned',
-        text: t('ui.many.setting.plan', {
-          before,
-          after,
-          restart: restartKeys.length > 0,
-          trial: trial !== undefined,
-        }),
-        warning: count > 0 ? t('ui.many.removes', { count, services }) : undefined,
-        removes: count,
-        async run() {
-          if (exceeds((await planAt(daemon)).counts, counts)) return notDone(t('ui.many.grown'));
-          const applied = await daemon.applyConfig({ expectedVersion, changes });
-          if (applied.problems[0] !== undefined) return refusal(applied.problems[0]);
-          return done(t('ui.many.setting.done', { restart: applied.restartKeys.length > 0 }));
-        },
-      };
-    },
-  };
-}
-
 type Counts = readonly (readonly [service: string, copies: number])[];
 
 /** Whether a service would now lose more copies than the plan has shown. */
-function exceeds(now: Counts, shown: Counts): boolean {
+export function exceeds(now: Counts, shown: Counts): boolean {
   const allowed = new Map(shown);
   return now.some(([service, copies]) => copies > (allowed.get(service) ?? 0));
 }
