@@ -155,8 +155,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(codes).toHaveLength(2);
     for (const [at, code] of codes.entries()) {
       const machine = add(`10.0.0.${11 + at}`);
-      stops.push(await machine.start('syncer daemon'));
-      await machine.run(`syncer join ${code}`);
+      await machine.run(`syncer setup --invitation ${code}`);
+      stops.push(async () => void (await machine.run('syncer stop')));
     }
     // It refuses until all checks pass.
     await first.until(page.take('replicas switch'), /./);
