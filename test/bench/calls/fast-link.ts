@@ -44,7 +44,7 @@ export async function measureFastLink(context: BenchContext, isRelayed: boolean)
   };
 }
 
-async function measure({ consumer, addresses: [address], pids }: Way, ms: number) {
+export async function measure({ consumer, addresses: [address], pids }: Way, ms: number) {
   const processorMs = (): number =>
     pids.flatMap((pid) => [...spent(pid).values()]).reduce((sum, each) => sum + each, 0);
   const cost = async (work: () => Promise<{ count: number; ms: number }>) => {

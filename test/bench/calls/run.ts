@@ -1,7 +1,8 @@
-// Benchmark: calls through the pool, beside direct calls, `ssh -L` and `ssh -J`.
+// Benchmark: calls through the pool, beside direct calls, `ssh -L`, `ssh -J` and the last release.
 
 import { readFileSync } from 'node:fs';
 import { chosenParts, type BenchContext, type Figure, type Goal } from '../bench.ts';
+import { measureBesideRelease } from './beside-release.ts';
 import { measureFastLink } from './fast-link.ts';
 import { measureMemory } from './memory.ts';
 import { measureSlowLink } from './slow-link.ts';
@@ -16,12 +17,13 @@ interface PartResult {
 const parts: Readonly<Record<string, (context: BenchContext) => Promise<PartResult>>> = {
   fast: (context) => measureFastLink(context, false),
   relayed: (context) => measureFastLink(context, true),
+  release: measureBesideRelease,
   slow: (context) => measureSlowLink(context, 100),
   'slow-10': (context) => measureSlowLink(context, 10),
   memory: measureMemory,
 };
 
-/** Runs the benchmark. Takes under three minutes without `slow-10`, which only runs if it is named. */
+/** Runs the benchmark. Takes about five minutes without `slow-10`, which only runs if it is named. */
 export async function runCallsBench(context: BenchContext): Promise<object> {
   const names = Object.keys(parts).filter((name) => name !== 'slow-10' || context.parts.length > 0);
   const chosen = chosenParts(context, names);

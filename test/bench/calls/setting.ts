@@ -36,6 +36,8 @@ interface Wish {
   readonly instances?: number;
   /** Of the provider's edge. */
   readonly line?: Line;
+  /** Of all daemons, if it is not this version. */
+  readonly program?: string | undefined;
 }
 
 /** Measures the ways one after the other. */
@@ -50,7 +52,7 @@ export async function byWay<Value>(
 export async function startSetting(
   context: BenchContext,
   stack: AsyncDisposableStack,
-  { isRelayed = false, instances = 1, line }: Wish,
+  { isRelayed = false, instances = 1, line, program }: Wish,
 ): Promise<Setting> {
   const internet = openInternet(stack);
   const [hubHost, router] = [internet.addHost(), internet.addRouter()];
@@ -66,6 +68,7 @@ export async function startSetting(
     const site = await startMember(context, stack, membershipOf(name), {
       internet,
       host,
+      program,
       settings,
     });
     // A gateway outlives a daemon that is killed.
