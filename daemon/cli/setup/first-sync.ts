@@ -18,6 +18,8 @@ import type { LocalDaemon } from './local-daemon.ts';
 
 const pollIntervalMs = 500;
 const defaultWaitMs = 120_000;
+/** A site is only shown as catching up once its copies have been due for a second. */
+const confirmMs = 1_500;
 
 type Role = ChecklistFacts['role'];
 export type Progress = ReturnType<typeof progressOf>;
@@ -25,23 +27,26 @@ export type Progress = ReturnType<typeof progressOf>;
 /** Without `waitMs`, it goes on for as long as copies arrive. */
 export async function awaitFirstSync(
   dialogue: Dialogue,
-  daemon: LocalDaemon,
+  daemon: Pick<LocalDaemon, 'call'>,
   role: Role,
   waitMs: number | undefined,
 ): Promise<Progress> {
   const { io, t } = dialogue.session;
   let sinceMs = io.clock.monotonicMs();
   let mostCopies = 0;
+  let wasDone = false;
   for (;;) {
     const progress = progressOf(await daemon.call('getState', { strict: true }), role, t);
     const copies = progress.state.figures?.foreignInstances ?? 0;
     if (waitMs === undefined && copies > mostCopies)
       [mostCopies, sinceMs] = [copies, io.clock.monotonicMs()];
-    if (progress.isDone || io.clock.monotonicMs() - sinceMs >= (waitMs ?? defaultWaitMs))
-      return progress;
-    dialogue.say('pending', t('cli.setup.waiting'));
+    const { isDone } = progress;
+    if (isDone && (wasDone || role !== 'joiner')) return progress;
+    if (!isDone && io.clock.monotonicMs() - sinceMs >= (waitMs ?? defaultWaitMs)) return progress;
+    if (!isDone) dialogue.say('pending', t('cli.setup.waiting'));
+    wasDone = isDone;
     // After an interrupt, the next request rejects.
-    await sleep(io.clock, pollIntervalMs, io.interrupt).catch(() => undefined);
+    await sleep(io.clock, isDone ? confirmMs : pollIntervalMs, io.interrupt).catch(() => undefined);
   }
 }
 
