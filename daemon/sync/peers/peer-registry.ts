@@ -129,6 +129,14 @@ export class PeerRegistry {
   get renames(): ReadonlyMap<string, string> {
     return this.#renames;
   }
+  /** Returns the name of today for the site in a copy's stamp. */
+  presentNameOf(site: string): string {
+    return this.#renames.get(site) ?? site;
+  }
+  /** Returns the names that the stamps of a site's copies may have. */
+  namesOf(site: string): readonly string[] {
+    return [site, ...(this.pauses.successions.get(site)?.renamedFrom ?? [])];
+  }
   /** Returns the peer whose export decides about the copies with this site in their stamp. */
   originOf(site: string): PeerState | undefined {
     const renamed = this.#renames.get(site);
@@ -293,7 +301,7 @@ export class PeerRegistry {
 
   /** Returns the pause that applies to a peer; `undefined` if it is not paused. */
   pauseOf(name: string): Pause | undefined {
-    const site = this.#renames.get(name) ?? name;
+    const site = this.presentNameOf(name);
     // The copies of a closed site are removed despite a pause.
     if (this.#peers.get(site)?.isClosed === true) return undefined;
     return this.pauses.of(site);

@@ -133,10 +133,9 @@ const none: PlanCounts = {
 
 /** Returns how many instances of a peer look different to consumers here. */
 export function differenceFigures(
-  counts: PlanCounts | undefined,
+  counts: PlanCounts,
   at: { readonly isPaused: boolean; readonly provesAbsence: boolean; readonly nowMs: number },
 ): DifferenceFigures {
-  if (counts === undefined) return { differences: 0, leftOut: 0, unreachable: 0 };
   const { pending, pendingSinceMs, missing, unproven, unreadable } = counts;
   const { excluded, conflicts, unreachable } = counts;
   const isDue = at.isPaused || at.nowMs - pendingSinceMs >= differentAfterMs;

@@ -89,7 +89,9 @@ function kindOf({ code }: LeftOut): DifferenceKind {
 }
 
 /** Whether the origin is connected and healthy, and no longer exports the instance. */
-function isDead({ copy, cause }: Unwanted, { all: peers }: PeerRegistry): boolean {
+function isDead({ copy, cause }: Unwanted, peers: PeerRegistry): boolean {
   if (cause.kind === 'absence') return true;
-  return cause.kind === 'unproven' && peers.get(copy.stamp.originCluster)?.provesAbsence === true;
+  return (
+    cause.kind === 'unproven' && peers.originOf(copy.stamp.originCluster)?.provesAbsence === true
+  );
 }

@@ -9,6 +9,7 @@ import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import { shownPeers } from './peer-copies.ts';
 import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
 import { privateNetworkOf } from '../../model/network.ts';
@@ -65,9 +66,7 @@ export function computePresence(
     const first = plan.desired.instances[0] ?? plan.desired.leftOut[0];
     if (first !== undefined) add(plan, first.contribution.service);
   }
-  const peers = [...state.peers.all.values()].filter(
-    ({ closed, cluster }) => closed !== 'retired' || view.copiesOf(cluster) > 0,
-  );
+  const peers = shownPeers(state);
   const namesOf = (some: typeof peers) => some.map(({ cluster }) => cluster);
   const current = new Set(namesOf(peers.filter((peer) => peer.provesAbsence)));
   if (state.isAnswering) current.add(state.cluster);
@@ -111,7 +110,7 @@ function countOrigins(
   };
   if (local !== undefined && local.natives.size > 0) countNatives(of(state.cluster), local, state);
   for (const { instance, stamp } of local?.copies.values() ?? []) {
-    const counts = of(stamp.originCluster);
+    const counts = of(state.peers.presentNameOf(stamp.originCluster));
     counts.found += 1;
     if (instance.status !== 'UP') continue;
     counts.foundUp += 1;

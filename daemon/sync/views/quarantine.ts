@@ -4,16 +4,16 @@ import type { QuarantineResponse } from '../../../proto/gen/syncer/control/v1/co
 import { serviceTitle } from '../../model/service.ts';
 import { isAlias } from '../../model/stamp.ts';
 import type { SyncState } from '../plan/state.ts';
+import { servicesWithCopiesOf } from './peer-copies.ts';
 
-export function quarantineEffect({ view, peers }: SyncState, site: string): QuarantineResponse {
+export function quarantineEffect(state: SyncState, site: string): QuarantineResponse {
+  const { peers } = state;
   const peer = peers.all.get(site);
   const effect: QuarantineResponse = { copies: 0, losing: [], unlisted: 0 };
-  for (const keyText of view.keysWithCopiesOf(site)) {
-    const local = view.byKey(keyText);
-    if (local === undefined) continue;
+  for (const local of servicesWithCopiesOf(state, site)) {
     let hasOther = [...local.natives.values()].some(({ status }) => status === 'UP');
     for (const { instance, stamp } of local.copies.values()) {
-      if (stamp.originCluster !== site) hasOther ||= instance.status === 'UP';
+      if (peers.presentNameOf(stamp.originCluster) !== site) hasOther ||= instance.status === 'UP';
       else if (!isAlias(instance)) {
         effect.copies += 1;
         const source = peer?.service(stamp.originService);

@@ -37,6 +37,7 @@ import { listDifferences } from './differences.ts';
 import { explain } from './explain.ts';
 import { frameworkFacts } from './framework-facts.ts';
 import { createCallQueries, type CallSources } from './imported-calls.ts';
+import { countCopies, planCountsOf } from './peer-copies.ts';
 import { countServicesDown, computePresence } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
@@ -98,7 +99,7 @@ export function createQueries(deps: QueryDependencies): Queries {
 
         differences: (peer) => figuresOf(deps, peer),
       }),
-    services: () => [...serviceRows(state.view)],
+    services: () => [...serviceRows(state)],
     presence: (countsInvisible) =>
       computePresence(rows, countsInvisible === true ? deps.visibility : undefined),
     servicesDown: () => countServicesDown(state),
@@ -145,10 +146,10 @@ export function createQueries(deps: QueryDependencies): Queries {
 /** Returns what we report to a peer about its copies here; `undefined` from a follower, which does not write them. */
 export function importReport(deps: QueryDependencies, peer: PeerState): ImportReport | undefined {
   const { cluster } = peer;
-  const { view, peers, leads } = deps.state;
+  const { peers, leads } = deps.state;
   if (!leads) return undefined;
   return {
-    copies: view.copiesOf(cluster) - view.aliasesOf(cluster),
+    copies: countCopies(deps.state, peer),
     paused: peers.isPaused(cluster),
     pausedSinceMs: peers.pauseOf(cluster)?.sinceMs,
     refused: peer.excess !== undefined,
@@ -167,7 +168,7 @@ function figuresOf(
   peer: PeerState,
 ): DifferenceFigures {
   const { cluster, provesAbsence } = peer;
-  const counts = plans.counts.get(cluster);
+  const counts = planCountsOf({ state, plans }, cluster);
   const isPaused = state.peers.isPaused(cluster);
   const nowMs = clock.monotonicMs();
   const planned = differenceFigures(counts, { isPaused, provesAbsence, nowMs });

@@ -8,7 +8,7 @@ import { withoutVersion, type Instance, type ServiceKey } from '../../model/serv
 import type { Clock } from '../../support/clock.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { copyJobKey } from '../apply/writer.ts';
-import { refOf, type LocalCopy, type LocalService, type LocalView } from '../local/local-view.ts';
+import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { Reachability, Unreachable } from '../measure/reachability.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
@@ -39,11 +39,12 @@ export interface RowSources {
   readonly nativeSinceMs: (instance: Instance) => number;
 }
 
-export function* serviceRows(view: LocalView): Iterable<ServiceRow> {
+export function* serviceRows({ view, peers }: SyncState): Iterable<ServiceRow> {
   for (const { service, madeBy, natives, copies } of view.services()) {
     const foreign: Record<string, number> = {};
     for (const { stamp } of copies.values()) {
-      foreign[stamp.originCluster] = (foreign[stamp.originCluster] ?? 0) + 1;
+      const site = peers.presentNameOf(stamp.originCluster);
+      foreign[site] = (foreign[site] ?? 0) + 1;
     }
     yield {
       ...keyOf(service),
@@ -275,7 +276,7 @@ export function unwantedRow(
   return {
     key: local.service,
     instance: copy.instance,
-    originCluster: copy.stamp.originCluster,
+    originCluster: state.peers.presentNameOf(copy.stamp.originCluster),
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,

@@ -28,6 +28,7 @@ import { absencePhase } from '../rules/absence.ts';
 import { admits, awaitsCalls, awaitsGrant } from '../rules/audience.ts';
 import type { PeerStatus, SyncStatus } from '../types.ts';
 import { backlogOf } from './backlog.ts';
+import { countCopies, planCountsOf, servicesWithCopiesOf, shownPeers } from './peer-copies.ts';
 
 export interface StatusSources {
   readonly role: 'leader' | 'follower';
@@ -97,9 +98,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       backlogMs: backlogOf(sources).backlogMs,
     },
     leases: leases.figures(),
-    peers: [...peers.all.values()]
-      .filter(({ closed, cluster }) => closed !== 'retired' || view.copiesOf(cluster) > 0)
-      .map((peer) => peerStatus(sources, peer)),
+    peers: shownPeers(state).map((peer) => peerStatus(sources, peer)),
     conflicts: [...sources.plans.counts.values()].reduce(
       (sum, { conflicts }) => sum + conflicts,
       0,
@@ -153,11 +152,10 @@ function uninheritedRules({ rules: { source }, peers }: SyncState): readonly Awa
 
 function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const { cluster } = peer;
-  const { view } = sources.state;
-  // Whoever retires a site waits for its aliases, too.
-  const copies = view.copiesOf(cluster) - (peer.isClosed ? 0 : view.aliasesOf(cluster));
+  const names = sources.state.peers.namesOf(cluster);
+  const copies = countCopies(sources.state, peer);
   const pause = sources.state.peers.pauseOf(cluster);
-  const { pending = 0, pendingSinceMs = 0, conflicts } = sources.plans.counts.get(cluster) ?? {};
+  const { pending, pendingSinceMs, conflicts } = planCountsOf(sources, cluster);
   const { merged, unchecked, impairedExample, renamedExample } =
     sources.consumerViews.countsOf(cluster);
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
@@ -183,7 +181,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     pending,
     conflicts,
     pendingForMs: pending === 0 ? undefined : sources.clock.monotonicMs() - pendingSinceMs,
-    held: sources.held.waitingOf(cluster),
+    held: names.reduce((sum, name) => sum + sources.held.waitingOf(name), 0),
     heldThere:
       peer.streamState === 'connected' ? peer.health.held?.[sources.state.cluster] : undefined,
     expiresAtMs: copies === 0 ? undefined : earliestExpiry(sources, peer),
@@ -212,12 +210,11 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
 }
 
 /** Yields the copies of a peer by their service at its site, which decides about the policy. */
-function* copiesByService({ view }: SyncState, { cluster }: PeerState) {
-  for (const keyText of view.keysWithCopiesOf(cluster)) {
-    const local = view.byKey(keyText);
-    if (local === undefined) continue;
+function* copiesByService(state: SyncState, { cluster }: PeerState) {
+  for (const local of servicesWithCopiesOf(state, cluster)) {
     const own = [...local.copies.values()].filter(
-      ({ stamp, instance }) => stamp.originCluster === cluster && !isAlias(instance),
+      ({ stamp, instance }) =>
+        state.peers.presentNameOf(stamp.originCluster) === cluster && !isAlias(instance),
     );
     for (const [first, ...others] of Map.groupBy(
       own,
