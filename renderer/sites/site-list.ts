@@ -7,6 +7,7 @@ import {
   worstFirst,
   type SiteState,
 } from '../../proto/status/site-state.ts';
+import { withVersion } from '../../proto/status/registry-name.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { countedHere } from '../lib/counted-here.ts';
 import { registryLabel } from '../lib/labels.ts';
@@ -16,7 +17,7 @@ const { t } = language;
 
 /** `Eureka 2.0`; empty if the kind is not known. */
 export function registryText(kind = '', version = ''): string {
-  return kind === '' ? '' : `${registryLabel(kind)} ${version}`.trim();
+  return kind === '' ? '' : withVersion(registryLabel(kind), version);
 }
 
 export function headlineOf(sites: readonly SiteState[]): string {

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
   import { ownSyncers, type Syncer } from '../../proto/status/site-state.ts';
+  import { withVersion } from '../../proto/status/registry-name.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -38,7 +39,7 @@
     if (uplink?.proxy !== undefined) return t('ui.topology.by-proxy');
     if (dialsOut) return t('ui.topology.dials-out');
     const { kind, version = '' } = state.registry ?? {};
-    return `${registryText(kind)} ${version === 'unknown' ? '' : version}`;
+    return withVersion(registryText(kind), version);
   });
 
   const count = (value: number | undefined): string =>

@@ -4,6 +4,7 @@
   import { connectedNames } from '../../proto/status/workstation.ts';
   import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
   import type { MessageKey } from '../../proto/text/translate.ts';
+  import { withVersion } from '../../proto/status/registry-name.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import { getHost } from '../lib/context.ts';
@@ -105,8 +106,10 @@
         start.phase === 'joining' && start.error !== undefined
           ? describeFailure(start.error, t)
           : undefined,
-      registryName:
-        `${registryLabel(current?.registry?.kind ?? '')} ${current?.registry?.version ?? ''}`.trim(),
+      registryName: withVersion(
+        registryLabel(current?.registry?.kind ?? ''),
+        current?.registry?.version,
+      ),
       sample: copy?.key && { service: copy.key.name, site: copy.originCluster },
     };
   });

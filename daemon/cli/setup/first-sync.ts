@@ -8,6 +8,7 @@ import {
   type ChecklistFacts,
 } from '../../../proto/setup/checklist.ts';
 import { having } from '../../../proto/status/conditions.ts';
+import { withVersion } from '../../../proto/status/registry-name.ts';
 import { siteStates } from '../../../proto/status/site-state.ts';
 import { connectedNames, isWorkstation } from '../../../proto/status/workstation.ts';
 import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
@@ -60,8 +61,10 @@ function progressOf(state: State, role: Role, t: Translate) {
     isBusy: false,
     portFailure: undefined,
     joinFailure: undefined,
-    registryName:
-      `${isBuiltIn ? t(`ui.registry-kind.${kind}` as MessageKey) : kind} ${version}`.trim(),
+    registryName: withVersion(
+      isBuiltIn ? t(`ui.registry-kind.${kind}` as MessageKey) : kind,
+      version,
+    ),
     sample: undefined,
   };
   const ticks = checklist(facts, t);
