@@ -185,10 +185,11 @@ async function switchToThree({ page, hub, edges: [lab], addMachine }: ManagedPoo
   await navigate(page, 'Sites');
   await page.getByRole('link', { name: /^Add/ }).click();
   await button(page, 'Make two invitations').click();
-  const codes = page.locator('main .code code');
-  await codes.nth(1).waitFor();
-  const joining = (await codes.allInnerTexts()).map(async (code, index) =>
-    askJson(await addMachine(`spare-${index + 1}`), `join ${code}`),
+  const lines = page.locator('main .code code');
+  await lines.nth(1).waitFor();
+  // The daemons of these machines run already, so they only need the code of the line.
+  const joining = (await lines.allInnerTexts()).map(async (line, index) =>
+    askJson(await addMachine(`spare-${index + 1}`), `join ${/--invitation (\S+)/.exec(line)![1]}`),
   );
   await Promise.all(joining);
   await button(page, 'Switch to three syncers').click();
