@@ -77,6 +77,8 @@ export interface CopiedService {
   readonly serviceId: string;
   readonly here: Service;
   readonly copies: number;
+  /** How many of them are called through the pool and not UP, so that no call arrives. */
+  readonly uncallable: number;
 }
 
 /** Rules that name the predecessor of a site, and do not mention the site itself. */

@@ -137,6 +137,11 @@ export function isRouted({ properties }: Pick<Instance, 'properties'>): boolean 
   return properties[stampKeys.ports] !== undefined;
 }
 
+/** Whether a copy is called through the pool, and its status says that no call arrives. */
+export function isUncallable(copy: Pick<Instance, 'properties' | 'status'>): boolean {
+  return isRouted(copy) && copy.status !== 'UP';
+}
+
 /** Returns the ports in the stamp of a copy. */
 export function stampedPorts({ properties }: Pick<Instance, 'properties'>): readonly OwnedPort[] {
   const found = properties[stampKeys.ports]?.matchAll(/(\d+)-(\w+)/g) ?? [];

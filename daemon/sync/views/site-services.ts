@@ -18,6 +18,7 @@ import type { SyncState } from '../plan/state.ts';
 import { providerOf } from '../plan/twins.ts';
 import { nameText } from '../rules/former-names.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
+import { isUncallable } from '../rules/routed-copy.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { payloadOf } from './rows.ts';
 
@@ -29,18 +30,18 @@ export function siteServices(state: SyncState, site: string): Iterable<SiteServi
 /** Returns the services that have copies here, except those of closed sites. */
 export function copiedServices({ view, peers }: SyncState): readonly CopiedService[] {
   return [...view.services()].flatMap(({ service: here, copies }) => {
-    const stamps = [...copies.values()].flatMap(({ instance, stamp }) =>
-      isAlias(instance) || peers.all.get(stamp.originCluster)?.isClosed !== false ? [] : stamp,
-    );
-    const byOrigin = Map.groupBy(
-      stamps,
-      (stamp) => `${stamp.originCluster}\n${stamp.originService}`,
-    );
-    return [...byOrigin.values()].flatMap(({ 0: stamp, length }) =>
-      stamp === undefined
-        ? []
-        : { site: stamp.originCluster, serviceId: stamp.originService, here, copies: length },
-    );
+    const open = [...copies.values()].flatMap(({ instance, stamp }) => {
+      const peer = peers.originOf(stamp.originCluster);
+      if (isAlias(instance) || peer?.isClosed !== false) return [];
+      return { site: peer.cluster, serviceId: stamp.originService, instance };
+    });
+    const byOrigin = Map.groupBy(open, ({ site, serviceId }) => `${site}\n${serviceId}`);
+    return [...byOrigin.values()].flatMap((group) => {
+      const { 0: first, length } = group;
+      if (first === undefined) return [];
+      const uncallable = group.filter(({ instance }) => isUncallable(instance)).length;
+      return { site: first.site, serviceId: first.serviceId, here, copies: length, uncallable };
+    });
   });
 }
 

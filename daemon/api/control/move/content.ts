@@ -10,6 +10,7 @@ import type { CopiedService } from '../../../model/move.ts';
 import { isAlias } from '../../../model/stamp.ts';
 import { otherTools } from '../../../registry/codec/other-tools.ts';
 import { hash52 } from '../../../support/hash.ts';
+import { isUncallable } from '../../../sync/rules/routed-copy.ts';
 import type { DifferenceKind, InstanceRow, SyncStatus } from '../../../sync/types.ts';
 import type { FactSources } from './fact-sources.ts';
 
@@ -83,13 +84,17 @@ export function thirdSiteCopies(
     if (site !== other) byOrigin.set(origin, found);
     return found;
   };
-  for (const { site, serviceId, copies } of copied) entry(site, serviceId).usable += copies;
+  // The differences lag behind the registry: a copy that was just written is still listed as waiting.
+  for (const { site, serviceId, copies, uncallable } of copied) {
+    entry(site, serviceId).usable += copies - uncallable;
+  }
   // A copy may have several differences.
   const discounted = new Set<InstanceRow>();
   for (const { kind, reason, row } of engine.differences(undefined)) {
     const copies = entry(row.originCluster, row.originServiceId);
     if (useless.includes(kind) || lacksRoute(row)) {
-      if (!discounted.has(row)) copies.usable = Math.max(0, copies.usable - 1);
+      if (!discounted.has(row) && !isUncallable(row.instance))
+        copies.usable = Math.max(0, copies.usable - 1);
       discounted.add(row);
     } else if (needless.includes(kind) || reason.key === 'reason.reserve') copies.needless += 1;
   }

@@ -86,7 +86,15 @@ export function reportOf(
       move: { from: 'old', to: 'new' },
       known: {
         sites: ['beijing'],
-        copied: [{ site: 'beijing', serviceId: 'ledger', here: serviceOf('ledger'), copies: 2 }],
+        copied: [
+          {
+            site: 'beijing',
+            serviceId: 'ledger',
+            here: serviceOf('ledger'),
+            copies: 2,
+            uncallable: 0,
+          },
+        ],
       },
       nowMs: 0,
     },
