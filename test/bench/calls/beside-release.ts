@@ -43,5 +43,5 @@ export async function measureBesideRelease(context: BenchContext) {
 async function measureRound(context: BenchContext, program?: string): Promise<Round> {
   await using stack = new AsyncDisposableStack();
   const { ways } = await startSetting(context, stack, { program });
-  return measure(ways.pool, context.quick ? 500 : 2_000);
+  return await measure(ways.pool, context.quick ? 500 : 2_000);
 }

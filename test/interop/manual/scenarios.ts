@@ -156,7 +156,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     for (const [at, code] of codes.entries()) {
       const machine = add(`10.0.0.${11 + at}`);
       await machine.run(`syncer setup --invitation ${code}`);
-      stops.push(async () => void (await machine.run('syncer stop')));
+      stops.push(async () => {
+        await machine.run('syncer stop');
+      });
     }
     // It refuses until all checks pass.
     await first.until(page.take('replicas switch'), /./);
