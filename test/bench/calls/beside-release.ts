@@ -11,10 +11,13 @@ type Round = Awaited<ReturnType<typeof measure>>;
 export async function measureBesideRelease(context: BenchContext) {
   const program = release.program();
   const [ours, released]: [Round[], Round[]] = [[], []];
-  // In turns, because the speed of shared cores drifts.
-  while (ours.length < (context.quick ? 1 : 3)) {
-    ours.push(await measureRound(context));
-    released.push(await measureRound(context, program));
+  // In turns, and each goes first equally often, because the speed of shared cores drifts.
+  for (let round = 0; round < (context.quick ? 1 : 6); round++) {
+    const turns = [
+      async () => ours.push(await measureRound(context)),
+      async () => released.push(await measureRound(context, program)),
+    ];
+    for (const turn of round % 2 === 0 ? turns : turns.toReversed()) await turn();
   }
   const figure = (name: string, unit: string, read: (round: Round) => number): Figure => ({
     name: `calls: ${name}`,
