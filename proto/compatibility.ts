@@ -9,11 +9,13 @@ export const levelKey = 'compatibility';
 export const initialLevelKey = 'initialCompatibility';
 
 /** The oldest first. */
-export const levels = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'] as const;
+export const levels = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const;
 export type Level = (typeof levels)[number];
 
-/** For new configurations. */
-export const newestLevel: Level = '0.4.0';
+/** For a site that a person sets up in the window, and for the demo. */
+export const newestLevel: Level = '0.5.0';
+/** What `setup`, SYNCER_INVITATION and the manifests give a new site. Scripts rely on it, so it never changes. */
+export const setupLevel: Level = '0.4.0';
 /** What `import` and `move start` write for a new site. Scripts rely on their result, so it never changes. */
 export const generatedLevel: Level = '0.3.0';
 /** The level of a site without the setting, unless 0.1.0 was the last to use its data. It never changes. */

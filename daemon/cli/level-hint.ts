@@ -6,6 +6,7 @@ import {
   isBefore040,
   isLevel,
   levelKey,
+  levels,
   newestLevel,
   type ChangeName,
 } from '../../proto/compatibility.ts';
@@ -33,7 +34,11 @@ const gains = {
 } satisfies Partial<Record<ChangeName, (valueOf: ValueOf) => boolean>>;
 
 /** Returns `undefined` if the newest level would add none of them. */
-export function levelHint({ t }: Pick<Session, 't'>, valueOf: ValueOf): string | undefined {
+export function levelHint(
+  { t }: Pick<Session, 't'>,
+  valueOf: ValueOf,
+  target = newestLevel,
+): string | undefined {
   const level = valueOf(levelKey);
   if (!isLevel(level) || isKind(noRegistry)(valueOf)) return undefined;
   const adds = (Object.keys(gains) as (keyof typeof gains)[])
@@ -41,7 +46,7 @@ export function levelHint({ t }: Pick<Session, 't'>, valueOf: ValueOf): string |
     .slice(0, maxNamed)
     .map((name) => t(`compatibility.adds.${name}`))
     .join(t('ui.app.list-separator'));
-  return adds === '' ? undefined : t('compatibility.hint', { level, target: newestLevel, adds });
+  return adds === '' ? undefined : t('compatibility.hint', { level, target, adds });
 }
 
 export async function fetchLevelHint(
@@ -51,7 +56,10 @@ export async function fetchLevelHint(
   if (isBefore040(client.daemon)) return undefined;
   // A hint must not fail the command.
   const config = await client.call('getConfig', {}).catch(() => undefined);
-  return levelHint(session, (name) =>
-    JSON.parse(config?.entries.find(({ key }) => key === name)?.valueJson ?? 'null'),
+  return levelHint(
+    session,
+    (name) => JSON.parse(config?.entries.find(({ key }) => key === name)?.valueJson ?? 'null'),
+    // An older daemon would refuse our newest level.
+    levels.find((level) => client.daemon.version.startsWith(level.replace(/\d+$/, ''))),
   );
 }

@@ -1,6 +1,6 @@
 // What the wizard and `syncer setup` write beyond the answers.
 
-import { levelKey, newestLevel } from '../compatibility.ts';
+import { levelKey, type Level } from '../compatibility.ts';
 import type { ConfigEntry } from '../gen/syncer/control/v1/control.ts';
 import { isSetUp } from './presets.ts';
 
@@ -16,10 +16,12 @@ export function isNewSite(
 /** Returns the level and the options of the driver, by their keys. */
 export function siteSettings(site: {
   readonly isNew: boolean;
+  /** For a new site. */
+  readonly level: Level;
   readonly kind: string;
   readonly kindInForce: string;
 }): readonly (readonly [string, unknown])[] {
-  const level = site.isNew ? [[levelKey, newestLevel] as const] : [];
+  const level = site.isNew ? [[levelKey, site.level] as const] : [];
   return [...level, ...safeOptions(site.kind, site.kindInForce)];
 }
 

@@ -1,5 +1,6 @@
 // The line that sets up a new machine.
 
+import { newestLevel } from '../../proto/compatibility.ts';
 import { shellWord } from '../../proto/text/typed-text.ts';
 
 export interface SetupAnswers {
@@ -17,6 +18,8 @@ export function setupLine({ code, name = '', registry = '', manager = '' }: Setu
     // The code may come from a stolen site, and the line is run as root.
     '--invitation': code.replaceAll(/[^0-9A-Z-]/g, ''),
     '--managed-by': manager,
+    // Another syncer of a site gets the level of that site.
+    '--compatibility': name === '' ? '' : newestLevel,
   };
   const words = Object.entries(flags)
     .filter(([, value]) => value !== '')

@@ -4,6 +4,7 @@
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
+import { newestLevel } from '../../proto/compatibility.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
@@ -180,6 +181,7 @@ class Draft {
     const ofSite: readonly (readonly [string, unknown])[] = [
       ...siteSettings({
         isNew: isNewSite([...this.#entries.values()], hasPeers),
+        level: newestLevel,
         kind: this.isWorkstation ? noRegistry : this.registryKind,
         kindInForce: this.inForce('registry.kind'),
       }),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { isHeld } from '../../daemon/config/data-dir-lock.ts';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
-import { newestLevel } from '../../proto/compatibility.ts';
+import { setupLevel } from '../../proto/compatibility.ts';
 import { startApplications } from '../support/application.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
@@ -92,7 +92,7 @@ it(
       connected: ['hub'],
     });
     expect(await ask('lab', 'status')).toMatchObject({ figures: { foreignInstances: 1 } });
-    expect(await ask('hub', 'compatibility --at lab')).toMatchObject({ level: newestLevel });
+    expect(await ask('hub', 'compatibility --at lab')).toMatchObject({ level: setupLevel });
     expect(await setup('lab', `${line} --managed-by hub`)).toMatchObject(unchanged);
     expect(await setup('copy', line)).toMatchObject({ exitCode: 77, changed: false });
     await stop('lab');
@@ -125,7 +125,7 @@ it('a container joins and grants at its first start, and only then', { timeout }
   await joining.stop();
 
   await container('box', options);
-  expect(await ask('box', 'compatibility')).toMatchObject({ level: newestLevel });
+  expect(await ask('box', 'compatibility')).toMatchObject({ level: setupLevel });
   expect(await ask('box', 'managers')).toMatchObject({ managers: [] });
 });
 

@@ -15,7 +15,7 @@ initialCompatibility: ''
 
 # What "syncer setup" does, at the first start with an empty volume and never again.
 setup:
-  # A Secret whose key "invitation" has a code from "syncer invite". With it, a new site gets the newest level in place of
+  # A Secret whose key "invitation" has a code from "syncer invite". With it, a new site gets level 0.4.0 in place of
   # the default of "compatibility". So keep this value, although you may delete the Secret once the site has joined.
   secret: ''
   # A member of that pool that may manage this site, and its role: viewer, operator or admin.

@@ -39,7 +39,7 @@ export const upgradeCommand: CommandSpec = {
   arguments: '[package]',
   about: 'cli.about.cluster-upgrade',
   examples: [
-    'syncer replicas upgrade ./servicecenter-syncer-headless-0.4.0-linux-amd64.deb',
+    'syncer replicas upgrade ./servicecenter-syncer-headless-0.5.0-linux-amd64.deb',
     "syncer replicas upgrade ./syncer.deb --ssh 'ssh -l admin -i ~/.ssh/site'",
     "syncer replicas upgrade --run 'ssh $HOST docker compose up -d --pull always'",
   ],

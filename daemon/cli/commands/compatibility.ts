@@ -21,8 +21,8 @@ export const compatibilityCommand: CommandSpec = {
   about: 'cli.about.compatibility',
   examples: [
     'syncer compatibility',
-    'syncer compatibility 0.4.0 --dry-run',
-    'syncer compatibility 0.4.0 --yes',
+    'syncer compatibility 0.5.0 --dry-run',
+    'syncer compatibility 0.5.0 --yes',
   ],
   options: [
     { flags: '--dry-run', about: 'cli.option.level-dry-run' },

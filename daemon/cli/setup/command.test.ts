@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { newestLevel } from '../../../proto/compatibility.ts';
+import { setupLevel } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { systemdHost } from '../../../proto/service/host.fixture.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
@@ -69,7 +69,7 @@ it('fills in the file of the package once, and enables the service', async () =>
   });
   expect(host.commands).toContain('systemctl enable syncer.service');
   expect(parse(text())).toEqual({
-    compatibility: newestLevel,
+    compatibility: setupLevel,
     clusterName: '007',
     registry: { kind: 'servicecenter', addresses: [lab.url] },
     guard: { count: 80 },

@@ -1,7 +1,7 @@
 // `syncer daemon` with SYNCER_INVITATION: a container sets itself up, if it starts with an empty data directory.
 // `setup.pending` marks that directory until this is done, so a restart continues it, but never repeats it.
 
-import { newestLevel } from '../../../proto/compatibility.ts';
+import { setupLevel } from '../../../proto/compatibility.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { describeError, SyncerError } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
@@ -58,7 +58,7 @@ export function beginFirstStart(
   return {
     environment: {
       ...(config.initialCompatibility === undefined && {
-        SYNCER_INITIAL_COMPATIBILITY: newestLevel,
+        SYNCER_INITIAL_COMPATIBILITY: setupLevel,
       }),
       // Otherwise its ports would be open to everybody until it has joined.
       ...(!isOnLoopback && { SYNCER_POOL_CLOSED: 'true' }),

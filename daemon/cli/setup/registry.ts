@@ -1,5 +1,6 @@
 // Recognises the registry of a site, and tries its login.
 
+import { setupLevel } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { isNewSite, siteSettings } from '../../../proto/setup/site-settings.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
@@ -62,7 +63,9 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
     const isNew = isNewSite(file.entries, file.wasInPool);
     // A site that has run keeps the options that it has had.
     const edits = [
-      ...editsOf(siteSettings({ isNew, kind, kindInForce: file.wasInPool ? kind : '' })),
+      ...editsOf(
+        siteSettings({ isNew, level: setupLevel, kind, kindInForce: file.wasInPool ? kind : '' }),
+      ),
       ...found.edits.map(withSchemes),
     ];
     await file.differs(withoutLocked(file, edits));
