@@ -3,6 +3,7 @@
 //   it('is only open to its user', { tags: 'posix' }, …)       one test, or a `describe`
 //   // @module-tag etcd                                        a whole file
 
+import { spawnSync } from 'node:child_process';
 import type { TestTagDefinition } from 'vitest/config';
 import { isOnPath, missingProgram } from '../test/support/missing.ts';
 
@@ -16,6 +17,13 @@ const requirements = [
     name: 'linux',
     description: 'it needs Linux (/proc, all of 127.0.0.0/8, or programs of Linux)',
     isMet: process.platform === 'linux',
+  },
+  {
+    name: 'root',
+    description: 'it needs root on Linux, with mounts of its own',
+    isMet:
+      process.getuid?.() === 0 &&
+      spawnSync('unshare', ['--mount', '--pid', '--fork', 'true']).status === 0,
   },
   {
     name: 'etcd',

@@ -119,6 +119,7 @@ export const errorTable = {
   'cluster.upgrade-needs-shell': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'cluster.rules-unshared': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
+  'runtime.service-user': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'runtime.too-old': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'runtime.no-sqlite': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.in-use': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
@@ -192,6 +193,7 @@ export const errorTable = {
   // The control API and the commands on it.
   'control.not-running': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'control.page-away': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'control.foreign-socket': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'control.several': { grpc: 'FAILED_PRECONDITION', exit: 'usage' },
   'control.refused': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'control.no-answer': { grpc: 'DEADLINE_EXCEEDED', exit: 'unavailable' },

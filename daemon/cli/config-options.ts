@@ -4,14 +4,16 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { goSyncerFlags } from '../../proto/flags.ts';
 import type { ConfigInput } from '../config/input.ts';
 import { aboutKey, configKeys } from '../config/keys.ts';
-import { configFileOf, type LoadedConfig } from '../config/load.ts';
+import { configFileOf, namedFileOf, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../app/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/system/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
-import { readConfigText, thisMachine } from '../config/machine.ts';
+import { thisMachine } from '../config/machine.ts';
 import type { OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
+import { readWithRights } from './read-file.ts';
+import { becomeUserOf, noteDataDir } from './service-user.ts';
 
 /** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
 export const configOptions: readonly OptionSpec[] = [
@@ -38,13 +40,27 @@ export function configInput(options: OptionValues, io: Pick<CliIo, 'environment'
     (entry): entry is [string, string] => flagNames.has(entry[0]) && typeof entry[1] === 'string',
   );
   const key = sealingKey();
-  return {
+  const input: ConfigInput = {
     flags: Object.fromEntries(flags),
     environment: io.environment,
-    readFile: readConfigText,
+    readFile(file) {
+      becomeUserOf(file);
+      return readWithRights(file);
+    },
     machine: thisMachine(io.environment),
     sealing: key === undefined ? undefined : createSealing(Buffer.from(key, 'base64')),
   };
+  const dataDir = input.flags.dataDir ?? io.environment.SYNCER_DATA_DIR;
+  if (dataDir !== undefined) noteDataDir(dataDir);
+  const file = namedFileOf(input);
+  if (file !== undefined) becomeUserOf(file);
+  // Only now, because the default directories are those of the user.
+  return { ...input, machine: thisMachine(io.environment, enterDataDir) };
+}
+
+function enterDataDir(directory: string): void {
+  noteDataDir(directory);
+  becomeUserOf(directory);
 }
 
 /**
@@ -72,6 +88,8 @@ export function orOfService(
 
 /** Opens the file, because `access` ignores ACLs on Windows. */
 function isReadable(file: string): boolean {
+  // Root does not open what may be a link to a device.
+  if (process.getuid?.() === 0) return existsSync(file);
   try {
     closeSync(openSync(file, 'r'));
     return true;
@@ -80,9 +98,13 @@ function isReadable(file: string): boolean {
   }
 }
 
-/** Loads the configuration that the options and the environment give. Never throws. */
+/** Loads the configuration that the options and the environment give. Throws only `runtime.service-user`. */
 export function loadFrom(options: OptionValues, io: Pick<CliIo, 'environment'>): LoadedConfig {
-  return loadChecked(configInput(options, io));
+  const loaded = loadChecked(configInput(options, io));
+  // Loading may not get as far as the data directory, which some commands use all the same.
+  const dataDir = loaded.entries.find(({ key }) => key === 'dataDir')?.value;
+  if (typeof dataDir === 'string') enterDataDir(dataDir);
+  return loaded;
 }
 
 /** As commander names its options. */

@@ -6,6 +6,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { Environment } from '../../proto/service/paths.ts';
 import { withoutQuotes } from '../../proto/text/typed-text.ts';
 import { locateDaemon, type DaemonOptions } from './locate.ts';
+import { noteSocket } from './service-user.ts';
 
 /** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */
 export async function connect(
@@ -36,7 +37,9 @@ async function connectDirectly(
   const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
   const caller = token === '' ? thisAccount(environment) : { token };
   if (url === '') {
-    return connectControl(await locateDaemon(options, environment, version), { version, caller });
+    const address = await locateDaemon(options, environment, version);
+    noteSocket(address.path);
+    return connectControl(address, { version, caller });
   }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.

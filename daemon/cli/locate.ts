@@ -1,6 +1,5 @@
 // Finds the daemon for a command: the one at the given socket or data directory, or the one on this machine.
 
-import { homedir } from 'node:os';
 import {
   controlAddress,
   namedControlAddress,
@@ -15,6 +14,8 @@ import type { ClusterState } from '../../proto/gen/syncer/control/v1/control.ts'
 import { servicePaths, type Environment } from '../../proto/service/paths.ts';
 import { pathMeant } from '../../proto/text/typed-text.ts';
 import { findHolders, isHeld } from '../config/data-dir-lock.ts';
+import { homeDirectory } from '../../proto/system/home-directory.ts';
+import { withRightsFor } from './service-user.ts';
 
 export interface DaemonOptions {
   readonly socket: string | undefined;
@@ -41,7 +42,7 @@ export async function locateDaemon(
   version: string,
   service = servicePaths(process.platform, environment)?.dataDirectory,
 ): Promise<ControlAddress> {
-  const home = homedir();
+  const home = homeDirectory();
   // Read like the daemon reads them, so that both mean the same directory.
   const path = (typed = ''): string => pathMeant(typed, { HOME: home, ...environment });
   if (options.socket !== undefined) return namedControlAddress(path(options.socket));
@@ -53,7 +54,12 @@ export async function locateDaemon(
   const root = stateRoot(process.platform, home, environment);
   const found = findHolders(root).map(({ directory }) => directory);
   // On Windows, a user's own daemon has always come before the service, even in an elevated terminal.
-  if (service !== undefined && process.platform !== 'win32' && isHeld(service)) found.push(service);
+  if (
+    service !== undefined &&
+    process.platform !== 'win32' &&
+    withRightsFor(service, () => isHeld(service))
+  )
+    found.push(service);
   const [first] = found;
   if (first === undefined) {
     const address = service === undefined ? undefined : controlAddress(service);

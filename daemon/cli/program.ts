@@ -16,6 +16,7 @@ import {
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 import { wrap } from './width.ts';
+import { guardRoot } from './service-user.ts';
 
 /** Exit codes that every command can end with. */
 const commonExits: readonly ExitCodeName[] = [
@@ -169,6 +170,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     // Commander gives the arguments, then the options, then the command.
     const own = command.args;
     const options = received.at(-2) as OptionValues;
+    if (parts.io.ownsProcess === true) guardRoot(spec.name === 'daemon');
     const session = createSession(
       parts.io,
       parts,

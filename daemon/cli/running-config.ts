@@ -22,6 +22,7 @@ import type { ConfigEdit, ConfigError, ConfigValidation } from '../config/live/t
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';
 import type { Session } from './session.ts';
+import { becomeDaemonUser } from './service-user.ts';
 
 export interface RunningConfig {
   /** The given options, with the file that the daemon reads. This avoids changes to a file that no daemon reads. */
@@ -71,6 +72,7 @@ export async function runningConfig(
         !sources.has(source.name),
     );
     if (isOfShell) return alone;
+    becomeDaemonUser();
     // Without a file yet, a change creates one in the daemon's data directory.
     const dataDir = JSON.parse(entries.get('dataDir')?.valueJson ?? 'null') as unknown;
     const target = {

@@ -12,20 +12,28 @@ import type { Machine } from './input.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
 import { levelOfData } from './rules-record.ts';
 import { knownName } from './site-name.ts';
+import { homeDirectory } from '../../proto/system/home-directory.ts';
 
-/** Returns the host name and the default directory for state on this platform. */
-export function thisMachine(environment: Readonly<Record<string, string | undefined>>): Machine {
-  const root = stateRoot(process.platform, os.homedir(), environment);
+/** Returns the host name and the default directory for state on this platform. `enter` is called before a data directory is read. */
+export function thisMachine(
+  environment: Readonly<Record<string, string | undefined>>,
+  enter: (dataDir: string) => void = () => undefined,
+): Machine {
+  const entered = (dataDir: string): string => {
+    enter(dataDir);
+    return dataDir;
+  };
+  const root = stateRoot(process.platform, homeDirectory(), environment);
   return {
     hostname: os.hostname(),
     id: machineId(),
     stateRoot: root,
-    knownNode,
+    knownNode: (dataDir, facts) => knownNode(entered(dataDir), facts),
     renamedNode: (facts, registry) => findRenamedNode(root, facts, registry),
-    knownName,
-    levelOfData,
-    home: os.homedir(),
-    keptSettings: (dataDir) => dataPath(dataDir, 'settings.yaml'),
+    knownName: (dataDir) => knownName(entered(dataDir)),
+    levelOfData: (dataDir, initial) => levelOfData(entered(dataDir), initial),
+    home: homeDirectory(),
+    keptSettings: (dataDir) => dataPath(entered(dataDir), 'settings.yaml'),
     goSyncer: goSyncerMachine(workingDirectory()),
   };
 }

@@ -1,6 +1,6 @@
 // Settings that an administrator fixes for everybody on this machine, in a file that only administrators can write.
 
-import { readFileSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync, type Stats } from 'node:fs';
 import path from 'node:path';
 import { parseLimitedValue } from '../../proto/text/yaml-limits.ts';
 import * as z from 'zod';
@@ -50,8 +50,9 @@ const feedSchema = z.union([
  */
 export async function readPolicy(file: string, isTrusted = isAdministratorFile): Promise<Policy> {
   let entries: Record<string, unknown>;
+  let facts: Stats | undefined;
   try {
-    entries = readEntries(file);
+    ({ entries, facts } = readEntries(file));
   } catch (cause) {
     const [reason = ''] = errorMessage(cause).split(/:?\n/);
     const problem = new SyncerError('settings.policy-unreadable', { file, reason }, cause);
@@ -80,7 +81,7 @@ export async function readPolicy(file: string, isTrusted = isAdministratorFile):
     );
   }
   // Whoever names the feed can run programs as every user of this machine.
-  if (updateFeed !== undefined && updateFeed !== 'off' && !(await isTrusted(file))) {
+  if (updateFeed !== undefined && updateFeed !== 'off' && !(await isTrusted(file, facts))) {
     problems.push(new SyncerError('settings.policy-owner', { file }));
     updateFeed = 'off';
   }
@@ -88,22 +89,28 @@ export async function readPolicy(file: string, isTrusted = isAdministratorFile):
 }
 
 /** The folder proves nothing: on Windows any user may create it first, and on Linux it belongs to the service. */
-async function isAdministratorFile(file: string): Promise<boolean> {
+async function isAdministratorFile(file: string, facts: Stats | undefined): Promise<boolean> {
   if (process.platform === 'win32') return (await isAdministratorsOnly(file)) === true;
-  const { uid, mode } = statSync(file);
-  return uid === 0 && (mode & 0o002) === 0;
+  return facts?.uid === 0 && (facts.mode & 0o002) === 0;
 }
 
-function readEntries(file: string): Record<string, unknown> {
+/** `facts` are those of the file that was read, because the owner of the folder can swap it at any time. */
+function readEntries(file: string): { entries: Record<string, unknown>; facts?: Stats } {
+  let facts: Stats;
+  let handle: number | undefined;
   let bytes: Buffer;
   try {
-    bytes = readFileSync(file);
+    handle = openSync(file, 'r');
+    facts = fstatSync(handle);
+    bytes = readFileSync(handle);
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return {};
+    if (errorCode(error) === 'ENOENT') return { entries: {} };
     throw error;
+  } finally {
+    if (handle !== undefined) closeSync(handle);
   }
   const content: unknown = parseLimitedValue(decodeText(bytes, file), { logLevel: 'error' }) ?? {};
   const entries = z.record(z.string(), z.unknown()).safeParse(content);
   if (!entries.success) throw new Error('expected lines of the form "key: value"');
-  return entries.data;
+  return { entries: entries.data, facts };
 }

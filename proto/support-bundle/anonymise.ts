@@ -1,9 +1,9 @@
 // Removes secrets and the user's name from the support bundle. This happens when the bundle is collected, so that the
 // preview shows exactly what is saved.
 
-import { homedir } from 'node:os';
 import { accountName } from '../control/caller.ts';
 import { redact, redacted } from '../text/redact.ts';
+import { homeDirectory } from '../system/home-directory.ts';
 
 /** Secrets as they are written in a YAML file or a flag, which messages never quote. */
 const setting =
@@ -15,7 +15,7 @@ const gossipKey =
 const systemAccounts: ReadonlySet<string> = new Set(['root', 'syncer', 'node']);
 
 /** Returns the text without secrets, the home directory as `~`, the user's name as `(user)`. */
-export function anonymise(text: string, home = homedir(), user = accountName()): string {
+export function anonymise(text: string, home = homeDirectory(), user = accountName()): string {
   const plain = redact(text)
     .replace(setting, `$1${redacted}`)
     .replace(gossipKey, (found) => (/^[0-9a-f]+$/i.test(found) ? found : redacted));

@@ -5,8 +5,17 @@ elif ! getent passwd syncer >/dev/null; then
   useradd --system --user-group --home-dir /var/lib/syncer --shell /usr/sbin/nologin syncer
 fi
 if getent passwd syncer >/dev/null; then
-  # The desktop program's policy keeps its owner, because only root's is trusted.
-  find /etc/syncer/ ! -type l ! -name desktop.yaml -exec chown -h syncer:syncer {} + -exec chmod o= {} +
+  # Root touches the files only until the folder is handed over. After that, any of them may turn into a link.
+  if [ -z "$(find /etc/syncer/ -type d ! -uid "$(stat -Lc %u /etc/syncer/..)" -print -quit)" ]; then
+    # The desktop program's policy keeps its owner, because only root's is trusted.
+    find /etc/syncer/ -maxdepth 1 -type f -name desktop.yaml -exec chmod a+r {} +
+    find /etc/syncer/ -depth ! -type l ! -name desktop.yaml -exec chmod o= {} \; -exec chown -h syncer:syncer {} \;
+  else
+    chmod o= /etc/syncer
+    # dpkg installs this file as root's, if it was missing.
+    find /etc/syncer/ -maxdepth 1 -type f -links 1 -name syncer.yaml -exec chown -h syncer:syncer {} +
+    setpriv --reuid syncer --regid syncer --clear-groups chmod -R o= /etc/syncer 2>/dev/null || true
+  fi
 fi
 
 # The first installation starts nothing: the service is there to be enabled. One that runs, or ran until its

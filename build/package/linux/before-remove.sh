@@ -15,3 +15,6 @@ if [ "$1" = remove ] && [ -z "$2" ] && [ -d /run/systemd/system ]; then
   # systemd would stop it a moment later, when its script may be gone.
   systemctl stop --quiet syncer-cleanup.service || true
 fi
+
+# dpkg follows a link in place of its configuration file, and would replace or purge what the service's user has chosen.
+find /etc/syncer/ -maxdepth 1 -name 'syncer.yaml*' -type l ! -uid 0 -delete 2>/dev/null || true

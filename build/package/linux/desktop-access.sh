@@ -1,6 +1,5 @@
 # Every user's desktop program looks for the administrator's policy here. The other files stay closed.
 chmod o+x /etc/syncer
-find /etc/syncer/ -maxdepth 1 -type f -name desktop.yaml -exec chmod a+r {} +
 
 # Whoever installs the package may manage the service without sudo, from the next login on. An upgrade adds nobody.
 if [ -z "$2" ]; then

@@ -8,7 +8,7 @@ import { open, type FileHandle } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
 import { errorCode, errorMessage } from '../../../proto/error-message.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
-import { asSyncerError, describeError, SyncerError } from '../../../proto/errors.ts';
+import { asSyncerError, describeError, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { ClusterState, Replica } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
 import { readAddress } from '../../support/address.ts';
@@ -121,6 +121,8 @@ async function installer(
   const remote = `exec ${textOption(options, 'ssh') ?? 'ssh'} "$HOST" "$INSTALL"`;
   return async ({ node, address }) => {
     const { host } = readAddress(address);
+    // The daemon names the host, and ssh would take `-oProxyCommand=…` for an option.
+    if (!/^[\w:][\w.:%-]*$/.test(host)) throw wrongArgument('address', address, '10.0.0.11:30190');
     const opened = await openPackage();
     const child = spawn('sh', ['-c', own ?? (isOwnAddress(host) ? installScript : remote)], {
       env: { ...session.io.environment, HOST: host, NODE: node, INSTALL: installScript },

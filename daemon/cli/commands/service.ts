@@ -10,6 +10,7 @@ import { dataPath } from '../../store/data-dir/table.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
 import type { Session } from '../session.ts';
+import { becomeUserOf } from '../service-user.ts';
 
 const stateExits: Readonly<Record<ServiceState, number>> = {
   running: exitCodes.ok,
@@ -84,6 +85,7 @@ const runCommand: CommandSpec = {
   run(session, _args, options) {
     const config = required(options, 'config', '--config <file>');
     const dataDir = required(options, 'dataDir', '--data-dir <directory>');
+    becomeUserOf(dataDir);
     const program = [...process.execArgv, ...process.argv.slice(1, 2)];
     // The daemon would miss a signal that came while this command was loading, and run for good.
     if (session.io.interrupt.aborted) throw new SyncerError('request.cancelled');

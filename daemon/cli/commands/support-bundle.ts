@@ -1,6 +1,6 @@
 // `syncer support-bundle`: saves the support bundle, also while no daemon runs.
 
-import { writeFile } from 'node:fs/promises';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -9,6 +9,7 @@ import { readHolder } from '../../config/data-dir-lock.ts';
 import type { CommandSpec } from '../command.ts';
 import { loadFrom, orOfService } from '../config-options.ts';
 import { connectIfRunning, doctorOptions, localResults } from './doctor.ts';
+import { becomeDaemonUser, withRightsFor } from '../service-user.ts';
 
 export const supportBundleCommand: CommandSpec = {
   name: 'support-bundle',
@@ -24,6 +25,10 @@ export const supportBundleCommand: CommandSpec = {
     const { bundleFileName, zipBundle } = await import('../../../proto/support-bundle/zip.ts');
     const { inventoryOf } = await import('../../store/data-dir/inventory.ts');
     const client = await connectIfRunning(session);
+    const file = resolve(given ?? bundleFileName(session.nowMs()));
+    // Opened first, because collecting gives up root.
+    const output = writing(file, () => withRightsFor(file, () => openSync(file, 'w', 0o600)));
+    if (client !== undefined) becomeDaemonUser();
     const stopped = (): Promise<never> => Promise.reject(new Error('no daemon is running'));
     const files =
       client === undefined
@@ -42,18 +47,15 @@ export const supportBundleCommand: CommandSpec = {
         : await collectBundle(session.version, () => Promise.resolve(client), {
             'data-directory.json'() {
               const { dataDirectory, pid } = client.daemon;
-              if (session.target === undefined && readHolder(dataDirectory)?.pid === pid)
+              if (!session.isElsewhere && readHolder(dataDirectory)?.pid === pid)
                 return inventoryOf(dataDirectory);
               throw new Error('the daemon runs as another user, or on another machine');
             },
           });
-    const file = resolve(given ?? bundleFileName(session.nowMs()));
-    try {
-      await writeFile(file, zipBundle(files), { mode: 0o600 });
-    } catch (error) {
-      const reason = errorMessage(error);
-      throw new SyncerError('bundle.unwritable', { file, reason }, error);
-    }
+    writing(file, () => {
+      writeFileSync(output, zipBundle(files));
+      closeSync(output);
+    });
     const names = files.map(({ name }) => name);
     if (session.json) session.printJson({ file, files: names, daemon: client !== undefined });
     else
@@ -62,3 +64,11 @@ export const supportBundleCommand: CommandSpec = {
       );
   },
 };
+
+function writing<Result>(file: string, step: () => Result): Result {
+  try {
+    return step();
+  } catch (error) {
+    throw new SyncerError('bundle.unwritable', { file, reason: errorMessage(error) }, error);
+  }
+}

@@ -18,6 +18,7 @@ import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import { differs, type ImportOptions, type Setup } from './setup.ts';
 import { readLimited, maxBytes, maxTextLength, tooComplex, tooLarge } from './size-limit.ts';
+import { becomeUserOf } from '../service-user.ts';
 
 /**
  * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.
@@ -54,6 +55,7 @@ export async function loadSource(
 }
 
 async function readFile(file: string, interrupt: AbortSignal): Promise<Uint8Array> {
+  if (file !== '-') becomeUserOf(file);
   try {
     const stream = file === '-' ? process.stdin : createReadStream(file);
     return await readLimited(addAbortSignal(interrupt, stream) as AsyncIterable<Buffer>, file);

@@ -10,6 +10,7 @@ import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import type { Session } from '../session.ts';
 import { configText } from './config-text.ts';
 import type { Setup, Site } from './setup.ts';
+import { withRightsFor } from '../service-user.ts';
 
 export interface SiteFile {
   readonly site: Site;
@@ -55,8 +56,10 @@ export function isTaken({ file }: SiteFile): boolean {
 export function writeSiteFiles(files: readonly SiteFile[]): void {
   for (const { file, text } of files) {
     try {
-      makeDirectory(path.dirname(file));
-      replaceFile(file, text);
+      withRightsFor(file, () => {
+        makeDirectory(path.dirname(file));
+        replaceFile(file, text);
+      });
     } catch (thrown) {
       throw new SyncerError('import.unwritable', { file, reason: errorMessage(thrown) });
     }

@@ -1,6 +1,5 @@
 // What flags and variables tell `syncer setup`.
 
-import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { isRole } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
@@ -19,6 +18,7 @@ import { readCode } from '../../mesh/trust/code.ts';
 import { textOption, type OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import { readGiven } from '../read-file.ts';
+import { homeDirectory } from '../../../proto/system/home-directory.ts';
 
 /** By key of the configuration. */
 export type Settings = Map<string, unknown>;
@@ -62,7 +62,7 @@ export function readSettings(options: OptionValues, environment: Environment): S
   const flags = readFlags(configInput(options, { environment }).flags);
   const variables = withOptionDefaults(readEnvironment(environment), environment);
   const reading = {
-    variables: { HOME: homedir(), ...environment },
+    variables: { HOME: homeDirectory(), ...environment },
     notices: [],
     sealing: undefined,
   };

@@ -2,7 +2,7 @@
 
 import { roles } from '../../../proto/control/roles.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { installedService, type SystemService } from '../../../proto/service/service.ts';
+import { installedService } from '../../../proto/service/service.ts';
 import { connectedNames } from '../../../proto/status/workstation.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
@@ -19,6 +19,14 @@ import { planSetup, type Plan } from './plan.ts';
 import { planProxy } from './proxy.ts';
 import { openSiteFile } from './site-file.ts';
 import { findTarget, makeDataDir, requireOwnDirectory, start, type Target } from './target.ts';
+import { readAhead } from '../read-file.ts';
+import {
+  isRootHelper,
+  serveAsRootHelper,
+  startRootHelper,
+  type ServiceToSetUp,
+} from './root-helper.ts';
+import { becomeUserOf } from '../service-user.ts';
 
 type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted';
 
@@ -42,13 +50,22 @@ export const setupCommand: CommandSpec = {
   ],
   ownDataDir: true,
   exits: ['config', 'notFound', 'system', 'io', 'temporary'],
-  run: (session, _args, options) => runSetup(session, options, installedService(session.version)),
+  async run(session, _args, options): Promise<number> {
+    const { environment, ownsProcess } = session.io;
+    const service = installedService(session.version);
+    if (service === undefined || ownsProcess !== true || process.getuid?.() !== 0)
+      return runSetup(session, options, service);
+    if (isRootHelper(environment))
+      return serveAsRootHelper(service, environment).then(() => exitCodes.ok);
+    const helper = startRootHelper(service, textOption(options, 'proxy'), environment);
+    return runSetup(session, options, helper).finally(() => helper.close());
+  },
 };
 
 export async function runSetup(
   session: Session,
   options: OptionValues,
-  installed: SystemService | undefined,
+  installed: ServiceToSetUp | undefined,
 ): Promise<number> {
   const changes: Change[] = [];
   try {
@@ -62,16 +79,19 @@ export async function runSetup(
 async function setUp(
   session: Session,
   options: OptionValues,
-  installed: SystemService | undefined,
+  installed: ServiceToSetUp | undefined,
   changes: Change[],
 ): Promise<number> {
   const { io, t } = session;
-  const settings = readSettings(options, io.environment);
   const enrolment = readEnrolment(options, io.environment);
+  // Only root may be able to read these, and the next steps give up its rights.
+  const files = [/^@(.+)/.exec(enrolment.invitation ?? '')?.[1], installed?.environmentFile];
+  for (const file of files) if (file !== undefined) readAhead(file);
+  const settings = readSettings(options, io.environment);
   const wait = textOption(options, 'wait');
   const waitMs = wait === undefined ? undefined : durationFrom('--wait', wait);
   const target = findTarget(options, io.environment, installed);
-  const { service, dataDir } = target;
+  const { service, dataDir, config } = target;
   requireOwnDirectory(target);
   if (options.proxy !== undefined && service !== undefined && service.environmentFile === undefined)
     throw new SyncerError('setup.machine-proxy');
@@ -79,6 +99,8 @@ async function setUp(
   // The checks must take the same way as the daemon.
   if (io.ownsProcess === true) Object.assign(process.env, proxy.variables);
 
+  becomeUserOf(config ?? dataDir);
+  becomeUserOf(dataDir);
   const dialogue = new Dialogue(session, waitMs);
   const daemon = new LocalDaemon(session, dataDir);
   const wasRunning = await daemon.isRunning();
@@ -100,7 +122,8 @@ async function setUp(
   if (proxy.save !== undefined) {
     // In this order, an interruption leaves no daemon running with the former proxy.
     await service?.stop();
-    proxy.save();
+    if (installed?.saveProxy === undefined) proxy.save();
+    else await installed.saveProxy();
     done('proxy', service?.environmentFile);
   }
   if ((await service?.enable()) === true) done('enabled');

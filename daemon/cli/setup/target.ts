@@ -15,6 +15,7 @@ import { startInBackground } from '../background-daemon.ts';
 import type { OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import type { Session } from '../session.ts';
+import { hasLeftRoot } from '../service-user.ts';
 
 export interface Target {
   readonly dataDir: string;
@@ -70,7 +71,8 @@ function requireAccess({ configFile, dataDirectory }: SystemService): void {
 
 /** Throws `setup.other-owner` if root would start a daemon there, whose files the owner could not read. */
 export function requireOwnDirectory({ dataDir, service }: Target): void {
-  if (service !== undefined || process.getuid?.() !== 0 || !existsSync(dataDir)) return;
+  const isRoot = process.getuid?.() === 0 || hasLeftRoot();
+  if (service !== undefined || !isRoot || !existsSync(dataDir)) return;
   if (statSync(dataDir).uid !== 0 && !isHeld(dataDir))
     throw new SyncerError('setup.other-owner', { directory: dataDir });
 }

@@ -3,11 +3,11 @@
 
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stateRoot } from '../../../proto/control/state-root.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
+import { homeDirectory } from '../../../proto/system/home-directory.ts';
 
 export interface MarkerLocations {
   readonly dataDir: string;
@@ -18,7 +18,11 @@ export interface MarkerLocations {
 }
 
 export function markerLocations(dataDir: string, configFile: string): MarkerLocations {
-  return { dataDir, configFile, stateRoot: stateRoot(process.platform, homedir(), process.env) };
+  return {
+    dataDir,
+    configFile,
+    stateRoot: stateRoot(process.platform, homeDirectory(), process.env),
+  };
 }
 
 /** Writes the markers. Returns whether any exists now. */

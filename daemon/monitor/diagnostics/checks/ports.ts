@@ -2,7 +2,8 @@
 
 import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
-import { fail, ok, type Check, type CheckContext } from '../check.ts';
+import { isServiceDirectory } from '../../../../proto/service/paths.ts';
+import { fail, ok, skipped, type Check, type CheckContext } from '../check.ts';
 import { type HostPort } from '../../../config/values.ts';
 import { isWildcard } from '../../../config/addresses.ts';
 import { hostPort } from '../../../support/address.ts';
@@ -21,6 +22,13 @@ export const ports: Check = {
       const problem = await problemAt(context, place, place === bind);
       if (problem === undefined) continue;
       const detail = { address: hostPort(place.host, place.port), option, detail: problem };
+      // systemd gives the service the right to low ports, but not other processes of its user.
+      if (
+        problem === 'EACCES' &&
+        context.running === undefined &&
+        isServiceDirectory(context.dataDirectory)
+      )
+        return skipped('doctor.text.ports-of-service', detail);
       if (problem === 'EACCES')
         return fail('doctor.text.ports-taken', 'errors.listen.permission.remedy', {
           ...detail,
