@@ -16,7 +16,7 @@ import {
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 import { wrap } from './width.ts';
-import { guardRoot } from './service-user.ts';
+import { withPresentName } from './renamed-site.ts';
 
 /** Exit codes that every command can end with. */
 const commonExits: readonly ExitCodeName[] = [
@@ -170,7 +170,8 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     // Commander gives the arguments, then the options, then the command.
     const own = command.args;
     const options = received.at(-2) as OptionValues;
-    if (parts.io.ownsProcess === true) guardRoot(spec.name === 'daemon');
+    if (parts.io.ownsProcess === true)
+      (await import('./service-user.ts')).guardRoot(spec.name === 'daemon');
     const session = createSession(
       parts.io,
       parts,
@@ -193,6 +194,8 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
           await runAtSites(session, { path: pathOf(command), run, args: own, options }, isPlanOnly),
         );
       }
+    } catch (error) {
+      throw await withPresentName(session, error);
     } finally {
       session.close();
     }

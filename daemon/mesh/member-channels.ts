@@ -25,7 +25,10 @@ export interface MemberChannel {
 }
 
 export interface MemberChannels {
-  readonly roster: Pick<Roster, 'has' | 'identities' | 'lineageOf' | 'rootIds' | 'siteOf'>;
+  readonly roster: Pick<
+    Roster,
+    'has' | 'identities' | 'lineageOf' | 'namesOf' | 'isNamesake' | 'rootIds' | 'siteOf'
+  >;
   syncers(): readonly SyncerEndpoint[];
   /** Returns the name under which the machine of a site runs, after a rename or a finished move. */
   presentName(site: string): string;

@@ -232,6 +232,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     certificateEndsMs: pool?.certificate.endMs,
     used: pool && { invitations: [...pool.inviter.usedInvitations] },
     ...(pool && limitsOf(pool)),
+    ...(pool && renamesOf(pool)),
   });
 
   if (pool !== undefined && ring !== undefined) {
@@ -345,6 +346,10 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       for (const stop of stops) stop();
     },
   };
+}
+
+function renamesOf({ roster: { renames } }: ClosedPool): Pick<Pool, 'renamed'> {
+  return renames.length === 0 ? {} : { renamed: { sites: [...renames] } };
 }
 
 function limitsOf({ roster, root }: ClosedPool): Pick<Pool, 'limited'> {

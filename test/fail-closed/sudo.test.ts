@@ -32,6 +32,7 @@ chown -R syncer:syncer /etc/syncer /var/lib/syncer
 printf '#!/bin/sh\nexec node "%s" "$@"\n' "$PROGRAM" >/run/bin/syncer
 chmod 755 /run/bin/syncer
 export HOME=/run/home PATH=/run/bin:$PATH SYNCER_LANG=en
+unset NODE_EXTRA_CA_CERTS
 chmod 700 $HOME
 cd $HOME
 echo 'clusterName: of-root' >secret
@@ -57,8 +58,8 @@ it('runs what the settings name only as the user of the service', { timeout }, (
     chmod 755 /etc/syncer/etcd
     echo '{mode: cluster, clusterName: a, registry: {addresses: ["http://127.0.0.1:1"]},
       cluster: {etcdBinary: /etc/syncer/etcd}}' | service tee /etc/syncer/syncer.yaml /var/lib/syncer/settings.yaml >/dev/null
-    ln -s /etc/syncer link
-    for line in doctor 'doctor --config link/syncer.yaml' 'doctor --data-dir /var/lib/syncer' 'support-bundle b.zip'; do
+    ln -s /etc/syncer /run/link
+    for line in doctor 'doctor --config /run/link/syncer.yaml' 'doctor --data-dir /var/lib/syncer' 'support-bundle b.zip'; do
       syncer $line >/dev/null 2>&1
       cat /var/lib/syncer/ran && rm /var/lib/syncer/ran
     done
@@ -97,10 +98,10 @@ END
     chmod 755 /run/bin/systemctl
     (umask 077; echo OTHER=1 >/etc/default/syncer)
     syncer setup --cluster-name ops --registry-kind none --proxy 127.0.0.1:1 \
-      --bind-addr 127.0.0.1:${await freePort()} --rpc-addr 127.0.0.1:${await freePort()} >out || cat out /run/log
-    syncer config set guard.count=80 >out || cat out
-    syncer config show --config /etc/syncer/syncer.yaml >out || cat out
-    syncer config check --config secret >out || cat out
+      --bind-addr 127.0.0.1:${await freePort()} --rpc-addr 127.0.0.1:${await freePort()} >out 2>&1 || cat out /run/log
+    syncer config set guard.count=80 >out 2>&1 || cat out
+    syncer config show --config /etc/syncer/syncer.yaml >out 2>&1 || cat out
+    syncer config check --config secret >out 2>&1 || cat out
     uniq /run/calls; cat /etc/default/syncer
     grep -c 'count: 80' /etc/syncer/syncer.yaml
     find /etc/syncer /var/lib/syncer ! -user syncer`);

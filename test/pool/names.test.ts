@@ -116,6 +116,11 @@ it('a rename leaves no gap, keeps what is granted, and reaches a site that was a
   });
   await eventually(copiesAt(beijing), ['orders@east', 'stock@east']);
   expect(await gapsAt(beijing)).toEqual([]);
+  for (const line of ['expel shanghai', 'expel shanghai --dry-run', 'managers revoke shanghai']) {
+    expect(await json(beijing, ...line.split(' ')), line).toMatchObject({
+      error: { code: 'pool.renamed', parameters: { name: 'east' } },
+    });
+  }
 
   await shanghai.applications.remove(...leaving);
   await shanghai.daemon.stop('SIGKILL');

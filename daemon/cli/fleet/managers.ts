@@ -2,6 +2,9 @@
 
 import { roles } from '../../../proto/control/roles.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { ControlClient } from '../../../proto/control/client.ts';
+import type { Manager } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { namesakeError } from '../../../proto/setup/earlier-manager.ts';
 import { planOnlyOption, textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import { siteOf } from './targets.ts';
@@ -41,6 +44,7 @@ const allowCommand: CommandSpec = {
   ],
   options: [
     { flags: '--role <role>', about: 'cli.option.manager-role', choices: [...roles, 'admin'] },
+    { flags: '--key <id>', about: 'cli.option.manager-key' },
     { flags: '--yes', about: 'cli.option.yes' },
     planOnlyOption,
   ],
@@ -49,7 +53,7 @@ const allowCommand: CommandSpec = {
     const { t, json } = session;
     const role = roleOption(options);
     const client = await session.connect();
-    const planned = await client.call('allowManager', { site, role, dryRun: true, key: '' });
+    const planned = await planGrant(client, site, options);
     const { key } = planned;
     if (!json) session.paragraph(t('cli.fleet.consent', { site, role, key }));
     if (options.yes !== true && !(await isConfirmed(session, t('cli.say.move-ask')))) {
@@ -95,6 +99,25 @@ export const managersCommand: CommandSpec = {
   subcommands: [listCommand, allowCommand, revokeCommand],
   defaultSubcommand: 'list',
 };
+
+/** Rejects unless `--key` confirms a member that has the name of another manager. */
+export async function planGrant(
+  client: Pick<ControlClient, 'call'>,
+  site: string,
+  options: OptionValues,
+): Promise<Manager> {
+  const key = textOption(options, 'key') ?? '';
+  const planned = await client.call('allowManager', {
+    site,
+    role: roleOption(options),
+    dryRun: true,
+    key,
+  });
+  const { managers } = await client.call('listManagers', {});
+  const refusal = key === '' ? namesakeError(managers, planned) : undefined;
+  if (refusal !== undefined) throw refusal;
+  return planned;
+}
 
 export function roleOption(options: OptionValues): string {
   const role = textOption(options, 'role');

@@ -8,8 +8,9 @@ import { durationFrom, fetchEndTime } from '../duration.ts';
 import { unknownSite } from '../empty-list.ts';
 import { maxServices } from '../held-review.ts';
 import type { Session } from '../session.ts';
-import { roleOption } from './managers.ts';
+import { planGrant, roleOption } from './managers.ts';
 import { siteOf } from './targets.ts';
+import { earlierManager } from '../../../proto/setup/earlier-manager.ts';
 
 export interface Invocation {
   /** `syncer held approve`. */
@@ -57,7 +58,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     if (site === session.target?.site) return nothingToDo(session);
     const role = roleOption(options);
     const client = await session.connect();
-    const planned = await client.call('allowManager', { site, role, dryRun: true, key: '' });
+    const planned = await planGrant(client, site, options);
     const { key } = planned;
     say(
       session,
@@ -71,9 +72,13 @@ export const plans: Readonly<Record<string, Plan>> = {
   },
 
   async 'managers revoke'(session, invocation) {
-    const [member] = invocation.args;
+    const [member = ''] = invocation.args;
     const { managers } = await (await session.connect()).call('listManagers', {});
-    if (!managers.some(({ site }) => site === member)) return nothingToDo(session);
+    if (!managers.some(({ site }) => site === member)) {
+      const earlier = earlierManager(managers, member);
+      if (earlier?.inPool !== true) return nothingToDo(session);
+      throw new SyncerError('pool.renamed', { site: member, name: earlier.site });
+    }
     return announce(member === (await siteOf(session.at(undefined))) ? 'resign' : 'revoke')(
       session,
       invocation,

@@ -1,6 +1,7 @@
 // Joins a pool and grants a manager, unless that is done already.
 
 import { SyncerError } from '../../../proto/errors.ts';
+import { earlierManager } from '../../../proto/setup/earlier-manager.ts';
 import { readCode } from '../../mesh/trust/code.ts';
 import { hasPool, readPool } from '../../mesh/trust/pool-file.ts';
 import type { LocalDaemon } from './local-daemon.ts';
@@ -36,17 +37,21 @@ export async function grant(
   role: string | undefined,
 ): Promise<boolean> {
   const { managers } = await daemon.call('listManagers', {});
-  const named = managers.filter((one) => one.site === site);
-  const known = named.find(({ inPool }) => inPool);
-  // A script that runs every night must not trust whoever takes the name of an expelled manager.
-  if (named.length > 0 && known === undefined)
-    throw new SyncerError('setup.manager-gone', { site });
-  if (known !== undefined && (role === undefined || role === known.role)) return false;
-  await daemon.call('allowManager', {
-    site,
-    role: role ?? 'administrator',
-    dryRun: false,
+  // A script that runs every night means the manager that it has allowed, not whoever has taken that name since.
+  const earlier = earlierManager(managers, site);
+  const present = managers.find((one) => one.site === site && one.inPool);
+  const known = [earlier, present].filter((one) => one?.inPool === true);
+  if (known.some((one) => role === undefined || role === one?.role)) return false;
+  if (earlier?.inPool === false) throw new SyncerError('setup.manager-gone', { site });
+  // Any manager could have had this name for a moment, so another role needs the present one.
+  if (earlier !== undefined) throw new SyncerError('pool.renamed', { site, name: earlier.site });
+  const wanted = { site, role: role ?? 'administrator' };
+  const { key, isNamesake } = await daemon.call('allowManager', {
+    ...wanted,
+    dryRun: true,
     key: '',
   });
+  if (isNamesake === true) throw new SyncerError('manage.name-reused', { ...wanted, key });
+  await daemon.call('allowManager', { ...wanted, dryRun: false, key });
   return true;
 }

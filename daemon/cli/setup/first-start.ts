@@ -97,7 +97,17 @@ async function keepTrying(
       await grant(daemon, manager, role);
     } catch (error) {
       // Waiting would hand the site to whoever takes that name later.
-      if (!hasCode(error, 'manage.unknown-site', 'manage.own-site', 'setup.manager-gone'))
+      if (
+        !hasCode(
+          error,
+          'manage.unknown-site',
+          'manage.own-site',
+          'manage.name-reused',
+          'manage.other-key',
+          'pool.renamed',
+          'setup.manager-gone',
+        )
+      )
         throw error;
       logger().error(
         { manager },

@@ -50,8 +50,8 @@ export function startRootHelper(
   return {
     ...service,
     enable: () => ask('enable'),
-    start: async () => void (await ask('start')),
-    stop: async () => void (await ask('stop')),
+    start: () => ask('start').then(() => undefined),
+    stop: () => ask('stop').then(() => undefined),
     saveProxy: () => ask('save-proxy'),
     close() {
       if (child.connected) child.disconnect();

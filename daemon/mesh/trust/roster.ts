@@ -104,6 +104,44 @@ export class Roster {
     return [...this.#identities.values()].some(({ renamedFrom }) => renamedFrom.includes(name));
   }
 
+  /** The names that members had before a rename or a move, and that nobody has now. */
+  get renames(): readonly { readonly former: string; readonly present: string }[] {
+    return [...this.successions()].flatMap(([present, names]) =>
+      names.filter((name) => !this.has(name)).map((former) => ({ former, present })),
+    );
+  }
+
+  /** Returns every name of a key, of its predecessors and of its heirs, also after their expulsion. */
+  namesOf(key: RootId): readonly string[] {
+    const { counted } = this.#list;
+    const earlier = lineageOf(counted, key);
+    const own = [...this.#firstAdmissions].filter(
+      ([root]) => earlier.has(root) || lineageOf(counted, root).has(key),
+    );
+    return [...new Set(own.map(([, { site }]) => site))];
+  }
+
+  /**
+   * Whether a line that was written for the site `own` may mean an earlier holder of a member's name. That is not so if
+   * the member has invited that site, or is a full member that had replaced a lost key before that site joined.
+   */
+  isNamesake(name: string, own: string): boolean {
+    const [key = '', ownKey = ''] = [name, own].map((one) => this.#identities.get(one)?.firstKey);
+    const isHeir = (root: RootId, of: RootId) => lineageOf(this.#list.counted, root).has(of);
+    // By arrival, because a signer chooses the dates.
+    const roots = [...this.#firstAdmissions.keys()];
+    const named = roots.filter((root) => this.admissionOf(root)?.site === name);
+    const others = named.filter((root) => !isHeir(root, key) && this.siteOf(root) !== name);
+    const holders = named.filter((root) => !others.includes(root));
+    if (others.length === 0 || holders.includes(this.admissionOf(ownKey)?.by ?? '')) return false;
+    const [first = ''] = holders;
+    return (
+      roots.indexOf(first) > roots.indexOf(ownKey) ||
+      this.rights.isLimited(first) ||
+      others.some((other) => this.rootIds.some((root) => isHeir(root, other)))
+    );
+  }
+
   get sites(): readonly RosterSite[] {
     const byName = new Map<string, Admission[]>();
     for (const [root, name] of this.#sites) {

@@ -8,6 +8,7 @@ import type {
   Manager,
   Person,
 } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { namesakeError } from '../../../../proto/setup/earlier-manager.ts';
 import { harmless } from '../../../../proto/text/harmless.ts';
 import type { MemberChannels } from '../../../mesh/member-channels.ts';
 import type { Clock } from '../../../support/clock.ts';
@@ -33,8 +34,11 @@ export class Managers {
   list(): Manager[] {
     return this.#tokens.grants.flatMap(({ name, ...grant }): Manager[] => {
       const holders = this.#holdersOf(grant.key);
-      if (holders.length === 0) return [{ ...grant, site: name, inPool: false }];
-      return holders.map((site) => ({ ...grant, site, inPool: true }));
+      const present = holders.length === 0 ? [name] : holders;
+      const formerNames = this.#pool.roster
+        .namesOf(grant.key)
+        .filter((one) => !present.includes(one));
+      return present.map((site) => ({ ...grant, site, formerNames, inPool: holders.length > 0 }));
     });
   }
 
@@ -58,8 +62,13 @@ export class Managers {
     if (key === undefined) throw new SyncerError('manage.unknown-site', { site });
     if (shownKey !== '' && shownKey !== key) throw new SyncerError('manage.other-key', { site });
     const grant = { key, role, createdMs: this.#clock.nowMs(), by };
-    if (!dryRun) this.#tokens.grant({ ...grant, name: site }, this.#grantsOf(site));
-    return { ...grant, site, inPool: true };
+    const formerNames = roster.namesOf(key).filter((name) => !this.#holdersOf(key).includes(name));
+    const manager = { ...grant, site, formerNames, inPool: true };
+    if (dryRun) return { ...manager, isNamesake: roster.isNamesake(site, this.#site) };
+    const refusal = shownKey === '' ? namesakeError(this.list(), manager) : undefined;
+    if (refusal !== undefined) throw refusal;
+    this.#tokens.grant({ ...grant, name: site }, this.#grantsOf(site));
+    return manager;
   }
 
   revoke(site: string): void {

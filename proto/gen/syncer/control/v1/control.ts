@@ -229,7 +229,20 @@ export interface Pool {
     | Workstations
     | undefined;
   /** Members that can neither invite nor expel, if there are any. */
-  limited?: LimitedMembers | undefined;
+  limited?:
+    | LimitedMembers
+    | undefined;
+  /** Former names of members, if there are any that no other member has taken. */
+  renamed?: RenamedSites | undefined;
+}
+
+export interface RenamedSites {
+  sites: RenamedSite[];
+}
+
+export interface RenamedSite {
+  former: string;
+  present: string;
 }
 
 export interface LimitedMembers {
@@ -1697,6 +1710,10 @@ export interface Manager {
     | undefined;
   /** False if no member of the pool has that key any more, so that the grant admits nobody. */
   inPool: boolean;
+  /** The names that it had before a rename or a move. Other members may have them now. */
+  formerNames: string[];
+  /** Only in a plan: its name may be meant for another key, which had it before. */
+  isNamesake?: boolean | undefined;
 }
 
 export interface ListManagersRequest {
@@ -3128,6 +3145,7 @@ function createBasePool(): Pool {
     used: undefined,
     workstations: undefined,
     limited: undefined,
+    renamed: undefined,
   };
 }
 
@@ -3159,6 +3177,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.limited !== undefined) {
       LimitedMembers.encode(message.limited, writer.uint32(418).fork()).join();
+    }
+    if (message.renamed !== undefined) {
+      RenamedSites.encode(message.renamed, writer.uint32(426).fork()).join();
     }
     return writer;
   },
@@ -3248,6 +3269,14 @@ export const Pool: MessageFns<Pool> = {
             message.limited = LimitedMembers.decode(reader, reader.uint32());
             continue;
           }
+          case 53: {
+            if (tag !== 426) {
+              break;
+            }
+
+            message.renamed = RenamedSites.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3280,6 +3309,131 @@ export const Pool: MessageFns<Pool> = {
     message.limited = (object.limited !== undefined && object.limited !== null)
       ? LimitedMembers.fromPartial(object.limited)
       : undefined;
+    message.renamed = (object.renamed !== undefined && object.renamed !== null)
+      ? RenamedSites.fromPartial(object.renamed)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseRenamedSites(): RenamedSites {
+  return { sites: [] };
+}
+
+export const RenamedSites: MessageFns<RenamedSites> = {
+  encode(message: RenamedSites, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.sites) {
+      RenamedSite.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenamedSites {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenamedSites();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.sites.push(RenamedSite.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RenamedSites>): RenamedSites {
+    return RenamedSites.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RenamedSites>): RenamedSites {
+    const message = createBaseRenamedSites();
+    message.sites = object.sites?.map((e) => RenamedSite.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRenamedSite(): RenamedSite {
+  return { former: "", present: "" };
+}
+
+export const RenamedSite: MessageFns<RenamedSite> = {
+  encode(message: RenamedSite, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.former !== "") {
+      writer.uint32(10).string(message.former);
+    }
+    if (message.present !== "") {
+      writer.uint32(18).string(message.present);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenamedSite {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenamedSite();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.former = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.present = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RenamedSite>): RenamedSite {
+    return RenamedSite.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RenamedSite>): RenamedSite {
+    const message = createBaseRenamedSite();
+    message.former = object.former ?? "";
+    message.present = object.present ?? "";
     return message;
   },
 };
@@ -16932,7 +17086,16 @@ export const WithdrawTokenResponse: MessageFns<WithdrawTokenResponse> = {
 };
 
 function createBaseManager(): Manager {
-  return { site: "", role: "", key: "", createdMs: 0, by: undefined, inPool: false };
+  return {
+    site: "",
+    role: "",
+    key: "",
+    createdMs: 0,
+    by: undefined,
+    inPool: false,
+    formerNames: [],
+    isNamesake: undefined,
+  };
 }
 
 export const Manager: MessageFns<Manager> = {
@@ -16954,6 +17117,12 @@ export const Manager: MessageFns<Manager> = {
     }
     if (message.inPool !== false) {
       writer.uint32(48).bool(message.inPool);
+    }
+    for (const v of message.formerNames) {
+      writer.uint32(58).string(v!);
+    }
+    if (message.isNamesake !== undefined) {
+      writer.uint32(64).bool(message.isNamesake);
     }
     return writer;
   },
@@ -17019,6 +17188,22 @@ export const Manager: MessageFns<Manager> = {
             message.inPool = reader.bool();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.formerNames.push(reader.string());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.isNamesake = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17042,6 +17227,8 @@ export const Manager: MessageFns<Manager> = {
     message.createdMs = object.createdMs ?? 0;
     message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
     message.inPool = object.inPool ?? false;
+    message.formerNames = object.formerNames?.map((e) => e) || [];
+    message.isNamesake = object.isNamesake ?? undefined;
     return message;
   },
 };
