@@ -208,6 +208,14 @@ export const changes = {
       'zh-CN': '单个服务的常规活动和事件在 28 天后删除，而不只是在历史记录已满时删除。',
     },
   },
+  'pool-before-own-ca': {
+    since: '0.4.0',
+    about: {
+      en: 'A member of a closed pool that changed to its own CA (tls.ca) before version 0.4.0 returns to that pool, and loses the sites outside it.',
+      'zh-CN':
+        '在 0.4.0 版之前改用自有 CA（tls.ca）的封闭集群池成员会回到该集群池，并与池外的站点断开。',
+    },
+  },
   'unstable-leader': {
     since: '0.4.0',
     about: {

@@ -16,6 +16,7 @@ import { storedSuccessions } from '../mesh/directory/address-book.ts';
 import { Directory } from '../mesh/directory/directory.ts';
 import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
+import { rememberOwnCa } from '../mesh/stay-closed.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
 import { maxPredecessors } from '../model/succession.ts';
@@ -50,6 +51,7 @@ export async function openSite(context: StartContext) {
   const lock = holdDataDir(dataDir, clock.nowMs());
   onStop('data directory', () => lock.release());
   const restoredMs = handleRestore(dataDir, clock.nowMs());
+  rememberOwnCa(config);
   context.rules?.keepLevel();
   if (context.rules?.isRebuilt === true) {
     loggerOf('store').warn(

@@ -27,7 +27,6 @@ const namedSteps = {
   depth: 2,
   values: 2,
   lines: 0,
-  aliases: 0,
 };
 
 /** Far more than there are keys. */

@@ -15,8 +15,8 @@ import {
 import type { Alias, Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
 import { SyncerError } from '../../proto/errors.ts';
 import { isSecretName } from '../../proto/text/redact.ts';
-import { aliasLimit, maxAliasUses } from '../../proto/text/typed-yaml.ts';
-import { maxDepth, type Excess } from '../../proto/text/yaml-limits.ts';
+import { aliasLimit, bindAliases, maxAliasUses } from '../../proto/text/typed-yaml.ts';
+import { maxDepth, usualLimits, type Excess } from '../../proto/text/yaml-limits.ts';
 import { yamlCause } from '../support/yaml-cause.ts';
 import { excessProblem, fileLimitProblem } from './input-limits.ts';
 import { findKey } from './keys.ts';
@@ -322,13 +322,14 @@ function holdsSecret(ancestors: readonly unknown[]): boolean {
   return names.some(isSecretName) || names.some(isSecretKey);
 }
 
-/** The library searches all aliases for each one. Merges have their own limit. */
-const maxAliases = 5_000;
+/** The library does not count the uses of an anchor that has only empty lists. Merges have their own limit. */
+const maxRepeatedValues = usualLimits.values * maxAliasUses;
 
-/** Throws `config.too-complex` if aliases are too many, or nest a value too deeply or within itself. */
+/** Binds the aliases. Throws `config.too-complex` if they repeat too much, or nest a value too deeply or within itself. */
 export function checkAliases(document: Document, lines: LineCounter, file: string): void {
   const heights = new Map<string, number>();
-  let aliases = 0;
+  const sizes = new Map<string, number>();
+  let [values, repeated] = [0, 0];
   const refuse = (alias: Alias, kind: Excess['kind'], limit: number): never => {
     const source = `${file}:${lines.linePos(alias.range?.[0] ?? 0).line}`;
     const { code, parameters } = excessProblem({ kind, limit, path: [] }, source);
@@ -337,8 +338,10 @@ export function checkAliases(document: Document, lines: LineCounter, file: strin
   const heightOf = (node: unknown, depth: number, isMerged = false): number => {
     if (isPair(node))
       return Math.max(heightOf(node.key, depth), heightOf(node.value, depth, isMerge(node.key)));
+    const before = values++;
     if (isAlias(node)) {
-      if (!isMerged && ++aliases > maxAliases) refuse(node, 'aliases', maxAliases);
+      if (!isMerged) repeated += sizes.get(node.source) ?? 0;
+      if (repeated > maxRepeatedValues) refuse(node, 'values', maxRepeatedValues);
       const height = heights.get(node.source) ?? 0;
       return depth + height > maxDepth ? refuse(node, 'depth', maxDepth) : height;
     }
@@ -347,10 +350,13 @@ export function checkAliases(document: Document, lines: LineCounter, file: strin
     let height = 0;
     for (const item of isCollection(node) ? node.items : [])
       height = Math.max(height, 1 + heightOf(item, depth + 1, isMerged));
-    if (anchor !== undefined) heights.set(anchor, height);
+    if (anchor === undefined) return height;
+    heights.set(anchor, height);
+    sizes.set(anchor, values - before);
     return height;
   };
   heightOf(document.contents, 0);
+  bindAliases(document);
 }
 
 /** Merges of merges can multiply a few lines without end. */
@@ -358,14 +364,10 @@ const maxMergedKeys = 200_000;
 
 /** Replaces `<<: *name` by its contents. Keys that are written out take precedence. Throws if they are too many. */
 function mergeKeys(document: Document, lines: LineCounter, file: string): void {
-  // `Alias.resolve` would search the whole document each time.
-  const [anchors, targets] = [new Map<string, YamlNode>(), new Map<YamlNode, unknown>()];
   let keysLeft = maxMergedKeys;
   visit(document, {
-    Node(_, node) {
-      if (isAlias(node)) targets.set(node, anchors.get(node.source));
-      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      if (isMap(node)) keysLeft += node.items.length;
+    Map(_, node) {
+      keysLeft += node.items.length;
     },
   });
   visit(document, {
@@ -382,7 +384,7 @@ function mergeKeys(document: Document, lines: LineCounter, file: string): void {
       const nameOf = ({ key }: Pair): unknown => (isScalar(key) ? key.value : key);
       const present = new Set(node.items.map(nameOf));
       for (const part of parts) {
-        const map = isAlias(part) ? targets.get(part) : part;
+        const map = isAlias(part) ? part.resolve(document) : part;
         if (!isMap(map)) continue;
         for (const pair of map.items) {
           if (!present.has(nameOf(pair))) node.items.push(pair);

@@ -48,6 +48,16 @@ it.each([
   expect(codesOf(text)).toEqual([code]);
 });
 
+it('reads 10,000 rules that use a hundred anchors', () => {
+  const rule = (n: number) =>
+    n % 100 === 0 ? `- &r${n} { action: exclude, match: { app: a${n} } }` : `- *r${n - (n % 100)}`;
+  const { values, problems } = readYaml(`rules.export:\n${lines(10_000, rule)}`, 'f');
+  expect(problems).toEqual([]);
+  expect((values.get('rules.export')!.value as unknown[]).at(-1)).toMatchObject({
+    match: { app: 'a9900' },
+  });
+});
+
 it('accepts 100 uses of an anchor, and names the line of the next', () => {
   const used = (count: number): string =>
     `rules:\n  export:\n  - &out { action: exclude }\n${'  - *out\n'.repeat(count)}`;
@@ -100,7 +110,12 @@ it.each([
   ['indentation', 'depth', 100, lines(101, (n) => `${' '.repeat(n)}a:`)],
   ['colons between brackets', 'depth', 100, `[${'a: '.repeat(200)}]`],
   ['aliases of aliases', 'depth', 100, `- &a0 1\n${lines(101, (n) => `- &a${n + 1} [*a${n}]`)}`],
-  ['aliases', 'aliases', 5_000, lines(5_001, () => '- [&a 1, *a]')],
+  [
+    'repeated lists',
+    'values',
+    60_000_000,
+    `x-a: &a [${'[],'.repeat(9_000)}]\nx-b: [${'*a,'.repeat(9_000)}]`,
+  ],
   ['a map', 'entries', 10_000, `objectives:\n${lines(10_001, (n) => `  s${n}: 1`)}`],
   ['a list', 'entries', 10_000, `x-old: [${'a,'.repeat(10_001)}]`],
   ['stray brackets', 'entries', 10_000, `rules: ${']'.repeat(11_000)}`],

@@ -14,14 +14,14 @@ import { subscribeProtocol } from './replication/framed/subscribe.ts';
 import { Transport } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
-import { hasOwnCa, waitsForInvitation } from './stay-closed.ts';
+import { hasOwnCa, usesPool, waitsForInvitation } from './stay-closed.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
 import { markClosed, markerLocations } from './trust/closed-marker.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
-import { completeRename, hasPool } from './trust/pool-file.ts';
+import { completeRename } from './trust/pool-file.ts';
 import { compareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { TlsFiles } from './transport/certificates.ts';
 import type { Clock } from '../support/clock.ts';
@@ -70,7 +70,7 @@ export async function choosePoolSetup(
   const set = values.flatMap(({ key, source }) =>
     ['default', 'derived'].includes(source) ? [] : key,
   );
-  if (hasPool(dataDir)) {
+  if (usesPool(config)) {
     if (!markClosed(markerLocations(dataDir, file)) && !config.pool.closed) {
       const text =
         'nothing outside the data directory is writable, so this site would open if it lost that directory';

@@ -1,15 +1,43 @@
 // Whether a syncer without a membership has to wait for an invitation, instead of running in an open pool.
 
 import { isDeepStrictEqual } from 'node:util';
+import { hasChange } from '../../proto/compatibility.ts';
 import { isHeld } from '../config/data-dir-lock.ts';
 import type { Config } from '../config/schema.ts';
 import { knownRegistry, memberName } from '../config/site-name.ts';
+import { hasDataFile, removeDataFile } from '../store/data-dir/files.ts';
+import { StoredFile } from '../store/data-dir/stored-file.ts';
 import { findMarkers, findOtherMarkers, markerLocations } from './trust/closed-marker.ts';
-import { findOrphanedKey } from './trust/pool-file.ts';
+import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
 
 /** Whether only the holders of a certificate of the configured CA can connect. */
 export function hasOwnCa({ tls }: Config): boolean {
   return tls.ca !== undefined && tls.verify === 'both';
+}
+
+/** Before 0.4.0, a site left its closed pool by changing to its own CA. Such a site stays outside until its level is raised. */
+export function keepsOwnCa(config: Config): boolean {
+  return !hasChange(config.compatibility, 'pool-before-own-ca') && hadOwnCaBefore040(config);
+}
+
+/** Whether the membership in the data directory is in force. */
+export function usesPool(config: Config): boolean {
+  return hasPool(config.dataDir) && !keepsOwnCa(config);
+}
+
+/** Call it before a start writes `level.json`, which only versions since 0.4.0 have. Throws `store.unwritable`. */
+export function rememberOwnCa(config: Config): void {
+  const { dataDir } = config;
+  const isDue = hadOwnCaBefore040(config);
+  if (isDue === hasDataFile(dataDir, 'own-ca')) return;
+  if (isDue) new StoredFile(dataDir, 'own-ca').write('');
+  else removeDataFile(dataDir, 'own-ca');
+}
+
+function hadOwnCaBefore040(config: Config): boolean {
+  if (!hasOwnCa(config)) return false;
+  const has = (name: Parameters<typeof hasDataFile>[1]) => hasDataFile(config.dataDir, name);
+  return has('own-ca') || (!has('level.json') && (has('rules-in-force.json') || has('state.db')));
 }
 
 /**
@@ -21,6 +49,7 @@ export function waitsForInvitation(
   configFile: string,
   set: readonly string[],
 ): readonly string[] | undefined {
+  if (keepsOwnCa(config)) return undefined;
   const places = markerLocations(config.dataDir, configFile);
   // A change of `dataDir`, or of a key from which its default follows, leaves the membership behind.
   const isOfThisSite = (dataDir: string): boolean => {

@@ -2,7 +2,7 @@
 
 import { isMap, isSeq, YAMLSeq, type Document } from 'yaml';
 import { isRecord } from './pairing.ts';
-import { aliasLimit } from '../text/typed-yaml.ts';
+import { aliasLimit, bindAliases } from '../text/typed-yaml.ts';
 import { attachFirstComment, expandAliases, parseYaml, patched, printYaml } from './yaml-edit.ts';
 
 export const directions = ['export', 'import'] as const;
@@ -27,6 +27,7 @@ export function readRules(text: string): TypedRules | undefined {
   try {
     const document = parseYaml(text);
     if (document.errors.length > 0) return undefined;
+    bindAliases(document);
     const tree: unknown = document.toJS(aliasLimit) ?? {};
     const section = isRecord(tree) && 'rules' in tree ? (tree.rules ?? {}) : tree;
     if (!isRecord(section)) return undefined;

@@ -1,6 +1,6 @@
 // What all readers of YAML that people typed have in common.
 
-import { visit, type Document } from 'yaml';
+import { isAlias, visit, type Alias, type Document } from 'yaml';
 
 export const maxAliasUses = 100;
 /** The options for `toJS`, which counts the anchor itself as a use. */
@@ -18,4 +18,21 @@ export function withTypedDigits<Typed extends Document>(document: Typed): Typed 
     },
   });
   return document;
+}
+
+/** Tells each alias its anchor, for which the library would search all other aliases. Not for a document that is edited. */
+export function bindAliases(document: Document): void {
+  const anchors = new Map<string, NonNullable<ReturnType<Alias['resolve']>>>();
+  visit(document, {
+    Node(_, node) {
+      if (!isAlias(node)) {
+        if (node.anchor !== undefined) anchors.set(node.anchor, node);
+        return;
+      }
+      const [target, resolve] = [anchors.get(node.source), node.resolve.bind(node)];
+      // With a context, it also counts the uses.
+      node.resolve = (within, context) =>
+        target && context ? resolve(within, { ...context, aliasResolveCache: [target] }) : target;
+    },
+  });
 }

@@ -22,7 +22,7 @@ export const usualLimits: Limits = { entries: 10_000, values: 600_000 };
 export type Step = string | number;
 
 export interface Excess {
-  readonly kind: 'depth' | 'entries' | 'values' | 'lines' | 'length' | 'aliases';
+  readonly kind: 'depth' | 'entries' | 'values' | 'lines' | 'length';
   readonly limit: number;
   /** Of the list, map or text at which the limit is exceeded. */
   readonly path: readonly Step[];

@@ -11,6 +11,7 @@ import { createConfigAccess } from '../../daemon/config/live/access.ts';
 import { editedText } from '../../daemon/config/live/edit.ts';
 import { readConfigText, thisMachine } from '../../daemon/config/machine.ts';
 import { keptIdentity, rememberName } from '../../daemon/config/site-name.ts';
+import { rememberOwnCa } from '../../daemon/mesh/stay-closed.ts';
 import { choosePoolSetup } from '../../daemon/mesh/security-mode.ts';
 import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { systemClock as clock } from '../../daemon/support/clock.ts';
@@ -55,6 +56,7 @@ function newMachine() {
     const config = configOf(loaded);
     const { dataDir, clusterName: name, registry } = config;
     mkdirSync(dataDir, { recursive: true });
+    rememberOwnCa(config);
     const tokens = new Tokens(dataDir, clock, logger);
     const { mode } = await choosePoolSetup(config, access, { clock, logger, tokens });
     rememberName(dataDir, name);
@@ -210,4 +212,19 @@ it('a site of an open pool keeps its default name if site.json is damaged', asyn
   writeFileSync(join(dataDir, 'state.db'), 'state');
   empty(join(dataDir, 'site.json'));
   expect((await start({})).name).toBe(name);
+});
+
+it('keeps the own CA that a member has had since before 0.4.0, until its level is raised', async () => {
+  const { start, dataDir, ca, tls } = await newMember();
+  const own = { ...tls, 'tls.ca': ca, clusterName: 'east' };
+  const modeWith = async (settings: Settings) => (await start(settings)).mode;
+  writeFileSync(join(dataDir, 'state.db'), '');
+  expect(await modeWith(tls)).toBe('closed');
+  expect(await start(own)).toMatchObject({ mode: 'own', name: 'east' });
+  writeFileSync(join(dataDir, 'level.json'), '{"inForce":"0.2.0","ofSettings":"0.2.0"}');
+  expect(await modeWith({ ...own, compatibility: '0.4.0' })).toBe('closed');
+  expect(await modeWith(own)).toBe('own');
+  // From now on it is a member like any that 0.4.0 has run.
+  expect(await modeWith({})).toBe('closed');
+  expect(await modeWith(own)).toBe('closed');
 });

@@ -7,6 +7,7 @@ import { isServiceDirectory } from '../../../proto/service/paths.ts';
 import { registeredService } from '../../../proto/service/service.ts';
 import { errorOf } from '../../config/live/errors.ts';
 import type { Config } from '../../config/schema.ts';
+import { usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import { isWildcard } from '../../support/address.ts';
 import { hostAddresses } from '../../support/host-addresses.ts';
 import type { LevelFacts } from './compatibility-plan.ts';
@@ -29,6 +30,8 @@ export async function levelFacts(backend: ControlBackend, wanted: string): Promi
   const own = identity.poolSite ?? identity.cluster;
   const peers = backend.poolView()?.peers ?? [];
   const routes = backend.sites.routes();
+  const isClosed = (one: Config): boolean =>
+    usesPool(one) || waitsForInvitation(one, config.view().file, []) !== undefined;
   return {
     before,
     after,
@@ -38,6 +41,7 @@ export async function levelFacts(backend: ControlBackend, wanted: string): Promi
     hasEdge: [routes, ...routes.sites.values()].some(({ dialsOut }) => dialsOut === true),
     goSites: peers.filter(({ replicates }) => !replicates).map(({ cluster }) => cluster),
     addresses,
+    changesPool: isClosed(before) !== isClosed(after),
     otherService: isServiceDirectory(identity.dataDirectory) ? undefined : service?.dataDirectory,
   };
 }

@@ -34,6 +34,8 @@ export interface LevelFacts {
   /** The settings of this syncer, with the defaults of the level in force and with those of the other one. */
   readonly before: Config;
   readonly after: Config;
+  /** Whether the site is in a closed pool at one level, and uses its own CA at the other. */
+  readonly changesPool?: boolean;
   readonly inventory: RuleInventory;
   readonly toolCopies: readonly ToolCopy[];
   /** The other members, if the pool is closed. */
@@ -113,6 +115,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'few-call-ports': () => [],
   'ended-services': () => [],
   'history-retention': () => [],
+  'pool-before-own-ca': ({ changesPool }) => (changesPool === true ? ['tls.ca'] : []),
   'unstable-leader': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],

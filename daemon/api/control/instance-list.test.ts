@@ -87,6 +87,21 @@ describe('the list of 150,000 instances', () => {
     expect(() => counts('ill')).toThrow(/ill.*DOWN/);
   });
 
+  it('finds as OUTOFSERVICE the copies that the syncer has made DOWN', () => {
+    const kinds = [
+      { state: 'quarantined' },
+      { state: 'held', isTakenOut: true },
+      { state: 'in-sync' },
+    ] as const;
+    const rows = kinds.map((kind, at) => {
+      const row = instanceRow(at);
+      return { ...row, ...kind, instance: { ...row.instance, status: 'DOWN' as const } };
+    });
+    const count = (status: string) =>
+      listInstances({ instances: () => rows }, request({ status })).total;
+    expect(['OUTOFSERVICE', 'DOWN'].map(count)).toEqual([2, 3]);
+  });
+
   it('names an unknown column, state or limit in the error', () => {
     const page = { offset: 0, limit: 0, sortBy: 'colour', descending: false };
     expect(() => listInstances(engine, request({ page }))).toThrow(/colour/);

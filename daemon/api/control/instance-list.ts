@@ -55,13 +55,25 @@ export function listInstances(
   const rows = function* (): Iterable<InstanceRow> {
     for (const row of engine.instances(filterOf(request))) {
       const { status } = row.instance;
-      if (wanted === 'not-up' ? status === 'UP' : (wanted ?? status) !== status) continue;
+      if (wanted !== undefined && !hasStatus(row, wanted)) continue;
       if (status !== 'UP') notUp += 1;
       yield row;
     }
   };
   const page = takeSortedPage(rows(), request.page, columns, byIdentity);
   return { ...page, notUp };
+}
+
+function hasStatus(row: InstanceRow, wanted: (typeof statusFilters)[number]): boolean {
+  const { status } = row.instance;
+  if (wanted === 'not-up') return status !== 'UP';
+  // Not every registry gets that word, but scripts look for it.
+  return (
+    status === wanted ||
+    (wanted === 'OUTOFSERVICE' &&
+      status === 'DOWN' &&
+      (row.state === 'quarantined' || row.isTakenOut === true))
+  );
 }
 
 function statusOf(text: string): (typeof statusFilters)[number] | undefined {

@@ -9,8 +9,7 @@ import type { CheckContext, RegistryProbe } from './check.ts';
 import type { RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
-import { hasOwnCa, waitsForInvitation } from '../../mesh/stay-closed.ts';
-import { hasPool } from '../../mesh/trust/pool-file.ts';
+import { hasOwnCa, usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import type { Clock } from '../../support/clock.ts';
 import { addressOrderAt } from '../../support/host-addresses.ts';
 import { silentLogger } from '../../support/logger.ts';
@@ -32,7 +31,7 @@ export function createCheckContext(
   configFile = '',
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
-  const securityMode = running?.securityMode ?? (hasPool(config.dataDir) ? 'closed' : alone);
+  const securityMode = running?.securityMode ?? (usesPool(config) ? 'closed' : alone);
   const closedMarkers =
     running === undefined && securityMode !== 'closed'
       ? waitsForInvitation(config, configFile, set)

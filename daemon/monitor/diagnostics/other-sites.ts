@@ -16,7 +16,7 @@ import type { OtherSite, SiteProbes } from './check.ts';
 import { goClient } from '../../mesh/go-syncer/rpc.ts';
 import { hasLeft } from '../health/peer-conditions.ts';
 import { ClosedPool } from '../../mesh/trust/closed-pool.ts';
-import { hasPool } from '../../mesh/trust/pool-file.ts';
+import { usesPool } from '../../mesh/stay-closed.ts';
 import { probeRpc } from '../../mesh/replication/probe.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -46,7 +46,7 @@ export function rememberedSites(config: Config, clock: Clock): OtherSites {
   let pool: ClosedPool | undefined;
   const credentials: Credentials = (host, tls, site) => {
     const { ca, cert, key } = config.tls;
-    if (tls && hasPool(config.dataDir)) {
+    if (tls && usesPool(config)) {
       return credentialsFor((pool ??= new ClosedPool(config.dataDir, clock)), site);
     }
     const files = {

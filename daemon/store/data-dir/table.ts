@@ -36,6 +36,7 @@ const table = {
   // Without these two, we do not know whom to trust.
   'pool.json': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged', grantsAccess: true },
   'pool.key': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged' },
+  'own-ca': { owner: 'site', ifDamaged: 'ignore' },
   'pool.joining': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer.json': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer-data.json': { owner: 'site', ifDamaged: 'ignore' },

@@ -78,6 +78,8 @@ export interface InstanceRow {
     | 'quarantined'
     /** Known from the peer, and left out by a rule or a conflict, or because it is registered twice during a move. */
     | 'left-out';
+  /** Whether a status of DOWN is the syncer's word for a copy that is out of service. */
+  readonly isTakenOut?: boolean;
   /** `undefined` if the state needs no explanation. */
   readonly stateReason: Reason | undefined;
   /** End of the copy's lease as we last renewed it, milliseconds since 1970. */

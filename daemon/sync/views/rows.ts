@@ -1,5 +1,6 @@
 // Lists all services and instances, native ones and copies, as rows with their state and its reason.
 
+import { hasChange } from '../../../proto/compatibility.ts';
 import type { ComparedView } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { AbsencePolicy } from '../../model/rules.ts';
@@ -23,6 +24,7 @@ import { hostLocalReason } from '../rules/address-scope.ts';
 import type { InstanceFilter, InstanceRow, KnownService, Probe, ServiceRow } from '../types.ts';
 import { keyOf } from './plan-view.ts';
 import type { RowSearch } from './row-search.ts';
+import { isRouted } from '../rules/routed-copy.ts';
 
 export interface RowSources {
   readonly state: SyncState;
@@ -200,6 +202,14 @@ export class WantedRow implements InstanceRow {
     if (quarantined) return 'quarantined';
     return kept === undefined ? 'in-sync' : 'kept';
   }
+  get isTakenOut(): boolean {
+    const { quarantined, source, contribution } = this.#wanted;
+    if (quarantined) return true;
+    const { status } = payloadOf(source, this.originServiceId);
+    return status === 'OUTOFSERVICE'
+      ? !hasChange(contribution.verdict.level, 'down-at-servicecenter')
+      : status === 'UP' && isRouted(this.instance);
+  }
   get stateReason(): Reason | undefined {
     const { hash, route, kept, marked } = this.#wanted;
     const obstacle = route?.obstacle?.reason;
@@ -280,6 +290,7 @@ export function unwantedRow(
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
+    isTakenOut: isOut || isRouted(copy.instance),
     stateReason: isKept ? because('person-keeps') : (held?.reason ?? refusal ?? cause.reason),
     probe: sources.reachability.formerProbeOf(copy.instance),
     leaseUntilMs: leaseUntilMs(sources, copy),
