@@ -8,23 +8,27 @@ import { redacted } from '../../proto/text/redact.ts';
 
 /** Returns the problems of this kind of registry with the common keys. */
 export function checkForKind(
-  { address: { path }, login }: KindDescription,
+  { address: { path, apiPath }, login }: KindDescription,
   values: ReadonlyMap<string, RawValue>,
 ): readonly ConfigProblem[] {
   const addresses = values.get('registry.addresses');
   const list: readonly unknown[] = Array.isArray(addresses?.value) ? addresses.value : [];
   const problems = list.flatMap((address, index): readonly ConfigProblem[] => {
-    if (path === true || addresses === undefined) return [];
+    if (addresses === undefined || (path === true && apiPath === undefined)) return [];
     const { pathname, origin } = new URL(String(address));
-    if (/^\/*$/.test(pathname)) return [];
+    const extra = new RegExp(apiPath === undefined ? '/+[^/].*' : `${apiPath}/*$`).exec(pathname);
+    if (extra === null) return [];
     const source = sourceName(addresses.sourceOf([index]));
     const parameters = {
       key: 'registry.addresses',
       value: String(address),
       source,
-      nearest: origin,
+      nearest: origin + pathname.slice(0, extra.index),
     };
-    const expects = { key: 'config.expects.no-path', parameters: {} } as const;
+    const expects =
+      apiPath === undefined
+        ? ({ key: 'config.expects.no-path', parameters: {} } as const)
+        : ({ key: 'config.expects.no-api-path', parameters: { path: extra[0] } } as const);
     return [{ code: 'config.wrong-value', parameters, expects }];
   });
   return [...problems, ...checkLogin(login, values)];

@@ -151,7 +151,9 @@ export function noticePorts(values: ReadonlyMap<string, RawValue>, notices: Mess
     if (port === undefined || !Array.isArray(raw?.value)) return;
     for (const address of raw.value.map(String)) {
       const fallback = withDefaultPort(address, port);
-      if (fallback === address) continue;
+      // Any path but the registry's own is that of a gateway, which has the port of its scheme.
+      const hasGateway = !/^\/(eureka|nacos|$)/.test(URL.parse(address)?.pathname ?? '/');
+      if (fallback === address || hasGateway) continue;
       const parameters = {
         key,
         value: showValue(address),

@@ -306,7 +306,7 @@ describe('is refused by its cause', () => {
     ],
     [
       { flags: { 'sc-addr': 'http://a:9/v4/default/registry' } },
-      'registry.addresses cannot be http://a:9/v4/default/registry (--sc-addr): it must end with the port, as in http://host:30100.',
+      'registry.addresses cannot be http://a:9/v4/default/registry (--sc-addr): it must not end with /v4/default/registry, which the syncer adds itself.',
     ],
     [
       { yaml: 'registry: { options: { requestTimeoutMs: soon } }' },

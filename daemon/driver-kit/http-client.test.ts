@@ -5,13 +5,12 @@ const events = { interrupted: () => undefined, answered: () => undefined };
 const clientAt = (...addresses: string[]) => createHttpClient({ settings: { addresses }, events });
 
 it('knows its address at once', async () => {
-  const client = clientAt('http://registry.example:4000/');
-  expect(client.address).toBe('http://registry.example:4000');
+  const client = clientAt('http://registry.example:4000/api/');
+  expect(client.address).toBe('http://registry.example:4000/api');
   await client.close();
 });
 
 it.each([
-  [['http://registry.example/api'], 'has a path; write it as http://registry.example'],
   [['registry.example'], 'is no address'],
   [[], 'is empty'],
 ])('rejects the addresses %j', (addresses, message) => {

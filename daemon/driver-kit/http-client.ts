@@ -7,9 +7,9 @@ import type * as internal from '../registry/http/client.ts';
 export type HttpClient = Pick<internal.HttpClient, 'address' | 'call' | 'json' | 'close'>;
 export type HttpClientOptions = internal.HttpClientOptions<string, internal.HttpRequest>;
 
-/** Connects at the first call. Throws for an address that is not like `http://host:port`. */
+/** Connects at the first call. Throws for an address that is no HTTP URL. */
 export function createHttpClient(options: HttpClientOptions): HttpClient {
-  const addresses = options.settings.addresses.map(originOf);
+  const addresses = options.settings.addresses.map(baseUrlOf);
   const [first] = addresses;
   if (first === undefined) throw new Error('registry.addresses is empty');
   let client: HttpClient | undefined;
@@ -27,8 +27,7 @@ export function createHttpClient(options: HttpClientOptions): HttpClient {
   };
 }
 
-function originOf(address: string): string {
+function baseUrlOf(address: string): string {
   const { origin, pathname } = urlOf(address, 'http://host:port');
-  if (/^\/*$/.test(pathname)) return origin;
-  throw new Error(`registry.addresses: '${origin}${pathname}' has a path; write it as ${origin}`);
+  return origin + pathname.replace(/\/+$/, '');
 }

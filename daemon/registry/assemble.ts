@@ -14,6 +14,7 @@ import type {
 import { Informer } from './informer/informer.ts';
 import type { Cached, InformerContext, Source } from './informer/source.ts';
 import { ToolFilter, type Tools, type ToolSettings } from './informer/tool-filter.ts';
+import type { MonitoredServers } from './servers/server-set.ts';
 import type { Sink, Traits } from './writer/sink.ts';
 import { createWriter, type WriterCache, type WriterContext } from './writer/writer.ts';
 
@@ -55,6 +56,7 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly source: Source<Data>;
   readonly sink: Sink<Raw>;
   readonly traits?: Traits;
+  readonly servers?: MonitoredServers | undefined;
   readonly replication?: BuiltInFeatures['replication'];
   readonly scopeOf?: BuiltInFeatures['scopeOf'];
   readonly otherContent?: BuiltInFeatures['otherContent'];
@@ -142,6 +144,7 @@ export function assembleDriver<Raw, Data = undefined>(
       address: source.status().address,
       ...(source.identity && { identity: source.identity() }),
       ...source.facts(),
+      ...(parts.servers && { badServers: parts.servers.bad() }),
       roundMs: informer.roundMs,
       intervalMs: informer.intervalMs,
       readLoad: informer.readLoad,
@@ -151,6 +154,7 @@ export function assembleDriver<Raw, Data = undefined>(
       engine = observer;
       informer.start(observer, memory);
       writer.start();
+      parts.servers?.start();
     },
     async stop() {
       await Promise.all([informer.stop(), writer.stop(), parts.close?.()]);
@@ -164,6 +168,7 @@ export function assembleDriver<Raw, Data = undefined>(
       adoptInstance,
       identity: () => source.identity?.(),
       lastListedMs: (ref) => informer.lastListedMs(ref),
+      checkServers: async () => (await parts.servers?.checkOnce()) ?? [],
       toolCopies: tools.copies,
       replication: parts.replication,
       scopeOf: parts.scopeOf,

@@ -184,6 +184,16 @@ export interface ReadLoad {
   readonly capped: boolean;
 }
 
+/** One of a registry's servers that is of no use. */
+export interface BadServer {
+  readonly address: string;
+  readonly kind: 'unreachable' | 'silent' | 'slow' | 'errors' | 'writes' | 'stale';
+  /** The error, if there was one. */
+  readonly detail: string;
+  /** The server was left for this reason, and nothing shows whether that still holds. */
+  readonly isPast: boolean;
+}
+
 /** What `status` shows of the server. */
 export interface RegistryFacts {
   readonly kind: string;
@@ -201,6 +211,8 @@ export interface RegistryFacts {
   readonly findings: Readonly<Record<string, string>>;
   /** Built-in drivers only. Settings here or at the registry that can harm applications, each with its remedy. */
   readonly warnings?: readonly Reason[] | undefined;
+  /** Built-in drivers only. */
+  readonly badServers?: readonly BadServer[] | undefined;
   /** The cost of the last poll. */
   readonly roundMs: number | undefined;
   /** The poll interval that follows from that cost. */
@@ -339,6 +351,8 @@ export interface BuiltInFeatures {
    * 1970, `-Infinity` if that is unknown. Returns `undefined` for any other instance.
    */
   readonly lastListedMs: (ref: InstanceRef) => number | undefined;
+  /** Tries every address once, and returns those that fail. For a driver that is not started. */
+  readonly checkServers?: () => Promise<readonly BadServer[]>;
   /** What other sync tools have written. It is in no `RegistryChange`. */
   readonly toolCopies: ToolCopies;
   /** Set for kinds whose consumers only find services in their own scope. */

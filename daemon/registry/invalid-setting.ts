@@ -7,7 +7,6 @@ export type Expectation =
         | 'base-url'
         | 'etcd-address'
         | 'namespace'
-        | 'no-path'
         | 'node-folder'
         | 'one-scheme'
         | 'tenant';

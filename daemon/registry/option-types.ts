@@ -29,6 +29,8 @@ export interface AddressFacts {
   readonly usual: string;
   /** Whether a path may follow the port. */
   readonly path?: boolean | undefined;
+  /** Built-in drivers only. A regular expression for the path that the driver adds itself, with which no address may end. */
+  readonly apiPath?: string | undefined;
 }
 
 export type DriverOptions = Readonly<Record<string, DriverOption>>;

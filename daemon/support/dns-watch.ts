@@ -45,11 +45,15 @@ export class DnsWatch {
     this.#hasFailed = true;
   }
 
-  /** Goes on to the name's next server. Returns false if it has only one: an IPv4 and an IPv6 address count as one. */
+  /** Whether the name has several servers. An IPv4 and an IPv6 address count as one. */
+  get hasSeveral(): boolean {
+    return new Set(this.#known.map(({ family }) => family)).size < this.#known.length;
+  }
+
+  /** Goes on to the name's next server. Returns false if it has only one. */
   rotate(): boolean {
     const [first, ...rest] = this.#known;
-    const families = new Set(this.#known.map(({ family }) => family));
-    if (first === undefined || families.size === this.#known.length) return false;
+    if (first === undefined || !this.hasSeveral) return false;
     this.#known = [...rest, first];
     this.#moved(`${this.#host} fails at ${first.address}`);
     return true;

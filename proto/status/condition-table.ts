@@ -95,6 +95,7 @@ export const conditionTable = {
     'withdrawn':           ['info',    'all', 'stops',    _,         'closed', _,     ['reopen'], { listing: 'pinned' }],
     'other-tool':          ['info',    'all', _,          _,         _,        _,     [_, 'own-site', 'services']],
     'self-replication':    ['info',    'all', _,          _,         _,        _,     []],
+    'bad-server':          ['info',    'all', _,          _,         _,        _,     ['diagnose']],
     'risky-setting':       ['info',    'all', _,          _,         _,        _,     []],
   }),
 

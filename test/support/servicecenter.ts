@@ -49,6 +49,8 @@ export interface ServiceCenterSettings {
   readonly mongodb?: { readonly fastRegistration: boolean };
   /** A server with `etcdBeside`. This one joins its cluster: it has the same etcd, and accepts the same tokens. */
   readonly joins?: RealServiceCenter;
+  /** With `joins`: another way to that etcd, such as a proxy. */
+  readonly etcdUrl?: string;
   /** Environment of the process (`QUOTA_SERVICE`, `SCHEMA_EDITABLE`). */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -143,7 +145,7 @@ export async function startServiceCenter(
     else if ((is2x || settings.etcdBeside === true) && joins === undefined) {
       etcd ??= await startLoneEtcd(join(home, 'data'));
     }
-    const etcdUrl = (joins?.etcd ?? etcd)?.clientUrl;
+    const etcdUrl = settings.etcdUrl ?? (joins?.etcd ?? etcd)?.clientUrl;
     const databaseUrl = mongodb?.url ?? etcdUrl;
     if (is2x && databaseUrl !== undefined) {
       await writeFile(join(home, 'conf', 'app.yaml'), confOf2x(keys, databaseUrl, settings));

@@ -7,7 +7,7 @@ import type { PingResult } from '../../mesh/member-calls.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { ClockOffset, RpcAnswer } from '../../mesh/replication/probe.ts';
 import type { RegistryAccess } from '../../registry/access.ts';
-import type { UnknownReason } from '../../registry/driver.ts';
+import type { BadServer, UnknownReason } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { AddressOrder } from '../../support/host-addresses.ts';
@@ -90,6 +90,8 @@ export interface CheckContext {
    * Asks the registry through its driver. `undefined` for a ServiceCenter, which is asked for its version.
    */
   readonly askDriver: ((signal: AbortSignal) => Promise<RegistryProbe>) | undefined;
+  /** Tries every address of the registry, and returns those that fail. */
+  readonly checkServers?: () => Promise<readonly BadServer[]>;
   /** `undefined` in mode single, which needs no etcd. */
   readonly etcd:
     | {

@@ -6,7 +6,7 @@ import { isSupportedEtcd } from '../../ha/etcd-member/version.ts';
 import type { Config } from '../../config/schema.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import type { CheckContext, RegistryProbe } from './check.ts';
-import type { RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
+import type { BadServer, RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
@@ -61,6 +61,7 @@ export function createCheckContext(
       config.registry.kind === 'servicecenter'
         ? undefined
         : (signal) => probeRegistryOnce(config, clock, signal),
+    checkServers: () => checkServers(config, clock),
     etcd: config.mode === 'single' ? undefined : createEtcdContext(config.cluster),
     ...signInPart(config, clock),
     others: running === undefined ? rememberedSites(config, clock) : undefined,
@@ -111,6 +112,29 @@ export async function probeRegistryOnce(
     const problem =
       condition.state === 'answering' || answering.has(condition.reason) ? undefined : condition;
     return { address, version, warnings, error: problem, tookMs: clock.monotonicMs() - beganMs };
+  } finally {
+    await driver.stop();
+  }
+}
+
+async function checkServers(
+  { registry, clusterName, compatibility }: Config,
+  clock: Clock,
+): Promise<readonly BadServer[]> {
+  const { credentials, ...anonymous } = registryAccess(registry, clusterName);
+  // Three refused logins at a ServiceCenter lock out every program on this machine.
+  const logsIn = registry.kind !== 'servicecenter';
+  const driver = createDriver(
+    registry.kind,
+    {
+      registry: { ...anonymous, ...(logsIn && credentials && { credentials }) },
+      options: registry.options,
+    },
+    { clock, random: systemRandom, logger: silentLogger, compatibility },
+  );
+  try {
+    const bad = (await driver.builtIn?.checkServers?.()) ?? [];
+    return logsIn ? bad : bad.filter(({ detail }) => !/^HTTP 40[13]\b/.test(detail));
   } finally {
     await driver.stop();
   }

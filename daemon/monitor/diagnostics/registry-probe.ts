@@ -31,7 +31,7 @@ export async function askRegistry(
     dispatcher = new Agent({
       connect: { ...pems, ...trustOptions({ ca: pems.ca, serverName, insecure }) },
     });
-    const response = await request(new URL('/v4/default/registry/version', address), {
+    const response = await request(`${address.replace(/\/+$/, '')}/v4/default/registry/version`, {
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
       dispatcher,
     });

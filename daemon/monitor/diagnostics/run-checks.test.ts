@@ -97,6 +97,38 @@ describe('the self-checks', () => {
     expect([await statusWith({ instances: 20 }), await statusWith({})]).toEqual(['warn', 'ok']);
   });
 
+  it.each([
+    ['one that fails now', ['http://b'], [], 'warn'],
+    ['one whose writes have failed', [], ['http://b'], 'warn'],
+    ['all', ['http://a', 'http://b'], [], 'fail'],
+  ])(
+    'name the bad servers of a registry that answers: %s',
+    async (_name, failing, left, wanted) => {
+      const badServers = left.map(
+        (address) => ({ address, kind: 'writes', detail: '', isPast: true }) as const,
+      );
+      const sync = syncStatus({ registry: { ...syncStatus({}).registry, badServers } });
+      const { status, text } = await check('registry', {
+        running: { node: 'n', sync, members: [], etcd: undefined },
+        registryAddresses: ['http://a', 'http://b'],
+        checkServers: async () =>
+          failing.map((address) => ({ address, kind: 'silent', detail: '', isPast: false })),
+      });
+      expect(status).toBe(wanted);
+      expect(renderText(text, createTranslator('en'), 0)).toContain('registry server http://b');
+    },
+  );
+
+  it('fail while the servers behind an address differ', async () => {
+    const detail = `the servers behind ${syncStatus().registry.address} seem to differ`;
+    const sync = syncStatus({ condition: { state: 'unknown', reason: 'differing-nodes', detail } });
+    const { status, text } = await check('registry', {
+      running: { node: 'n', sync, members: [], etcd: undefined },
+    });
+    expect(status).toBe('fail');
+    expect(renderText(text, createTranslator('zh-CN'), 0)).toContain('背后的服务器');
+  });
+
   it("repeat a driver's warnings, whether or not the daemon runs", async () => {
     const warnings = [verbatim('Set it.')];
     const sync = syncStatus({ registry: { ...syncStatus({}).registry, warnings } });

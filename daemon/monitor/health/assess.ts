@@ -31,6 +31,8 @@ import { storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
   backlogConditions,
+  badServerConditions,
+  balancerIn,
   heldThereConditions,
   riskySettings,
   selfReplication,
@@ -72,6 +74,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportStatuses ?? []),
     ...viewConditions(input.sync, peers, input.exportStatuses ?? []),
+    ...badServerConditions(input.sync.registry),
     ...riskySettings(input.sync.registry),
     ...unreadableConditions(input.sync.registry),
     ...mergedServices(input.sync),
@@ -120,7 +123,11 @@ function registryConditions(sync: SyncStatus): readonly Condition[] {
     condition(`registry-${state.reason}`, {
       subject: sync.registry.address,
       sinceMs: sync.conditionSinceMs,
-      values: { detail: state.detail, ...lossOf(state.missing) },
+      values: {
+        detail: state.detail,
+        ...lossOf(state.missing),
+        ...balancerIn(state.detail, sync.registry.address),
+      },
     }),
   ];
 }

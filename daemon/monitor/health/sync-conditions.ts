@@ -2,8 +2,10 @@
 // services cannot be read, or something else copies instances into it.
 
 import type { ImportReport } from '../../model/import-report.ts';
-import { inOneReason } from '../../model/reason.ts';
+import { because, inOneReason, type Reason } from '../../model/reason.ts';
 import { otherTools } from '../../registry/codec/other-tools.ts';
+import type { BadServer } from '../../registry/driver.ts';
+import { differingBehind } from '../../registry/informer/contradictions.ts';
 import type { SyncStatus, PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
@@ -57,6 +59,23 @@ export function selfReplication({ findings }: SyncStatus['registry']): Condition
         subject: '',
         values: { peers, known: String(peers !== '?') },
       });
+}
+
+export function badServerConditions({
+  badServers = [],
+}: SyncStatus['registry']): readonly Condition[] {
+  return badServers.map((server) =>
+    condition('bad-server', { subject: server.address, values: { fault: badServerText(server) } }),
+  );
+}
+
+export function badServerText({ isPast, ...server }: BadServer): Reason {
+  return because(isPast ? 'server-left' : 'server-bad', server);
+}
+
+/** Returns the values for `registry.differing-nodes` if the servers that differ share one address. */
+export function balancerIn(detail: string, address: string): Readonly<Record<string, string>> {
+  return detail === differingBehind(address) ? { known: 'balanced', detail: address } : {};
 }
 
 /** Returns the condition of a driver that warns of settings. */

@@ -80,7 +80,7 @@ describe('built-in drivers', () => {
   it.each([
     [{ addresses: [] }, /addresses/],
     [{ addresses: ['10.0.0.1:8500'] }, /'10\.0\.0\.1:8500'.*http:\/\//],
-    [{ addresses: ['http://a:1/v1'] }, /take the rest away/],
+    [{ addresses: ['http://a:1/consul?dc=a'] }, /has a query/],
     [{ addresses: ['http://reader:s3cret@a:1'] }, /registry\.credentials\.token/],
     [{ addresses: ['http://a:1'], credentials: { name: 'a', password: 'b' } }, /credentials/],
     [{ addresses: ['http://a:1'], datacentre: 'dc1' }, /datacentre/],
@@ -133,7 +133,7 @@ describe('built-in drivers', () => {
   it.each([
     [{ addresses: [] }, /addresses/],
     [{ addresses: ['10.0.0.1:30100'] }, /'10\.0\.0\.1:30100'.*http:\/\//],
-    [{ addresses: ['http://a:1/path'] }, /take the rest away/],
+    [{ addresses: ['http://a:1/path?x=1'] }, /has a query/],
     [{ addresses: ['http://a:1'], pollMinMs: -1 }, /pollMinMs/],
     [{ addresses: ['http://a:1'], pollMs: 1 }, /pollMs/],
     [{ addresses: ['http://a:1'], tenants: [{ domain: '', projects: ['p'] }] }, /domain/],

@@ -11,6 +11,19 @@ export interface ServerAddress {
   readonly shown: string;
 }
 
+/** A URL without a final slash, below which all paths are. Or a server whose driver adds the base path itself. */
+export type HttpAddress = string | Pick<ServerAddress, 'origin' | 'shown'>;
+
+export function originOf(address: HttpAddress): string {
+  if (typeof address !== 'string') return address.origin;
+  const pathAt = address.indexOf('/', 'https://'.length);
+  return pathAt < 0 ? address : address.slice(0, pathAt);
+}
+
+export function nameOf(address: HttpAddress): string {
+  return typeof address === 'string' ? address : address.shown;
+}
+
 /** Throws an error with `example` if the address is not an HTTP URL. */
 export function urlOf(address: string, example: string): URL {
   const url = URL.canParse(address) ? new URL(address) : undefined;

@@ -3,6 +3,8 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 import type { Clock } from '../../support/clock.ts';
 import type { Result } from '../result.ts';
+import type { ServerSet } from '../servers/server-set.ts';
+import { originOf, type HttpAddress } from './addresses.ts';
 import { readAnswer, type Answer, type AnswerFormat } from './answer.ts';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
 import { createFailover, type FailoverEvents } from './failover.ts';
@@ -16,15 +18,13 @@ import { createHttpPools, type HttpPoolsOptions } from './pools.ts';
  * - `write`: is not repeated at another server if it may have been carried out.
  * - `watch`: stays at the server in use. Load balancers cut long polls, which is no reason to fail over.
  * - `probe`: for requests outside the API. A cut connection says nothing about the registry.
+ * - `check`: a health check of `address`, which is also sent to a server that is known to fail.
  */
-export type Use = 'read' | 'write' | 'watch' | 'probe';
-
-/** An origin such as `http://host:port`, or a server whose API is below a path. */
-export type HttpAddress = string | { readonly origin: string; readonly shown: string };
+export type Use = 'read' | 'write' | 'watch' | 'probe' | 'check';
 
 export interface HttpRequest<Address = string> {
   readonly method: ExchangeRequest['method'];
-  /** From the root of the server, with the query, already escaped. */
+  /** Below the address, with the query, already escaped. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The content type is JSON unless `headers` has another one. */
@@ -66,6 +66,7 @@ export interface HttpClientOptions<Address, Request> extends AnswerFormat {
 export interface HttpClient<Address = string, Request = HttpRequest<Address>> {
   /** The server in use. */
   readonly address: Address;
+  readonly servers: ServerSet<Address>;
   call(request: Request): Promise<Answer>;
   /** Like `call`, but returns the body. If `decode` throws an `AnswerError`, the result is a bad answer. */
   json<T>(request: Request, decode: (body: unknown) => T): Promise<Result<T>>;
@@ -75,7 +76,7 @@ export interface HttpClient<Address = string, Request = HttpRequest<Address>> {
 }
 
 const defaultTimeoutMs = 5_000;
-const defaultConnections = { read: readConnections, write: 8, watch: 1, probe: 1 };
+const defaultConnections = { read: readConnections, write: 8, watch: 1, probe: 1, check: 1 };
 
 /** Connects at the first call. */
 export function createHttpClient<
@@ -84,16 +85,22 @@ export function createHttpClient<
 >(options: HttpClientOptions<Address, Request>): HttpClient<Address, Request> {
   const { events, intercept } = options;
   const { addresses, requestTimeoutMs = defaultTimeoutMs, tls } = options.settings;
-  const [first] = addresses;
+  const [first, ...others] = addresses;
   if (first === undefined) throw new TypeError('a client without an address');
-  const failover = createFailover(first, addresses, nameOf, events);
+  const failover = createFailover({
+    addresses: [first, ...others],
+    events,
+    clock: options.clock,
+    disconnect: (address): void => pools.disconnect(originOf(address)),
+  });
+  const { servers } = failover;
   const pools = createHttpPools<Use>({
     connections: { ...defaultConnections, ...options.connections },
-    aside: 'probe',
+    aside: ['probe', 'check'],
     connectTimeoutMs: requestTimeoutMs,
     tls,
     cut(origin, detail) {
-      if (origin === originOf(failover.address)) events.interrupted(detail);
+      if (origin === originOf(servers.current)) events.interrupted(detail);
     },
   });
 
@@ -102,12 +109,14 @@ export function createHttpClient<
     request: HttpRequest<Address>,
     silence?: AbortSignal,
   ): Promise<Answer> => {
-    const { method, path, body, signal, waitMs = 0 } = request;
+    const { method, body, signal, waitMs = 0 } = request;
+    const origin = originOf(address);
+    const path = (typeof address === 'string' ? address.slice(origin.length) : '') + request.path;
     const use = useOf(request);
     const headers = { ...options.headers, ...request.headers };
     if (body !== undefined) headers['content-type'] ??= 'application/json';
     try {
-      const pool = pools.to(originOf(address), use);
+      const pool = pools.to(origin, use, servers.lookupOf(address));
       const timeoutMs = requestTimeoutMs + waitMs;
       const response = await exchange(
         pool,
@@ -131,14 +140,18 @@ export function createHttpClient<
     const attempt = (address: Address, silence?: AbortSignal): Promise<Answer> =>
       intercept?.(request, address, (changed) => send(address, changed, silence)) ??
       send(address, request, silence);
-    const only = request.address ?? (use === 'watch' ? failover.address : undefined);
-    return failover.ask(use === 'probe' ? 'read' : use, attempt, only);
+    const only = request.address ?? (use === 'watch' ? servers.current : undefined);
+    if (only !== undefined)
+      return use === 'check' ? attempt(only) : failover.askOnly(only, attempt);
+    if (use !== 'write') return failover.ask('read', attempt);
+    return failover.ask(request.method === 'GET' ? 'lookup' : 'write', attempt);
   };
 
   return {
     get address() {
-      return failover.address;
+      return servers.current;
     },
+    servers,
     call,
     async json(request, decode) {
       const answer = await call(request);
@@ -146,20 +159,15 @@ export function createHttpClient<
       return decoded(() => decode(answer.body));
     },
     send: (address, request) => send(address, request),
-    close: () => pools.close(),
+    close() {
+      servers.stop();
+      return pools.close();
+    },
   };
 }
 
 function useOf({ use, method }: Pick<HttpRequest, 'use' | 'method'>): Use {
   return use ?? (method === 'GET' ? 'read' : 'write');
-}
-
-function originOf(address: HttpAddress): string {
-  return typeof address === 'string' ? address : address.origin;
-}
-
-function nameOf(address: HttpAddress): string {
-  return typeof address === 'string' ? address : address.shown;
 }
 
 let batch: Promise<void> | undefined;

@@ -74,6 +74,8 @@ export function exchange(
     );
     signal?.addEventListener('abort', onAbort, { once: true });
     silence?.addEventListener('abort', onSilence, { once: true });
+    // A login may have taken long. Nobody waits for this request any more, so it must not be carried out.
+    if (silence?.aborted === true) onSilence();
     const { method, path, headers, body = null } = request;
     dispatcher.dispatch(
       // The timer above covers the whole exchange.

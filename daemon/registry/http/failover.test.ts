@@ -66,12 +66,16 @@ describe('two addresses of one registry', () => {
       cut: () => undefined,
     });
     closing.push(() => pools.close());
-    const failover = createFailover<string>(addresses[0], addresses, (each) => each, {
-      interrupted(detail, isSilence = false) {
-        events.push(detail);
-        silences.push(isSilence);
+    const failover = createFailover<string>({
+      addresses,
+      disconnect: () => undefined,
+      events: {
+        interrupted(detail, isSilence = false) {
+          events.push(detail);
+          silences.push(isSilence);
+        },
+        answered: () => undefined,
       },
-      answered: () => undefined,
     });
     return async (use: 'read' | 'write', only?: string) => {
       const sentTo: string[] = [];
@@ -88,7 +92,9 @@ describe('two addresses of one registry', () => {
           return { kind: 'failed', failure: classifyError(error) } satisfies RegistryError;
         }
       };
-      const answer = await failover.ask(use, send, only);
+      const answer = await (only === undefined
+        ? failover.ask(use, send)
+        : failover.askOnly(only, send));
       return { answer, sentTo };
     };
   };
@@ -143,6 +149,23 @@ describe('two addresses of one registry', () => {
       expect(events).toEqual([]);
     },
   );
+
+  it.each([500, 502, 503, 504])(
+    'repeats no write that got HTTP %i, and sends later ones elsewhere',
+    async (status) => {
+      const bad = await serve((_request, response) => response.writeHead(status).end());
+      const other = await serve((_request, response) => response.end());
+      const call = callsTo([bad, other]);
+      const calls = [await call('write'), await call('write'), await call('write')];
+      expect(calls.map(({ sentTo }) => sentTo)).toEqual([[bad], [bad], [other]]);
+    },
+  );
+
+  it('returns the error of the server in use if the other one is away', async () => {
+    const inUse = await serve((_request, response) => response.writeHead(500).end());
+    const { answer } = await callsTo([inUse, 'http://127.0.0.1:1'])('read');
+    expect([answer, events]).toMatchObject([{ status: 500 }, []]);
+  });
 
   it('goes past a proxy that has no server behind it, and stays where both have none', async () => {
     let status = 502;

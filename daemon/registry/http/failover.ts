@@ -1,8 +1,12 @@
-// Several addresses of one registry: one is in use, and the others are asked in turn when it cannot be
-// reached or is silent. The one that answers is in use from then on.
+// Sends a call to the server in use, tells the server set how that went, and repeats it at another server where that
+// is safe.
 
-import { probeHost, watchHost, type HostWatch } from './host-probe.ts';
+import type { Clock } from '../../support/clock.ts';
 import { isAway, type RegistryError } from '../result.ts';
+import { faultOf, isServerError, type Fault } from '../servers/fault.ts';
+import { ServerSet } from '../servers/server-set.ts';
+import { nameOf, originOf, type HttpAddress } from './addresses.ts';
+import { probeHost, watchHost, type HostWatch } from './host-probe.ts';
 
 export interface FailoverEvents {
   /** A connection was refused or cut, or another address answers now. `isSilence`: the host has only stopped answering. */
@@ -11,99 +15,117 @@ export interface FailoverEvents {
   answered(): void;
 }
 
+/** A `lookup` is a read for the writer, whose answer says nothing about the informer's gaps. */
+type Purpose = 'read' | 'lookup' | 'write';
+type Outcome = { readonly kind: 'ok' } | RegistryError;
+/** `abandoned` is aborted if the server is silent or no longer in use. Pass it to `exchange`, which then stops. */
+type Send<A, R> = (address: A, abandoned?: AbortSignal) => Promise<R>;
+
 export interface Failover<A> {
-  /** The address in use. */
-  readonly address: A;
-  /**
-   * Returns the first useful answer, or the last failure. Rejects if `send` does. `silence` is aborted if the host
-   * turns out to be silent: pass it to `exchange`, which then stops. With `only`, no other address is tried, but the
-   * call ends early if that host is silent and another one answers.
-   */
-  ask<R extends { readonly kind: 'ok' } | RegistryError>(
-    use: 'read' | 'write' | 'watch',
-    send: (address: A, silence?: AbortSignal) => Promise<R>,
-    only?: A,
-  ): Promise<R | RegistryError>;
+  readonly servers: ServerSet<A>;
+  /** Returns the first useful answer, or else a failure. Rejects if `send` does. */
+  ask<R extends Outcome>(purpose: Purpose, send: Send<A, R>): Promise<R | RegistryError>;
+  /** Tries no other server. The call ends early if this one is abandoned, and is not sent if it is known to hang. */
+  askOnly<R extends Outcome>(address: A, send: Send<A, R>): Promise<R | RegistryError>;
 }
 
-/** Returns the failover over `addresses`, of which `first` is in use; `nameOf` names one for people. */
-export function createFailover<A extends string | { readonly origin: string }>(
-  first: A,
-  addresses: readonly A[],
-  nameOf: (address: A) => string,
-  events: FailoverEvents,
-): Failover<A> {
-  let current = first;
-  const move = (from: A, to: A, isSilence = false): void => {
-    if (current !== from || from === to) return;
-    current = to;
-    events.interrupted(`from ${nameOf(from)} to ${nameOf(to)}`, isSilence);
-  };
-  const originOf = (address: A): string => (typeof address === 'string' ? address : address.origin);
+export interface FailoverOptions<A> {
+  readonly addresses: readonly [A, ...A[]];
+  readonly events: FailoverEvents;
+  /** Closes all connections to a server. */
+  disconnect(address: A): void;
+  readonly clock?: Clock | undefined;
+}
+
+const silentHost: Fault = { kind: 'unreachable', detail: 'the host does not answer' };
+const hanging: RegistryError = {
+  kind: 'failed',
+  failure: { code: 'timeout', interrupts: false, sent: false, detail: 'the server hangs' },
+};
+
+export function createFailover<A extends HttpAddress>(options: FailoverOptions<A>): Failover<A> {
+  const { addresses, events, clock } = options;
   const watches = new Map<A, HostWatch>();
+  const servers: ServerSet<A> = new ServerSet<A>({
+    addresses,
+    nameOf,
+    clock,
+    left(from, fault) {
+      events.interrupted(
+        `from ${nameOf(from)} to ${nameOf(servers.current)}`,
+        fault === silentHost,
+      );
+      if (fault !== silentHost) watches.get(from)?.abandon(`${nameOf(from)} is no longer in use`);
+    },
+    repointed(address, detail) {
+      options.disconnect(address);
+      if (address === servers.current) events.interrupted(detail);
+    },
+  });
   for (const address of addresses.length > 1 ? addresses : []) {
-    const others = addresses.filter((each) => originOf(each) !== originOf(address));
     const findOther = async (): Promise<A | undefined> => {
+      const all = [servers.current, ...servers.others()];
+      const others = all.filter((each) => originOf(each) !== originOf(address));
       const results = await Promise.all(others.map((each) => probeHost(originOf(each))));
       return others[results.indexOf('answers')];
     };
-    watches.set(
-      address,
-      watchHost(originOf(address), findOther, (next) => move(address, next, true)),
-    );
+    const switchTo = (next: A): void => servers.move(address, next, silentHost);
+    watches.set(address, watchHost(originOf(address), findOther, switchTo));
   }
 
+  const attempt: Failover<A>['askOnly'] = (address, send) =>
+    watches.get(address)?.attend((abandoned) => send(address, abandoned)) ?? send(address);
+
+  const reportInterruption = (address: A, error: RegistryError): void => {
+    if (error.kind === 'failed') {
+      const { interrupts, detail } = error.failure;
+      const silence = watches.get(address)?.silence;
+      const isSilence = silence?.kind === 'failed' && silence.failure.detail === detail;
+      if (interrupts) events.interrupted(detail, isSilence);
+      // A proxy keeps our connections when the server behind it ends, so this is the only sign of that.
+    } else if (isAway(error)) events.interrupted('a proxy has no server behind it');
+  };
+
+  /** Where there is no server, any other is better. One that answers badly is only left for a sound one. */
+  const candidatesAfter = (error: RegistryError): readonly (A | undefined)[] => [
+    servers.current,
+    ...(isAway(error) ? servers.others() : [servers.replacementFor(faultOf(error))]),
+  ];
+
   return {
-    get address() {
-      return current;
+    servers,
+    async askOnly(address, send) {
+      return (
+        watches.get(address)?.silence ?? (servers.hangs(address) ? hanging : attempt(address, send))
+      );
     },
-    async ask(use, send, only) {
-      if (only !== undefined) {
-        const watch = watches.get(only);
-        return watch?.silence ?? watch?.attend((silence) => send(only, silence)) ?? send(only);
-      }
-      const left = new Set(addresses);
-      let address = current;
-      for (;;) {
-        left.delete(address);
-        const asked = address;
-        const watch = watches.get(asked);
-        const answer = await (watch?.attend((silence) => send(asked, silence)) ?? send(asked));
-        const next: A | undefined = left.has(current) ? current : [...left][0];
-        if (next === undefined || !mayAskAnother(use, answer)) {
-          if (answer.kind === 'failed') {
-            const { interrupts, detail } = answer.failure;
-            const silence = watch?.silence;
-            const isSilence = silence?.kind === 'failed' && silence.failure.detail === detail;
-            if (interrupts) events.interrupted(detail, isSilence);
-          } else if (answer.kind === 'refused' && isAway(answer)) {
-            // A proxy keeps our connections when the server behind it ends, so this is the only sign of that.
-            events.interrupted('a proxy has no server behind it');
-          } else if (!isUnavailable(answer)) {
-            if (!left.has(current)) move(current, asked);
-            if (use === 'read' && (answer.kind === 'ok' || answer.status < 500)) events.answered();
-          }
+    async ask(purpose, send) {
+      let failures: Map<A, RegistryError> | undefined;
+      for (let address = servers.current; ;) {
+        const answer = await attempt(address, send);
+        if (!isServerError(answer)) {
+          const atCurrent = failures?.get(servers.current);
+          if (atCurrent !== undefined) servers.move(servers.current, address, faultOf(atCurrent));
+          if (purpose === 'write') servers.wrote(address, undefined);
+          else if (purpose === 'read') events.answered();
           return answer;
+        }
+        // The writer decides after a new read. Even a proxy's 503 may come after the server has got the request.
+        if (purpose === 'write' && (answer.kind === 'refused' || answer.failure.sent)) {
+          reportInterruption(address, answer);
+          servers.wrote(address, faultOf(answer));
+          return answer;
+        }
+        const tried = (failures ??= new Map<A, RegistryError>()).set(address, answer);
+        const error = tried.get(servers.current) ?? answer;
+        const next = candidatesAfter(error).find((each) => each !== undefined && !tried.has(each));
+        if (next === undefined) {
+          reportInterruption(servers.current, error);
+          for (const [each, failure] of tried) servers.failed(each, faultOf(failure));
+          return error;
         }
         address = next;
       }
     },
   };
-}
-
-/** A write that may have been carried out is not repeated elsewhere. The writer decides after a new read. */
-function mayAskAnother(
-  use: 'read' | 'write' | 'watch',
-  answer: { readonly kind: 'ok' } | RegistryError,
-): boolean {
-  if (answer.kind !== 'failed') return isUnavailable(answer, use === 'write' ? [503] : undefined);
-  return answer.failure.code === 'unreachable' && (use !== 'write' || !answer.failure.sent);
-}
-
-/** A proxy without the server behind it, or a server that is only starting. */
-function isUnavailable(
-  answer: { readonly kind: 'ok' } | RegistryError,
-  statuses: readonly number[] = [502, 503, 504],
-): boolean {
-  return answer.kind === 'refused' && statuses.includes(answer.status);
 }

@@ -25,6 +25,8 @@ export interface HostWatch {
   attend<R extends { readonly kind: 'ok' } | RegistryError>(
     send: (silence: AbortSignal) => Promise<R>,
   ): Promise<R | RegistryError>;
+  /** Ends the calls in flight, as if the host were silent. */
+  abandon(reason: string): void;
   /** The failure to expect from a call now. `undefined` if the host answers, or if that is unknown. */
   readonly silence: RegistryError | undefined;
 }
@@ -58,6 +60,17 @@ export function watchHost<A>(
     answeredAtMs <= last.atMs &&
     systemClock.monotonicMs() - last.atMs < avoidMs;
 
+  const abandon = (detail: string): RegistryError => {
+    const reason = new errors.SocketError(detail);
+    const result = { kind: 'failed', failure: classifyError(reason) } as const;
+    const left = [...waiting];
+    waiting.clear();
+    silence.abort(reason);
+    silence = new AbortController();
+    setImmediate(() => left.forEach((fail) => fail(result)));
+    return result;
+  };
+
   const watch = async (): Promise<void> => {
     isWatched = true;
     while (waiting.size > 0) {
@@ -66,21 +79,16 @@ export function watchHost<A>(
       if (waiting.size === 0 || answeredAtMs > sinceMs) continue;
       const [state, next] = await Promise.all([probeHost(origin), findOther()]);
       if (state !== 'silent' || next === undefined || answeredAtMs > sinceMs) continue;
-      const reason = new errors.SocketError(`${origin} is silent, and another address answers`);
-      const left = [...waiting];
-      waiting.clear();
       switchTo(next);
-      silence.abort(reason);
-      silence = new AbortController();
-      const result = { kind: 'failed', failure: classifyError(reason) } as const;
+      const result = abandon(`${origin} is silent, and another address answers`);
       last = { atMs: systemClock.monotonicMs(), result };
-      setImmediate(() => left.forEach((fail) => fail(result)));
       void awaitReturn();
     }
     isWatched = false;
   };
 
   return {
+    abandon,
     get silence() {
       return isAvoided() ? last?.result : undefined;
     },

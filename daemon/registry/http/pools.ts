@@ -1,6 +1,7 @@
 // Keep-alive connection pools for the addresses of one registry, one for each use.
 
-import { buildConnector, Pool } from 'undici';
+import type { LookupFunction } from 'node:net';
+import { buildConnector, errors, Pool } from 'undici';
 import { certificateProblem, renewed } from '../../support/renewed-certificates.ts';
 import { trustSystemCas } from '../../support/system-ca.ts';
 import { classifyError, isCut, type CallFailure } from './call-failure.ts';
@@ -18,8 +19,8 @@ export interface HttpPoolsOptions<Use extends string> {
   /** The timeout of a call. Connecting gets half of it, so that an absent server differs from a slow one. */
   readonly connectTimeoutMs: number;
   readonly tls: ClientTls | undefined;
-  /** Cut connections of this use are ignored, because they show nothing about the registry. */
-  readonly aside?: Use | undefined;
+  /** Cut connections of these uses are ignored, because they show nothing about the registry. */
+  readonly aside?: readonly Use[];
   /**
    * The other side cut a connection, and no older one is left. This is the only sign of a process that restarted
    * between two calls.
@@ -28,7 +29,9 @@ export interface HttpPoolsOptions<Use extends string> {
 }
 
 export interface HttpPools<Use extends string> {
-  to(origin: string, use: Use): Pool;
+  to(origin: string, use: Use, lookup?: LookupFunction): Pool;
+  /** Ends the connections to a server, and their calls. The next call opens new ones. */
+  disconnect(origin: string): void;
   /** Returns why a call got no answer. Names our own certificate if that is the cause. */
   failure(error: unknown): CallFailure;
   close(): Promise<void>;
@@ -44,7 +47,7 @@ export function createHttpPools<Use extends string>(
   /** Why and when a connection to an address was last cut. */
   const cuts = new Map<string, { readonly detail: string; readonly atMs: number }>();
   return {
-    to(origin, use) {
+    to(origin, use, lookup) {
       const key = `${use} ${origin}`;
       let pool = pools.get(key);
       if (pool === undefined) {
@@ -55,7 +58,7 @@ export function createHttpPools<Use extends string>(
           keepAliveTimeout: 15_000,
           keepAliveMaxTimeout: 50_000,
           maxResponseSize: maxAnswerBytes,
-          connect: connectorOf(tls, options.connectTimeoutMs / 2),
+          connect: connectorOf(tls, options.connectTimeoutMs / 2, lookup),
         });
         pool.on('connect', (_origin, [, client]) => {
           connections.set(client, { origin, sinceMs: performance.now() });
@@ -63,7 +66,7 @@ export function createHttpPools<Use extends string>(
         pool.on('disconnect', (_origin, [, client], error) => {
           connections.delete(client);
           const atMs = performance.now();
-          if (use !== options.aside && isCut(error))
+          if (options.aside?.includes(use) !== true && isCut(error))
             cuts.set(origin, { detail: error.message, atMs });
           const cut = cuts.get(origin);
           if (cut === undefined || atMs - cut.atMs > shutdownWindowMs) return;
@@ -79,6 +82,13 @@ export function createHttpPools<Use extends string>(
       }
       return pool;
     },
+    disconnect(origin) {
+      for (const [key, pool] of pools) {
+        if (!key.endsWith(` ${origin}`)) continue;
+        pools.delete(key);
+        void pool.destroy(new errors.SocketError(`${origin} leads to another server now`));
+      }
+    },
     failure(error) {
       const failure = classifyError(error);
       // If nobody listens, the certificate is not the cause.
@@ -93,7 +103,7 @@ export function createHttpPools<Use extends string>(
 }
 
 /** Connects with the current content of the certificate files. */
-function connectorOf(tls: ClientTls, timeout: number) {
+function connectorOf(tls: ClientTls, timeout: number, lookup: LookupFunction | undefined) {
   let loaded = '';
   let connector: buildConnector.connector | undefined;
   return (...[wanted, done]: Parameters<buildConnector.connector>): void => {
@@ -103,6 +113,7 @@ function connectorOf(tls: ClientTls, timeout: number) {
     if (connector === undefined || now !== loaded) {
       connector = buildConnector({
         timeout,
+        ...(lookup && { lookup }),
         ...pem,
         ...trustOptions({ ca: pem.ca, serverName, insecure }),
       });

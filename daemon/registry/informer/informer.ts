@@ -16,8 +16,8 @@ import type {
 } from '../driver.ts';
 import { badAnswer } from '../result.ts';
 import { Cache } from './cache.ts';
-import type { Confirmation } from './removals.ts';
-import { ReplicationLag } from './replication-lag.ts';
+import { ConfirmationReads } from './confirmation-reads.ts';
+import { Contradictions, differingBehind } from './contradictions.ts';
 import { maxWaitMs } from './schedule-types.ts';
 import { createSchedule, type ReadResult, type Schedule } from './schedule.ts';
 import type {
@@ -29,8 +29,9 @@ import type {
   Read,
   ReadError,
   Source,
+  SourceStatus,
 } from './source.ts';
-import { Store, type Partition } from './store.ts';
+import { Store } from './store.ts';
 import type { ToolFilter } from './tool-filter.ts';
 import { deriveTraits, type InformerTraits } from './traits.ts';
 import { settleMs } from './trust.ts';
@@ -55,9 +56,11 @@ export class Informer<Data = undefined> {
   readonly #store: Store<Data>;
   readonly #schedule: Schedule;
   readonly #tools: ToolFilter | undefined;
-  readonly #lag = new ReplicationLag();
+  readonly #contradictions: Contradictions;
+  readonly #confirmations: ConfirmationReads<Data>;
   /** Counts how often another server may have taken over. */
   #interruptions = 0;
+  #interruptedMs = -Infinity;
   /** The value of `#interruptions` when the last read of everything began. */
   #fullReadAfter: number | undefined;
   #fullReadMs = -Infinity;
@@ -88,6 +91,9 @@ export class Informer<Data = undefined> {
     });
     this.context = this.#createContext(cache, logger);
     this.source = createSource(this.context);
+    // When the servers agree again, the owners of what is missing then get a lease to return.
+    this.#contradictions = new Contradictions(clock, () => this.#store.reporter.interrupted());
+    this.#confirmations = new ConfirmationReads(this.source, this.#contradictions, clock);
     const address = (): string => this.source.status().address;
     this.#traits = deriveTraits(this.source, options.compatibility);
     this.#store = new Store({ clock, logger, ownersWaitMs, address }, this.#traits, cache);
@@ -180,7 +186,7 @@ export class Informer<Data = undefined> {
     const { exhaustive = coverage !== 'partial' } = result;
     if (exhaustive) store.reporter.times.readAll(beganMs);
     else if (coverage === 'partial') store.reporter.times.readNotified(beganMs);
-    store.reportCondition(this.source.status());
+    store.reportCondition(this.#status());
     if (typeof read.scope === 'string') this.#polledMs = beganMs;
 
     const servicesChanged = this.#servicesChanged;
@@ -205,10 +211,7 @@ export class Informer<Data = undefined> {
       readBeganMs,
     );
     const nowMs = this.#clock.monotonicMs();
-    if (changed.length > 0) {
-      const { lagMs = 0 } = this.source.status();
-      if (lagMs > 0) this.#lag.changed(changed, nowMs, lagMs);
-    }
+    if (changed.length > 0) this.#confirmations.changed(changed);
     if (changes > ownWrites) this.#schedule.endQuiet();
     if (!store.reporter.synced || this.source.database?.pacing === undefined) return;
     if (nativeChanged) this.#schedule.nativeChanged();
@@ -238,18 +241,16 @@ export class Informer<Data = undefined> {
       );
       if (!rest.ok) return rest.error;
     }
+    this.#contradictions.checkReturns(this.#interruptedMs);
     let error: ReadError | undefined;
     for (const partition of partitions) {
       const { removals } = partition;
-      const confirmation = this.#confirmationOf(partition, read, output);
+      const confirmation = this.#confirmations.of(partition, read, output);
       if (coverage === 'partial' && !(await removals.mayDecideEarly(confirmation))) {
         if (removals.hasNewlyMissing) read.requestPoll();
         continue;
       }
-      const evidence = store.evidence(
-        this.#fullReadMs,
-        source.status().serversDiffer !== undefined,
-      );
+      const evidence = store.evidence(this.#fullReadMs, this.#status().serversDiffer !== undefined);
       const decided =
         confirmation === undefined
           ? removals.decideByPolls(evidence)
@@ -265,34 +266,10 @@ export class Informer<Data = undefined> {
     return error;
   }
 
-  #confirmationOf(
-    { tenant, removals }: Partition<Data>,
-    read: Read,
-    output: PageOutput<Data>,
-  ): Confirmation<Data> | undefined {
-    const { source } = this;
-    const { database } = source;
-    const lookUp = source.lookUp?.bind(source);
-    if (lookUp === undefined) return undefined;
-    return {
-      lookUp: async (missing, isFinal) => {
-        const nowMs = this.#clock.monotonicMs();
-        const { lagMs = 0, asksEachServer = false } = source.status();
-        if (isFinal || lagMs === 0) return lookUp(missing, output);
-        const settled = asksEachServer ? missing : this.#lag.settled(missing, nowMs, lagMs);
-        const all = settled.length === 0 ? { absent: [] } : await lookUp(settled, output);
-        const { found, isLagging } = this.#lag.filter(
-          all,
-          (each) => removals.isConfirmed(each),
-          nowMs,
-          lagMs,
-        );
-        if (isLagging) read.requestPoll();
-        return found;
-      },
-      lookUpServices: database?.lookUpServices.bind(database),
-      count: database?.count.bind(database, tenant),
-    };
+  #status(): SourceStatus {
+    const status = this.source.status();
+    if (status.serversDiffer !== undefined || !this.#contradictions.serversDiffer) return status;
+    return { ...status, serversDiffer: differingBehind(status.address) };
   }
 
   #fail(error: ReadError): ReadResult {
@@ -308,6 +285,7 @@ export class Informer<Data = undefined> {
 
   #interrupt(): void {
     this.#interruptions += 1;
+    this.#interruptedMs = this.#clock.monotonicMs();
     this.#store.interrupted();
     this.#schedule.requestAll();
     this.#schedule.endQuiet();
@@ -321,7 +299,7 @@ export class Informer<Data = undefined> {
   #reportChanges(): void {
     const store = this.#store;
     // The doubt comes first. Otherwise, replacements of the held instances would look like additional ones.
-    if (store.reporter.answering && store.isHolding) store.reportCondition(this.source.status());
+    if (store.reporter.answering && store.isHolding) store.reportCondition(this.#status());
     if (store.reportChanges()) this.#servicesChanged = true;
     this.#tools?.copies.report();
   }
@@ -418,6 +396,7 @@ export class Informer<Data = undefined> {
         logger.debug({ detail }, 'a connection to the registry was interrupted');
         this.#interrupt();
       },
+      contradicted: (subject) => this.#contradictions.add(subject),
       hint: (group, withinMs) => (group === undefined ? this.wake() : this.#hint(group, withinMs)),
       notified: (unwatchedMs) => this.#store.reporter.times.notified(unwatchedMs),
       requestAll: () => this.#schedule.requestAll(),

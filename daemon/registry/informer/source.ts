@@ -80,6 +80,11 @@ export interface SourceStatus {
   readonly lagMs?: number | undefined;
   /** Every read asks the same servers. One of them has listed a changed instance, so lag does not explain its absence. */
   readonly asksEachServer?: boolean | undefined;
+  /**
+   * Whatever is behind the address should give the same answer to `lookUp`: one server, or several with one database.
+   * The informer checks that by sending it several times at once (contradictions.ts).
+   */
+  readonly expectsOneAnswer?: boolean | undefined;
 }
 
 /** Why a reading gave nothing. */
@@ -278,6 +283,8 @@ export interface InformerContext<Data = undefined> {
   answered(): void;
   /** A connection was refused or cut, or another server answers now. The next poll reads `all`. */
   interrupted(detail?: string): void;
+  /** Two answers about `subject` cannot both be from the same data. If that goes on, no removal is proven. */
+  contradicted(subject: string): void;
   /**
    * Something may have changed, in this group or anywhere. A lost hint costs time, never truth. The read of a group may
    * wait for `withinMs`, or while an import fills the group, but never longer than `maxWaitMs`.

@@ -4,6 +4,8 @@
 import { AlarmAction, EtcdPermissionDeniedError } from 'etcd3';
 import type { ICompare, IEvent, IKeyValue, IOptions, IRequestOp } from 'etcd3';
 import type { EtcdChange, EtcdEntry, EtcdGuard, EtcdKv, EtcdWatch, EtcdWrite } from './kv.ts';
+import type { Clock } from '../clock.ts';
+import { DnsWatch } from '../dns-watch.ts';
 import { trustSystemCas } from '../system-ca.ts';
 import type { TlsTexts } from '../renewed-certificates.ts';
 import { EtcdConnection } from './connection.ts';
@@ -86,7 +88,7 @@ const once = {
 };
 
 /** Returns the client; it connects when it is first asked. */
-export function createEtcdClient(access: EtcdAccess): EtcdClient {
+export function createEtcdClient(access: EtcdAccess, clock?: Clock): EtcdClient {
   const { endpoints, user, password, tls, serverName } = access;
   const within = (ms = callMs): { deadline: Date } => ({ deadline: new Date(Date.now() + ms) });
   const isSecure = tls?.ca !== undefined || endpoints.some((one) => one.startsWith('https:'));
@@ -117,6 +119,12 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
     >,
   };
   const client = new EtcdConnection(options, isSecure ? (tls ?? {}) : undefined);
+  const watchEnds = new Set<(reason: string) => void>();
+  const reconnect = (reason: string): void => {
+    client.disconnect();
+    for (const end of Array.from(watchEnds)) end(reason);
+  };
+  const names = endpoints.map((one) => new DnsWatch(new URL(one).hostname, reconnect, clock));
   const alarms = async () =>
     (await client.maintenance.alarm({ action: AlarmAction.Get }, within())).alarms;
   return {
@@ -152,10 +160,15 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
       let cancel: () => void = () => undefined;
       const end = (reason: string, compacted = false): void => {
         if (ended) return;
-        ended = true;
-        cancel();
+        stop();
         listener.ended({ reason, compacted });
       };
+      const stop = (): void => {
+        ended = true;
+        watchEnds.delete(end);
+        cancel();
+      };
+      watchEnds.add(end);
       void (async () => {
         const stream = await client.watchClient.watch();
         cancel = () => {
@@ -184,12 +197,7 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
           },
         });
       })().catch((error: unknown) => end(String(error)));
-      return {
-        stop() {
-          ended = true;
-          cancel();
-        },
-      };
+      return { stop };
     },
 
     async grant(ttlSeconds) {
@@ -278,7 +286,10 @@ export function createEtcdClient(access: EtcdAccess): EtcdClient {
       await client.maintenance.defragment(within(longCallMs));
     },
 
-    close: () => client.close(),
+    close() {
+      for (const name of names) name.stop();
+      client.close();
+    },
   };
 }
 

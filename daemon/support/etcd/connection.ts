@@ -64,11 +64,12 @@ export class EtcdConnection extends Etcd3 {
   }
 
   override close(): void {
-    this.#disconnect();
+    this.disconnect();
     super.close();
   }
 
-  #disconnect(): void {
+  /** Streams go on until they are cancelled. */
+  disconnect(): void {
     this.#silence = undefined;
     for (const reset of this.#resets) reset();
   }
@@ -83,11 +84,11 @@ export class EtcdConnection extends Etcd3 {
     } catch (error) {
       if (error instanceof GRPCDeadlineExceededError) {
         if (silence === undefined) this.#silence ??= Symbol();
-        else if (silence === this.#silence) this.#disconnect();
+        else if (silence === this.#silence) this.disconnect();
       }
       // etcd itself answers with this code while its members elect a leader.
       if (error instanceof GRPCUnavailableError && !error.message.includes('etcdserver:')) {
-        this.#disconnect();
+        this.disconnect();
       }
       throw error;
     }

@@ -21,6 +21,7 @@ export async function layLine(
   targetPort: number,
   host = '127.0.0.1',
   targetHost = '127.0.0.1',
+  ownPort?: number,
 ): Promise<CutLine> {
   const sockets = new Set<Socket>();
   let held = false;
@@ -47,7 +48,7 @@ export async function layLine(
     return typeof address === 'object' && address !== null ? address.port : 0;
   };
   // Not port 0: the system could give that to another program while the line is cut.
-  const port = await listen(await freePort(host));
+  const port = await listen(ownPort ?? (await freePort(host)));
   const cut = async (): Promise<void> => {
     if (!server.listening) return;
     const closed = once(server, 'close');

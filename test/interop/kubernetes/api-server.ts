@@ -27,18 +27,22 @@ export interface ApiServerOptions {
   readonly controllers?: boolean;
   /** Options of kube-apiserver, which override those of the script. */
   readonly flags?: readonly string[];
+  /** The etcd of another server, whose cluster this one joins. */
+  readonly etcd?: string;
 }
 
 /** Starts a server. */
 export async function startApiServer({
   controllers = false,
   flags = [],
+  etcd,
 }: ApiServerOptions = {}): Promise<ApiServer> {
   const port = await freePortRange(3);
   const [program, ...words] = serverCommand(
     'kubernetes',
     port,
     ...(controllers ? ['--controllers'] : []),
+    ...(etcd === undefined ? [] : [`--etcd-servers=${etcd}`]),
     ...flags,
   );
   let child: ChildProcess | undefined;

@@ -4,6 +4,7 @@
 # --controllers also runs kube-controller-manager, with the controllers that handle Services, namespaces and workloads.
 # Its etcd (from the PATH) listens on PORT+1 and PORT+2. The certificate is self-signed. The token `syncer-admin` may do
 # everything, and `syncer-none` nothing.
+# With --etcd-servers=URL as its first option, it uses that etcd instead.
 # KUBE_APISERVER_BIN names an installed release. Without it, micromamba installs conda-forge's build.
 # KUBERNETES_VERSION chooses another of its builds.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -41,8 +42,13 @@ peers=http://127.0.0.1:$((port + 2))
 make_scratch
 openssl genrsa -out "$scratch/sa.key" 2048 2>/dev/null
 printf 'syncer-admin,admin,1,system:masters\nsyncer-none,none,2\n' >"$scratch/tokens.csv"
-launch etcd --data-dir "$scratch/etcd" --listen-client-urls "$clients" --advertise-client-urls "$clients" \
-  --listen-peer-urls "$peers" --initial-advertise-peer-urls "$peers" --initial-cluster "default=$peers" --log-level error
+if [[ ${1:-} == --etcd-servers=* ]]; then
+  clients=${1#*=}
+  shift
+else
+  launch etcd --data-dir "$scratch/etcd" --listen-client-urls "$clients" --advertise-client-urls "$clients" \
+    --listen-peer-urls "$peers" --initial-advertise-peer-urls "$peers" --initial-cluster "default=$peers" --log-level error
+fi
 launch "$server" --etcd-servers="$clients" --secure-port="$port" --bind-address=127.0.0.1 \
   --advertise-address=127.0.0.1 --endpoint-reconciler-type=none --cert-dir="$scratch/certs" \
   --token-auth-file="$scratch/tokens.csv" --authorization-mode=RBAC --service-cluster-ip-range=10.96.0.0/16 \

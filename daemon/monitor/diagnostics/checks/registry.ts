@@ -3,6 +3,7 @@
 import { findRedirect } from '../../../../proto/probes/registry-probe.ts';
 import { because, inOneReason, type Reason } from '../../../model/reason.ts';
 import { testedInsteadOf } from '../../../registry/catalog/tested-versions.ts';
+import { badServerText, balancerIn } from '../../health/sync-conditions.ts';
 import {
   fail,
   ok,
@@ -16,36 +17,69 @@ import { askRegistry } from '../registry-probe.ts';
 
 export const registry: Check = {
   id: 'registry',
-  async run({ registryKind: kind, registryAddresses, registryTls, askDriver, running }, signal) {
-    // A probe would find that it answers, and not what it lacks. A registry that is only empty may be new.
-    const condition = running?.sync.condition;
-    const count = condition?.state === 'unknown' ? (condition.missing?.instances ?? 0) : 0;
-    if (count > 0)
-      return warn('doctor.text.registry-lost', 'doctor.remedy.registry-lost', { count });
-    if (running?.sync.condition.state === 'answering') {
-      const { address, version, roundMs, findings, warnings } = running.sync.registry;
-      const services = findings['unreadable-services'];
-      if (services !== undefined) {
-        const values = { address, services };
-        return warn(
-          'doctor.text.registry-unreadable-services',
-          'doctor.remedy.registry-unreadable-services',
-          values,
-        );
-      }
-      return answering(kind, { address, version, tookMs: roundMs, warnings });
+  async run(context, signal) {
+    const { registryAddresses, askDriver, running } = context;
+    const { condition, registry: facts } = running?.sync ?? {};
+    if (condition?.state === 'unknown' && condition.reason === 'differing-nodes') {
+      const { detail } = condition;
+      const values = { known: 'told', detail, ...balancerIn(detail, facts?.address ?? '') };
+      return fail(
+        'errors.registry.differing-nodes.text',
+        'errors.registry.differing-nodes.remedy',
+        values,
+      );
     }
-    if (askDriver !== undefined) return findingOf(kind, await askDriver(signal));
-    const findings: CheckFinding[] = [];
-    for (const address of registryAddresses)
-      findings.push(await probe(kind, address, signal, registryTls));
-    const bad = findings.filter(({ status }) => status !== 'ok');
-    // One working address is enough, so the others only cause a warning.
-    const [worst] = bad;
-    if (worst === undefined) return findings[0] ?? noAddress();
-    return bad.length < findings.length ? { ...worst, status: 'warn' } : worst;
+    const finding = await checkRegistry(context, signal);
+    // A driver's reads show the state of a single server. A ServiceCenter tells its version even without its database.
+    const isRead = askDriver !== undefined || condition?.state === 'answering';
+    if (registryAddresses.length < 2 && (isRead || finding.status !== 'ok')) return finding;
+    const failing = (await context.checkServers?.()) ?? [];
+    const areAllBad = failing.length >= registryAddresses.length;
+    if (areAllBad && finding.status === 'fail') return finding;
+    // Only the daemon knows of failed writes and stale data.
+    const known = (facts?.badServers ?? []).filter(
+      ({ kind, isPast }) => isPast || kind === 'stale',
+    );
+    const bad = new Map([...known, ...failing].map((each) => [each.address, badServerText(each)]));
+    const fault = inOneReason([...bad.values()]);
+    if (fault === undefined) return finding;
+    return (areAllBad ? fail : warn)('health.text.bad-server', 'health.remedy.bad-server', {
+      fault,
+    });
   },
 };
+
+async function checkRegistry(
+  { registryKind: kind, registryAddresses, registryTls, askDriver, running }: CheckContext,
+  signal: AbortSignal,
+): Promise<CheckFinding> {
+  // A probe would find that it answers, and not what it lacks. A registry that is only empty may be new.
+  const condition = running?.sync.condition;
+  const count = condition?.state === 'unknown' ? (condition.missing?.instances ?? 0) : 0;
+  if (count > 0) return warn('doctor.text.registry-lost', 'doctor.remedy.registry-lost', { count });
+  if (running?.sync.condition.state === 'answering') {
+    const { address, version, roundMs, findings, warnings } = running.sync.registry;
+    const services = findings['unreadable-services'];
+    if (services !== undefined) {
+      const values = { address, services };
+      return warn(
+        'doctor.text.registry-unreadable-services',
+        'doctor.remedy.registry-unreadable-services',
+        values,
+      );
+    }
+    return answering(kind, { address, version, tookMs: roundMs, warnings });
+  }
+  if (askDriver !== undefined) return findingOf(kind, await askDriver(signal));
+  const findings: CheckFinding[] = [];
+  for (const address of registryAddresses)
+    findings.push(await probe(kind, address, signal, registryTls));
+  const bad = findings.filter(({ status }) => status !== 'ok');
+  // One working address is enough, so the others only cause a warning.
+  const [worst] = bad;
+  if (worst === undefined) return findings[0] ?? noAddress();
+  return bad.length < findings.length ? { ...worst, status: 'warn' } : worst;
+}
 
 interface Answer {
   readonly address: string;

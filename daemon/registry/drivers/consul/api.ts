@@ -95,8 +95,10 @@ export interface ConsulApi {
    * uses. That call is undocumented, so it may only decide what to read.
    */
   summaries(): Promise<Result<Indexed<readonly InstanceSummary[]>>>;
-  /** Succeeds if the server answers and has a leader. */
-  alive(): Promise<Result<void>>;
+  /** Returns the leader, if the server answers and has one. */
+  alive(): Promise<Result<string>>;
+  /** Returns the index of the catalog, for which this agent has to ask the leader. */
+  catalogIndex(address: string): Promise<Result<number>>;
   /** Returns the servers of the Consul behind this address, as `host:port`. */
   servers(address: string): Promise<Result<readonly string[]>>;
   agent(): Promise<Result<{ readonly version: string; readonly datacenter: string }>>;
@@ -243,8 +245,15 @@ export function createApi(
       });
       if (answer.kind !== 'ok') return { ok: false, error: answer };
       return typeof answer.body === 'string' && answer.body !== ''
-        ? { ok: true, value: undefined }
+        ? { ok: true, value: answer.body }
         : { ok: false, error: noLeader };
+    },
+
+    async catalogIndex(address) {
+      // No node has this metadata, so the list is empty.
+      const path = listUrl('/v1/catalog/services', { 'node-meta': 'syncer-health-check:1' });
+      const answer = await read({ path, address, use: 'check' }, decodeNames);
+      return answer.ok ? { ok: true, value: answer.value.index } : answer;
     },
 
     async servers(address) {

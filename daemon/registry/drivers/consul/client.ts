@@ -17,7 +17,7 @@ export function createClient(
   settings: Pick<ConsulSettings, 'addresses' | 'tls' | 'credentials' | 'requestTimeoutMs'>,
   nowMs: () => number,
   events: FailoverEvents,
-): Client {
+): Client & Pick<HttpClient, 'servers'> {
   const headers = { accept: 'application/json' };
   const http = createHttpClient({ settings, connections, events, headers, errorOf });
   const { credentials } = settings;
@@ -32,6 +32,7 @@ export function createClient(
     get address() {
       return http.address;
     },
+    servers: http.servers,
     call: (request) =>
       login === undefined
         ? callWith(request, fixedToken)

@@ -71,6 +71,15 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
     });
     return {
       source,
+      servers: client.servers.monitoredBy(async (address) => {
+        const index = await api.catalogIndex(address);
+        if (!index.ok) return index;
+        // The indexes of two registries say nothing about each other.
+        return {
+          ok: true,
+          value: serverCheck.serversDiffer === undefined ? { revision: index.value } : {},
+        };
+      }),
       sink: createSink({ api, transactions, node, informer, tools, compatibility }),
       traits: { writesPerCall: writesPerTransaction, ignoresCase: true },
       normalise: normaliseInstance,

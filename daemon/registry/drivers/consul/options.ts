@@ -7,14 +7,14 @@ import {
   requestTimeoutMs,
   toolOptions,
 } from '../../default-options.ts';
-import { urlOf } from '../../http/addresses.ts';
+import { serverAt, urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const consul = {
   kind: 'consul',
   title: { en: 'Consul' },
-  address: { usual: 'http://127.0.0.1:8500' },
+  address: { usual: 'http://127.0.0.1:8500', path: true, apiPath: '/v1' },
   // Consul has no users.
   login: ['token', 'token-file'],
   options: {
@@ -52,7 +52,7 @@ export const consul = {
 } as const satisfies KindDescription;
 
 export type ConsulSettings = Omit<SettingsOf<typeof consul>, 'addresses'> & {
-  /** Scheme, host and port only. */
+  /** Without a final slash. */
   readonly addresses: readonly string[];
   /** The node of our copies. */
   readonly node: string;
@@ -61,22 +61,15 @@ export type ConsulSettings = Omit<SettingsOf<typeof consul>, 'addresses'> & {
 /** Throws an error that names the key, the value and the remedy. */
 export function consulSettings(options: unknown): ConsulSettings {
   const { addresses, ...rest } = readSettings(consul, options);
-  return { ...rest, addresses: addresses.map(originOf), node: `syncer-${rest.cluster}` };
+  return { ...rest, addresses: addresses.map(baseUrlOf), node: `syncer-${rest.cluster}` };
 }
 
-function originOf(address: string): string {
-  const { origin, username, password, pathname, search, hash } = urlOf(address, 'http://host:8500');
-  if (username + password !== '') {
-    throw new InvalidSettingError(
-      'addresses',
-      `'${origin}' has a user; Consul takes a token (registry.credentials.token)`,
-      { is: 'base-url' },
-    );
-  }
-  if (pathname + search + hash === '/') return origin;
+function baseUrlOf(address: string): string {
+  const url = urlOf(address, 'http://host:8500');
+  if (url.username + url.password === '') return serverAt(url).shown;
   throw new InvalidSettingError(
     'addresses',
-    `'${address}' has more than scheme, host and port; take the rest away`,
-    { is: 'no-path' },
+    `'${url.origin}' has a user; Consul takes a token (registry.credentials.token)`,
+    { is: 'base-url' },
   );
 }

@@ -26,7 +26,7 @@ import { ChangeDetector } from './change-detector.ts';
 import { ChangeFinder } from './change-finder.ts';
 import type { Client } from './client.ts';
 import { decodeEntries, type EntryData } from './codec.ts';
-import { ContinuityCheck } from './continuity-check.ts';
+import { areOfSeveral, ContinuityCheck } from './continuity-check.ts';
 import type { DroppedAddresses } from './dropped-addresses.ts';
 import { IndexCursor } from './index-cursor.ts';
 import { Listings } from './listings.ts';
@@ -187,6 +187,9 @@ export class ConsulSource implements Source<EntryData> {
     const beganMs = this.#options.clock.monotonicMs();
     const interruptions = this.#interruptions;
     const alive = await this.#api.alive();
+    const leader = alive.ok ? this.#continuity.sawLeader(alive.value) : 'same';
+    if (leader === 'returned') this.#informer.contradicted('leader');
+    if (leader !== 'same') this.interrupted();
     const error = alive.ok ? await this.#options.serverCheck.run() : alive.error;
     if (error !== undefined) return { ok: false, error };
     // The calls above may have failed over to another server.
@@ -203,6 +206,10 @@ export class ConsulSource implements Source<EntryData> {
     if (error !== undefined) return { absent: [], error };
     const servers = this.#sawServers ? await this.#readServers(true) : undefined;
     if (servers?.ok === false) return { absent: [], error: servers.error };
+    if (servers !== undefined && this.#continuity.isOtherConsul(servers.value)) {
+      this.#contradicted('servers');
+      return { absent: [] };
+    }
     return { absent: missing.filter(({ listed }) => !listed) };
   }
 
@@ -262,8 +269,15 @@ export class ConsulSource implements Source<EntryData> {
     this.#nodesIndex = this.#watches.nodes.last?.index ?? this.#nodesIndex;
     this.#detector.reset();
 
-    const servers = await this.#readServers(consistent);
+    // After a gap, every connection is asked, because a load balancer may lead each to another Consul.
+    const further = Array.from({ length: consistent ? readConcurrency - 1 : 0 }, () =>
+      this.#readServers(true),
+    );
+    const answers = await Promise.all([this.#readServers(consistent), ...further]);
+    const [servers] = answers;
     if (!servers.ok) return servers;
+    if (areOfSeveral(answers.flatMap((each) => (each.ok ? [each.value] : []))))
+      this.#contradicted('servers');
     const error = await this.#readServices(this.#allNames(), output, consistent);
     if (error !== undefined) return { ok: false, error };
     // A read that was interrupted proves nothing, and must not become the base of the next comparison.
@@ -380,6 +394,11 @@ export class ConsulSource implements Source<EntryData> {
     this.#logger.info({ detail }, 'the index of the registry was reset: everything is read again');
     // After an interruption, this may only be a server that still replays its log.
     if (this.#isSteady()) this.#continuity.restored();
+    this.#contradicted('index');
+  }
+
+  #contradicted(subject: string): void {
+    this.#informer.contradicted(subject);
     this.interrupted();
   }
 

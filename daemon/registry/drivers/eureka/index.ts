@@ -14,6 +14,7 @@ import { createClient } from './client.ts';
 import { normaliseInstance } from './codec.ts';
 import { consumerView } from './consumer-view.ts';
 import * as fieldRows from './field-table.ts';
+import { createHealthCheck } from './health-check.ts';
 import { eureka, eurekaSettings } from './options.ts';
 import { createServerMonitor } from './server-monitor.ts';
 import { createSink } from './sink.ts';
@@ -48,6 +49,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         logger,
         compatibility,
       }),
+      servers: client.servers.monitoredBy(createHealthCheck(client, settings)),
       sink: createSink({ api, informer, monitor, clock }),
       traits: {
         // A server that gets too few renewals no longer evicts anything, so long leases would keep dead natives listed.

@@ -9,6 +9,7 @@ function lookUpWith(api: Partial<EurekaApi>, isLoadBalanced = false) {
   const lookUp = createLookUp({
     api: { ...(api as EurekaApi), others: () => [] },
     clock: new VirtualClock(),
+    contradicted: () => undefined,
     awaitsDelta: () => false,
     isLoadBalanced: () => isLoadBalanced,
     entryOf: () => ({}) as Entry<string>,

@@ -25,6 +25,8 @@ export interface LookUpOptions {
   awaitsDelta(key: string): boolean;
   /** Whether the address in use may be that of several servers. */
   isLoadBalanced(): boolean;
+  /** One server behind the address has this instance, and another lacks it. */
+  contradicted(key: string): void;
   entryOf(instance: EurekaInstance): Entry<string>;
 }
 
@@ -94,6 +96,7 @@ export function createLookUp(options: LookUpOptions): NonNullable<Source<string>
       );
       if (!answers.ok) return answers;
       const instance = answers.value.find(Boolean);
+      if (instance !== undefined) options.contradicted(missing.key);
       failedSearches = instance === undefined ? failedSearches + 1 : 0;
       return { ok: true, value: instance };
     };

@@ -184,6 +184,7 @@ export function createSource(options: SourceOptions): Source<App> {
       api,
       clock,
       isLoadBalanced,
+      contradicted: (key) => informer.contradicted(key),
       awaitsDelta: (key) => unproven.has(key),
       entryOf: (raw) => entryOf(raw, options),
     }),
@@ -194,7 +195,10 @@ export function createSource(options: SourceOptions): Source<App> {
       // If the server itself is slow, it still gets a pause.
       minIntervalMs: Math.max(monitor.minIntervalMs, lastTookMs),
     }),
-    status: () => ({ address: api.address().shown }),
+    status: () => ({
+      address: api.address().shown,
+      expectsOneAnswer: settings.addresses.length === 1 && !monitor.mayHavePeers,
+    }),
     facts() {
       if (!informer.synced) return { version: 'unknown', findings: {} };
       const findings = {

@@ -2,16 +2,20 @@
 // because the shared one knows neither proxies, nor client certificates that are renewed, nor streams.
 
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Dispatcher } from 'undici';
+import { errors, type Dispatcher } from 'undici';
 import { errorMessage } from '../../../../proto/error-message.ts';
 import { redact } from '../../../../proto/text/redact.ts';
 import { sleep, systemClock } from '../../../support/clock.ts';
-import { readAnswer, type AnswerFormat } from '../../http/answer.ts';
+import { Emitter } from '../../../../proto/system/emitter.ts';
+import { serverAt, type ServerAddress } from '../../http/addresses.ts';
+import { readAnswer, type Answer, type AnswerFormat } from '../../http/answer.ts';
 import { classifyError } from '../../http/call-failure.ts';
 import { nextBatch } from '../../http/client.ts';
 import { credentialsOf } from '../../http/credentials.ts';
 import { exchange, type ExchangeRequest } from '../../http/exchange.ts';
+import { createFailover, type Failover } from '../../http/failover.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
+import type { ServerSet } from '../../servers/server-set.ts';
 import { dispatcherOf } from './dispatcher.ts';
 import type { KubeContext } from './kubeconfig.ts';
 import type { Login, Logins } from './login.ts';
@@ -60,30 +64,85 @@ export interface Client {
   close(): Promise<void>;
 }
 
+export interface ClusterClient extends Client {
+  readonly servers: ServerSet<string>;
+  /** Another server is in use, or the name of this one leads elsewhere. */
+  readonly moved: Emitter;
+  /** Like `probe`, at one server. */
+  probeAt(server: string, path: string): Promise<Result<unknown>>;
+}
+
+interface Call {
+  readonly pool: 'calls' | 'watches';
+  readonly method: ExchangeRequest['method'];
+  readonly path: string;
+  readonly body?: object | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Returns the client of a cluster. It connects at the first call. */
 export function createClient(
-  { server, proxy }: Pick<KubeContext, 'server' | 'proxy'>,
+  {
+    server: first,
+    otherServers = [],
+    proxy,
+  }: Pick<KubeContext, 'server' | 'otherServers' | 'proxy'>,
   logins: Logins,
   timeoutMs: number,
-): Client {
-  const { origin, pathname } = new URL(server);
-  const prefix = pathname.replace(/\/$/, '');
-  let open:
-    | { readonly tls: string; readonly calls: Dispatcher; readonly watches: Dispatcher }
-    | undefined;
+): ClusterClient {
+  const open = new Map<
+    string,
+    Readonly<Record<Call['pool'], Dispatcher> & { tls: string } & ServerAddress>
+  >();
+  const moved = new Emitter();
+  /** The watches at the server in use. The next server may have other data, so they end with an error, and list again. */
+  let watching = { server: first, end: new AbortController() };
+
+  const leave = (): void => {
+    watching.end.abort(new errors.SocketError('another server is in use'));
+    watching = { server: servers.current, end: new AbortController() };
+    moved.emit();
+  };
+  const disconnect = async (server: string): Promise<void> => {
+    const pools = open.get(server);
+    open.delete(server);
+    const reason = new errors.SocketError(`the connections to ${server} were closed`);
+    await Promise.all([pools?.calls.destroy(reason), pools?.watches.destroy(reason)]);
+  };
+  const failover: Failover<string> = createFailover({
+    addresses: [first, ...otherServers],
+    // The source reports answers and failures itself.
+    events: {
+      answered: () => undefined,
+      interrupted() {
+        if (watching.server !== servers.current) leave();
+      },
+    },
+    disconnect(server) {
+      if (server === servers.current) leave();
+      void disconnect(server);
+    },
+  });
+  const { servers } = failover;
+  let isClosed = false;
 
   /** Opens new connections if the certificate has changed. Calls in progress can still finish. */
-  const connected = (login: Login) => {
+  const connected = (server: string, login: Login) => {
+    if (isClosed) throw new errors.ClientClosedError();
     const tls = JSON.stringify(login.tls);
-    if (open?.tls === tls) return open;
-    void open?.calls.close();
-    void open?.watches.close();
-    open = {
+    const before = open.get(server);
+    if (before?.tls === tls) return before;
+    void before?.calls.close();
+    void before?.watches.close();
+    const lookup = servers.lookupOf(server);
+    const pools = {
+      ...serverAt(new URL(server.replace(/[?#].*/, ''))),
       tls,
-      calls: dispatcherOf(login.tls, proxy, timeoutMs, maxConcurrentCalls),
-      watches: dispatcherOf(login.tls, proxy, timeoutMs),
+      calls: dispatcherOf(login.tls, proxy, timeoutMs, { lookup, connections: maxConcurrentCalls }),
+      watches: dispatcherOf(login.tls, proxy, timeoutMs, { lookup }),
     };
-    return open;
+    open.set(server, pools);
+    return pools;
   };
   const loggedIn = async (): Promise<Result<Login>> => {
     try {
@@ -116,20 +175,17 @@ export function createClient(
     kind: 'failed',
     failure: classifyError(error),
   });
-  const exchanged = async (
-    use: 'calls' | 'watches',
-    method: ExchangeRequest['method'],
-    path: string,
-    body: object | undefined,
-    signal: AbortSignal | undefined,
-  ): Promise<Result<unknown>> => {
+  const send = async (
+    { pool, method, path, body, signal }: Call,
+    server: string,
+    abandoned?: AbortSignal,
+  ): Promise<Answer> => {
     for (let tries = 1; ; tries += 1) {
       const login = await loggedIn();
       signal?.throwIfAborted();
-      if (!login.ok) return login;
+      if (!login.ok) return login.error;
       const request = {
         method,
-        path: prefix + path,
         headers: {
           ...agent,
           ...login.value.headers,
@@ -140,24 +196,37 @@ export function createClient(
       };
       let answer;
       try {
-        const dispatcher = bound(connected(login.value)[use], origin, login.value);
-        answer = await exchange(dispatcher, request, timeoutMs, signal);
+        const { origin, basePath, [pool]: agentOfPool } = connected(server, login.value);
+        const dispatcher = bound(agentOfPool, origin, login.value);
+        answer = await exchange(
+          dispatcher,
+          { ...request, path: basePath + path },
+          timeoutMs,
+          signal,
+          abandoned,
+        );
       } catch (error) {
         signal?.throwIfAborted();
-        return { ok: false, error: failed(error) };
+        return failed(error);
       }
       if (method !== 'GET') await nextBatch();
       if (await shouldRetry(login.value, answer.status, answer.headers, tries, signal)) continue;
-      const read = await readAnswer(answer, format);
-      return read.kind === 'ok' ? { ok: true, value: read.body } : { ok: false, error: read };
+      return readAnswer(answer, format);
     }
   };
+  const exchanged = async (call: Call): Promise<Result<unknown>> =>
+    resultOf(
+      await failover.ask(call.method === 'GET' ? 'read' : 'write', (server, abandoned) =>
+        send(call, server, abandoned),
+      ),
+    );
   const watched = async (
     path: string,
     event: (value: unknown) => void,
     signal: AbortSignal,
     tries: number,
   ): Promise<RegistryError | 'again' | undefined> => {
+    const { server, end } = watching;
     const login = await loggedIn();
     if (!login.ok) return login.error;
     const silence = new AbortController();
@@ -168,10 +237,11 @@ export function createClient(
     let timer = quiet();
     let isBegun = false;
     try {
-      const { statusCode, headers, body } = await connected(login.value).watches.request({
+      const { origin, basePath, watches } = connected(server, login.value);
+      const { statusCode, headers, body } = await watches.request({
         origin,
         method: 'GET',
-        path: prefix + path,
+        path: basePath + path,
         headers: {
           ...agent,
           ...login.value.headers,
@@ -180,7 +250,7 @@ export function createClient(
         },
         headersTimeout: timeoutMs,
         bodyTimeout: 0,
-        signal: AbortSignal.any([signal, silence.signal]),
+        signal: AbortSignal.any([signal, silence.signal, end.signal]),
       });
       if (statusCode !== 200) {
         const text = redact(await body.text(), credentialsOf(login.value));
@@ -203,6 +273,7 @@ export function createClient(
       }
       return undefined;
     } catch (error) {
+      if (end.signal.aborted) return failed(end.signal.reason);
       // Load balancers cut watches in which nothing happens, often after less than a minute. The
       // next call shows whether the server works.
       return isBegun || signal.aborted || silence.signal.aborted ? undefined : failed(error);
@@ -214,20 +285,24 @@ export function createClient(
   let inFlight = 0;
 
   return {
+    servers,
+    moved,
     async call(method, path, body, signal) {
       if (inFlight < maxConcurrentCalls) inFlight += 1;
       // A call that ends passes its place to the next one.
       else await new Promise<void>((resolve) => void waiting.push(resolve));
       try {
         signal?.throwIfAborted();
-        return await exchanged('calls', method, path, body, signal);
+        return await exchanged({ pool: 'calls', method, path, body, signal });
       } finally {
         const next = waiting.shift();
         if (next === undefined) inFlight -= 1;
         else next();
       }
     },
-    probe: (path) => exchanged('watches', 'GET', path, undefined, undefined),
+    probe: (path) => exchanged({ pool: 'watches', method: 'GET', path }),
+    probeAt: async (server, path) =>
+      resultOf(await send({ pool: 'watches', method: 'GET', path }, server)),
 
     async watch(path, event, signal) {
       let ended: RegistryError | 'again' | undefined = 'again';
@@ -239,9 +314,15 @@ export function createClient(
 
     async close() {
       logins.close();
-      await Promise.all([open?.calls.destroy(), open?.watches.destroy()]);
+      servers.stop();
+      isClosed = true;
+      await Promise.all([...open.keys()].map(disconnect));
     },
   };
+}
+
+function resultOf(answer: Answer): Result<unknown> {
+  return answer.kind === 'ok' ? { ok: true, value: answer.body } : { ok: false, error: answer };
 }
 
 /** An agent can call several servers, but `exchange` expects only one, and one value for each header. */

@@ -36,6 +36,8 @@ export class ClusterWatches {
   readonly changed = new Emitter();
   /** The Service with this key, or one of its slices, has changed. */
   readonly groupChanged = new Emitter<[key: string]>();
+  /** A new list has none of the objects of the last one. */
+  readonly replaced = new Emitter();
   readonly #client: Client;
   readonly #settings: Settings;
   readonly #environment: DriverEnvironment;
@@ -158,6 +160,7 @@ export class ClusterWatches {
         update(key, object);
         this.changed.emit();
       },
+      replaced: this.replaced.emit,
       statusChanged: this.changed.emit,
     });
     this.#all.push(watch);

@@ -1,5 +1,6 @@
 // Connections that accept the same certificates and proxies as those of kubectl.
 
+import type { LookupFunction } from 'node:net';
 import { DEFAULT_CIPHERS } from 'node:tls';
 import type { Dispatcher } from 'undici';
 import { internetAgent, type InternetOptions } from '../../../support/proxy/internet-agent.ts';
@@ -18,10 +19,10 @@ export function dispatcherOf(
   tls: Tls,
   proxy: string | false | undefined,
   timeoutMs: number,
-  connections?: number,
+  { connections, lookup }: { readonly connections?: number; readonly lookup?: LookupFunction } = {},
 ): Dispatcher {
   return internetAgent({
-    tls: optionsOf(tls),
+    tls: { ...optionsOf(tls), ...defined({ lookup }) },
     // Half of a call's time, to distinguish an unreachable server from a slow one.
     connectTimeoutMs: timeoutMs / 2,
     ...defined({ connections }),

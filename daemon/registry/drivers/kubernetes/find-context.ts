@@ -48,11 +48,13 @@ function foundContext(
   try {
     if (file !== undefined) return readKubeconfig([file], context);
     const files = defaultKubeconfigs().filter((each) => existsSync(each));
-    const [address = defaultAddress] = registry.addresses;
+    const [address = defaultAddress, ...others] = registry.addresses;
     if (address !== defaultAddress) {
       const given = atAddress(address, registry);
       const isOpen = given.user.token === undefined && given.user.cert === undefined;
-      return (isOpen ? contextOf(given.server, files, context) : undefined) ?? given;
+      const found = (isOpen ? contextOf(given.server, files, context) : undefined) ?? given;
+      const otherServers = others.map((each) => atAddress(each, registry).server);
+      return others.length === 0 ? found : { ...found, otherServers };
     }
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
     const isPod = host !== undefined && existsSync(`${account}/token`);

@@ -97,6 +97,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       const source = new KubernetesSource({ ...shared, environment, informer, tools, warnings });
       return {
         source,
+        servers: client.servers.monitoredBy(source.checkHealth),
         sink: createSink({
           ...writing,
           informer,

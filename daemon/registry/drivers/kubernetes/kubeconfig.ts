@@ -46,6 +46,8 @@ export interface KubeContext {
   /** For people: the file and the context. */
   readonly source: string;
   readonly server: string;
+  /** Further API servers of the same cluster, from `registry.addresses`. */
+  readonly otherServers?: readonly string[];
   readonly namespace?: string | undefined;
   readonly ca?: Material | undefined;
   readonly insecure?: boolean | undefined;

@@ -45,6 +45,8 @@ export interface ResourceWatchOptions<T extends Named> {
   changed(key: string, object: T | undefined): void;
   /** Called when `synced` or `error` may have changed. */
   statusChanged(): void;
+  /** Called before a list is applied that has none of the known objects, so may be from another cluster. */
+  readonly replaced?: () => void;
 }
 
 export interface WatchState {
@@ -133,6 +135,10 @@ export function createResourceWatch<T extends Named>(
     if (!listed.ok) return listed.error;
     const { found } = listed.value;
     version = listed.value.version;
+    const hasSurvivor = [...objects].some(
+      ([key, { metadata }]) => found.get(key)?.metadata.uid === metadata.uid,
+    );
+    if (objects.size > 0 && !hasSurvivor) options.replaced?.();
     for (const [key, object] of objects) {
       const isNewer =
         writeOf(object) !== undefined && Number(object.metadata.resourceVersion) > Number(version);

@@ -20,7 +20,8 @@ import {
 import type { UnexportedPlaces, RegistryMemory } from '../../driver.ts';
 import type { PluginEnvironment } from '../../plugin/definition.ts';
 import { isAway, type RegistryError } from '../../result.ts';
-import type { Client } from './client.ts';
+import type { HealthCheck } from '../../servers/health-checks.ts';
+import type { ClusterClient } from './client.ts';
 import type { ClusterWatches } from './cluster-watches.ts';
 import { consulAliasEntry } from './codec.ts';
 import type { WatchState } from './resource-watch.ts';
@@ -31,7 +32,7 @@ import { groupKeyOf, type Problems } from './view.ts';
 const maxWarnings = 10;
 
 export interface KubernetesSourceOptions {
-  readonly client: Client;
+  readonly client: ClusterClient;
   readonly watches: ClusterWatches;
   readonly settings: Settings;
   readonly informer: InformerContext<Instance>;
@@ -54,6 +55,8 @@ export class KubernetesSource implements Source<Instance> {
   readonly #idsByGroup = new Map<string, readonly string[]>();
   #serviceIds: ReadonlySet<string> = new Set();
   #pingDueMs = -Infinity;
+  /** Of the cluster's store at the last ping. */
+  #revision: number | undefined;
   /** Whether the last poll has asked the server. */
   #pinged = false;
   #costMs: number | undefined;
@@ -62,6 +65,8 @@ export class KubernetesSource implements Source<Instance> {
     const { watches, informer } = options;
     this.#options = options;
     watches.groupChanged.on(() => informer.notified());
+    options.client.moved.on(() => informer.interrupted());
+    watches.replaced.on(() => this.#contradicted('objects'));
     watches.changed.on(() => informer.hint());
   }
 
@@ -109,6 +114,11 @@ export class KubernetesSource implements Source<Instance> {
     return { ok: true, coverage: isComplete ? 'all' : 'partial' };
   }
 
+  readonly checkHealth: HealthCheck<string> = async (server) => {
+    const answer = await this.#options.client.probeAt(server, pingPath(this.#options.settings));
+    return answer.ok ? { ok: true, value: { revision: revisionOf(answer.value) } } : answer;
+  };
+
   groupOf(serviceId: string): string {
     return groupKeyOf(serviceId);
   }
@@ -119,7 +129,7 @@ export class KubernetesSource implements Source<Instance> {
   }
 
   status(): SourceStatus {
-    return { address: this.#options.settings.context.server };
+    return { address: this.#options.client.servers.current };
   }
 
   identity(): string {
@@ -171,9 +181,11 @@ export class KubernetesSource implements Source<Instance> {
     const { client, settings, informer, environment } = this.#options;
     this.#pinged = environment.clock.monotonicMs() >= this.#pingDueMs;
     if (!this.#pinged) return undefined;
-    const [scope = ''] = settings.scopes;
-    const answer = await client.probe(`/api/v1${scope}/services?limit=1`);
+    const answer = await client.probe(pingPath(settings));
     if (!answer.ok) return answer.error;
+    const revision = revisionOf(answer.value);
+    if ((revision ?? Infinity) < (this.#revision ?? 0)) this.#contradicted('revision');
+    this.#revision = revision;
     // Counted from the answer, or each poll would wait for a slow server again.
     this.#pingDueMs = environment.clock.monotonicMs() + settings.options.everyMs / 2;
     if (this.#version === 'unknown' || !informer.current) await this.#readVersion();
@@ -186,6 +198,12 @@ export class KubernetesSource implements Source<Instance> {
     const before = this.#version;
     this.#version = typeof gitVersion === 'string' && gitVersion !== '' ? gitVersion : 'unknown';
     if (this.#version !== before) this.versionChanged.emit();
+  }
+
+  /** Once, that is a restored backup or a new cluster. Repeatedly, it is a load balancer before two clusters. */
+  #contradicted(subject: string): void {
+    this.#options.informer.interrupted();
+    this.#options.informer.contradicted(subject);
   }
 
   #neededWatches(): readonly WatchState[] {
@@ -230,4 +248,15 @@ export class KubernetesSource implements Source<Instance> {
     );
     return { ok: false, error: { reason: 'refused-rights', detail, interrupts: false } };
   }
+}
+
+function pingPath({ scopes: [scope = ''] }: Settings): string {
+  return `/api/v1${scope}/services?limit=1`;
+}
+
+function revisionOf(list: unknown): number | undefined {
+  const { metadata } = Object(list) as {
+    readonly metadata?: { readonly resourceVersion?: unknown };
+  };
+  return Number(metadata?.resourceVersion) || undefined;
 }

@@ -16,7 +16,7 @@ import type { NacosInstance, Page, ServiceCount, ServiceLocation } from './wire.
 import type { Occupant, Target, WriteDialect } from './write-dialects.ts';
 
 /** Options of a read. */
-interface ReadOptions extends Pick<Call, 'signal' | 'address'> {
+interface ReadOptions extends Pick<Call, 'signal' | 'address' | 'use'> {
   /** A write cannot rely on the remembered type of a service: another replica converts one between two lists. */
   readonly isForWrite?: boolean;
 }

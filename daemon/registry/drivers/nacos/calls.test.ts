@@ -30,7 +30,8 @@ async function setUp(servers: number, steady = 1, isDirect = true) {
 }
 
 describe.each([
-  { servers: 1, lists: { put: 2, change: 2, removal: 3, arrival: 2, departure: 3 } },
+  // One address may be a load balancer, so a departure is confirmed by seven further reads at once.
+  { servers: 1, lists: { put: 2, change: 2, removal: 3, arrival: 2, departure: 3 + 7 } },
   { servers: 2, lists: { put: 6, change: 3, removal: 9, arrival: 6, departure: 12 } },
 ])('at $servers server(s)', ({ servers, lists }) => {
   it('a single change takes one write at most, and few lists', async () => {

@@ -19,7 +19,7 @@ export interface Call extends Pick<
 
 export interface NacosClient extends Pick<
   HttpClient<NacosAddress, Call>,
-  'address' | 'call' | 'close'
+  'address' | 'servers' | 'call' | 'close'
 > {
   /** Returns the login token for this server, or `undefined` if none is required or available. */
   token(address: NacosAddress): Promise<string | undefined>;
@@ -105,6 +105,7 @@ export function createNacosClient(
     get address() {
       return http.address;
     },
+    servers: http.servers,
     call: (call) => http.call(call),
     async token(address) {
       const login = await tokens.get(address);

@@ -137,6 +137,7 @@ export function createDriver(
         normalise: normaliseInstance,
         losses: losses(settings),
         consumerView: (copy, service) => consumerViewAt(copy, service, settings, observed()),
+        servers: servers.monitored,
         scopeOf: (service) => scopeAt(service, settings),
         blindSpots: () => ({ unexported: levels.unexported() }),
         async consumersOf({ serviceId }, signal) {

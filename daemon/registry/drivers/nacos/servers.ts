@@ -2,6 +2,7 @@
 
 import type { DriverEnvironment } from '../../driver.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
+import type { MonitoredServers } from '../../servers/server-set.ts';
 import { createApi, type NacosApi } from './api.ts';
 import { createNacosClient } from './client.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
@@ -12,6 +13,7 @@ export interface Servers {
   /** Returns the server in use. */
   readonly address: () => NacosAddress;
   readonly subscribe: (events: PushEvents) => Subscriptions;
+  readonly monitored?: MonitoredServers;
   close(): Promise<void>;
 }
 
@@ -24,7 +26,21 @@ export function connect(
   const client = createNacosClient(settings, failover);
   const address = (): NacosAddress => client.address;
   const token = (server: NacosAddress): Promise<string | undefined> => client.token(server);
+  // Each has its own API, so that a server that answers 404 does not change the version that the others are asked in.
+  const checked = new Map(
+    settings.addresses.map((each) => [each, createApi(client, settings, compatibility)]),
+  );
+  const nothing = {
+    project: settings.projects[0] ?? 'default',
+    group: settings.group,
+    name: 'syncer-health-check',
+  };
   return {
+    // No server is stale, because every read asks all of them.
+    monitored: client.servers.monitoredBy(async (server) => {
+      const listed = await checked.get(server)?.service(nothing, { address: server, use: 'check' });
+      return listed?.ok === false ? listed : { ok: true, value: {} };
+    }),
     api: createApi(client, settings, compatibility),
     address,
     subscribe: (events) =>

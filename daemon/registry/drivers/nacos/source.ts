@@ -183,6 +183,7 @@ export class NacosSource implements Source<Listing> {
     const isSingle = !this.#state.isClustered && this.#options.settings.addresses.length === 1;
     return {
       address: this.#options.address().shown,
+      expectsOneAnswer: isSingle,
       lagMs: isSingle ? 0 : replicationLagMs,
       // A server that does not answer may be the one that has listed a new instance.
       asksEachServer: this.#state.isDirect && this.#servers.isComplete,

@@ -86,6 +86,7 @@ export interface ServiceCenterApi {
     serviceId: string,
     signal?: AbortSignal,
     use?: Call['use'],
+    address?: string,
   ): Promise<Result<Instance[] | undefined>>;
   /** Returns the instance with exactly this id, bypassing the cache. */
   instance(
@@ -169,9 +170,10 @@ export function createApi(http: Client): ServiceCenterApi {
     serviceId,
     signal,
     use = 'read',
+    address,
   ) => {
     const path = `${serviceAt(serviceId)}/instances?noCache=1`;
-    const answer = await send(tenant, { method: 'GET', path, use, signal });
+    const answer = await send(tenant, { method: 'GET', path, use, signal, address });
     if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
     return decodeAnswer(answer, (body) =>
       decodeInstances(objectOf(body ?? {}, 'instances').instances),

@@ -7,12 +7,13 @@ import { readAnswer, type Answer, type AnswerFormat } from '../../http/answer.ts
 import { createHttpClient, type HttpRequest } from '../../http/client.ts';
 import type { ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
+import type { ServerSet } from '../../servers/server-set.ts';
 import { createLogin } from './login.ts';
 import type { ServiceCenterSettings } from './options.ts';
 
 export interface Call extends Pick<HttpRequest, 'method' | 'path' | 'body' | 'signal' | 'address'> {
   readonly domain: string;
-  readonly use: 'read' | 'write';
+  readonly use: 'read' | 'write' | 'check';
   /** Sends no token. 2.2.0 checks the rights of a token even on routes that need none. */
   readonly anonymous?: boolean | undefined;
   /** The answer is plain text. */
@@ -31,6 +32,7 @@ export const unchanged = Symbol('unchanged');
 export interface Client {
   /** The address in use. */
   readonly address: string;
+  readonly servers?: ServerSet<string>;
   /** Rejects only when `signal` is aborted. The code of a refusal is ServiceCenter's `errorCode`, if it has one. */
   call(call: Call): Promise<Answer>;
   close(): Promise<void>;
@@ -93,6 +95,7 @@ export function createClient(
     get address() {
       return http.address;
     },
+    servers: http.servers,
     // The login wraps the failover. Inside it, a refused login would count as an answer to a call that was never sent.
     call: (call) =>
       login === undefined || call.anonymous === true

@@ -9,6 +9,7 @@ import { createApi } from './api.ts';
 import { createClient, type Client } from './client.ts';
 import { fitKey } from './codec.ts';
 import { consumerView, scopeOf } from './consumer-view.ts';
+import { createHealthCheck } from './health-check.ts';
 import { MongoDb } from './mongodb.ts';
 import {
   servicecenter,
@@ -69,6 +70,13 @@ export function createDriver(
       !source.isUnreadable({ ...key, serviceId: defaultServiceId(fitKey(key)) });
     return {
       source,
+      servers: client.servers?.monitoredBy(
+        createHealthCheck(
+          client,
+          tenantsOf(settings),
+          () => source.status().serversDiffer !== undefined,
+        ),
+      ),
       replication: () => source.replication,
       sink: createSink({
         ...shared,

@@ -58,6 +58,29 @@ export class Lookups {
     return { absent, error };
   }
 
+  /** Returns the applications that one of these servers has. A server that fails is asked no further. */
+  async elsewhere(missing: readonly Cached[], addresses: readonly string[]): Promise<Set<Cached>> {
+    const found = new Set<Cached>();
+    const natives = missing.filter(({ origin }) => origin === undefined);
+    const byService = [...Map.groupBy(natives, ({ serviceId }) => serviceId)];
+    for (const address of addresses) {
+      await untilError(byService, parallelReads, async ([serviceId, instances]) => {
+        const list = await this.#api.instances(
+          this.#catalog.tenant,
+          serviceId,
+          undefined,
+          'read',
+          address,
+        );
+        if (!list.ok) return list.error;
+        const present = new Set(list.value?.map((each) => each.instanceId));
+        for (const each of instances) if (present.has(each.instanceId)) found.add(each);
+        return undefined;
+      });
+    }
+    return found;
+  }
+
   async services(missing: readonly ServiceRef[]): Promise<Confirmed<ServiceRef>> {
     const forbidden = this.#stillForbidden();
     const nowMs = this.#clock.monotonicMs();

@@ -8,14 +8,14 @@ import {
 } from '../../default-options.ts';
 import type { EtcdAccess } from '../../../support/etcd/client.ts';
 import { resolveEtcdAccess, etcdOptions } from './etcd-options.ts';
-import { urlOf } from '../../http/addresses.ts';
+import { serverAt, urlOf } from '../../http/addresses.ts';
 import { readSettings, type KindDescription, type SettingsOf } from '../../settings.ts';
 import { InvalidSettingError } from '../../invalid-setting.ts';
 
 export const servicecenter = {
   kind: 'servicecenter',
   title: { en: 'ServiceCenter' },
-  address: { usual: 'http://127.0.0.1:30100' },
+  address: { usual: 'http://127.0.0.1:30100', path: true, apiPath: '/v4(/[^/]+(/registry.*)?)?' },
   // An RBAC account, or a token that somebody else renews. A token file is read again every minute,
   // and when the server refuses the token.
   login: ['account', 'token', 'token-file'],
@@ -40,7 +40,7 @@ export function serviceCenterSettings(options: unknown): ServiceCenterSettings {
   return {
     ...settings,
     etcdAccess: resolveEtcdAccess(settings),
-    addresses: settings.addresses.map(originOf),
+    addresses: settings.addresses.map(baseUrlOf),
     tenants: checkedTenants(settings.tenants ?? [{ domain: 'default', projects: ['default'] }]),
   };
 }
@@ -56,13 +56,14 @@ export function tenantsOf(settings: Pick<ServiceCenterSettings, 'tenants'>): rea
   return [...tenants.values()];
 }
 
-function originOf(address: string): string {
-  const { origin, pathname, search, username } = urlOf(address, 'http://host:30100');
-  if (pathname + search + username === '/') return origin;
+function baseUrlOf(address: string): string {
+  const url = urlOf(address, 'http://host:30100');
+  const { shown } = serverAt(url);
+  if (url.username === '') return shown;
   throw new InvalidSettingError(
     'addresses',
-    `'${address}' has more than scheme, host and port; take the rest away`,
-    { is: 'no-path' },
+    `'${shown}' has a user; give it as registry.credentials.account and .password`,
+    { is: 'base-url' },
   );
 }
 

@@ -172,12 +172,25 @@ export class ServiceCenterSource implements Source {
   }
 
   async lookUp(missing: readonly Cached[]): Promise<Lookup> {
-    const found = await this.#stateOf(missing[0]?.ref)?.lookups.instances(missing);
-    this.#noteFailure(found?.error);
-    for (const { instanceId, deregistered } of found?.absent ?? []) {
-      if (!deregistered) this.#options.defaults.lost(instanceId);
+    const { api, settings, informer, defaults } = this.#options;
+    const lookups = this.#stateOf(missing[0]?.ref)?.lookups;
+    if (lookups === undefined) return { absent: [] };
+    const { absent, error } = await lookups.instances(missing);
+    this.#noteFailure(error);
+    for (const { instanceId, deregistered } of absent) {
+      if (!deregistered) defaults.lost(instanceId);
     }
-    return found ?? { absent: [] };
+    // The server that was in use before a failover may have another database.
+    const others = informer.settled
+      ? []
+      : settings.addresses.filter((each) => each !== api.address);
+    if (others.length === 0) return { absent, error };
+    const elsewhere = await lookups.elsewhere(absent, others);
+    return {
+      absent: absent.filter((each) => !elsewhere.has(each)),
+      elsewhere: [...elsewhere],
+      error,
+    };
   }
 
   async #lookUpServices(missing: readonly ServiceRef[]): Promise<ServiceLookup> {
@@ -212,6 +225,7 @@ export class ServiceCenterSource implements Source {
     return {
       address: this.#options.api.address,
       serversDiffer: this.#serverCheck.serversDiffer,
+      expectsOneAnswer: true,
       error: this.#exportedError ?? forbidden?.lookups.error,
     };
   }

@@ -77,6 +77,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       });
       return {
         source,
+        servers: session.servers.monitoredBy(session.checkHealth),
         sink: createSink(context),
         // With a login, each write first waits for the ACL of its folder, and is then sent alone.
         traits: { writesPerCall: settings.credentials === undefined ? copiesPerCall : 1 },

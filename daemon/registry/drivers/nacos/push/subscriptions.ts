@@ -5,6 +5,7 @@ import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { errorMessage } from '../../../../../proto/error-message.ts';
 import { backoff } from '../../../../support/backoff.ts';
 import { sleep, type Clock } from '../../../../support/clock.ts';
+import { DnsWatch } from '../../../../support/dns-watch.ts';
 import type { Logger } from '../../../../support/logger.ts';
 import type { Random } from '../../../../support/random.ts';
 import { renewed } from '../../../../support/renewed-certificates.ts';
@@ -199,7 +200,13 @@ export function createSubscriptions(options: SubscriptionsOptions): Subscription
         shared = address === inUse ? address : undefined;
         subscribed.clear();
         void pump();
+        const name = new DnsWatch(
+          new URL(address.origin).hostname,
+          (detail) => opened.close(detail),
+          clock,
+        );
         const end = await opened.ended;
+        name.stop();
         connection = undefined;
         const wasSettled = settled;
         settled = false;

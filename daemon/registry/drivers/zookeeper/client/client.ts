@@ -1,6 +1,7 @@
 // A client for a ZooKeeper ensemble, with one session over several connections. README.md explains
 // how to use it.
 
+import type { LookupFunction } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { ByteWriter } from './bytes.ts';
 import { parseConnectString, serverText } from './connect-string.ts';
@@ -31,6 +32,8 @@ import { Watches } from './watches.ts';
 export interface ClientOptions {
   /** `host:port,host:port/folder`. */
   readonly servers: string;
+  /** Chooses the server of each connection, by its position in `servers`. By default, they take turns. */
+  readonly choose?: () => { readonly index: number; readonly lookup: LookupFunction };
   /** `undefined` for plain TCP. Called for each connection, so that certificates can be renewed. */
   readonly tls?: (() => ConnectionOptions) | undefined;
   /** Logins, such as `{ scheme: 'digest', id: 'user:password' }`. */
@@ -108,6 +111,10 @@ export class ZooKeeperClient {
   /** Another process can continue the session with this. */
   get session(): Session {
     return this.#session;
+  }
+  /** The latest change that the connected server has reported. */
+  get lastChange(): bigint {
+    return this.#connection?.lastSeen ?? 0n;
   }
   get sessionTimeoutMs(): number | undefined {
     return this.#connection?.sessionTimeoutMs;
@@ -190,6 +197,11 @@ export class ZooKeeperClient {
     return answer;
   }
 
+  /** Ends the connection and its calls. The session goes on at the next one. */
+  reconnect(reason: string): void {
+    this.#connection?.end(Object.assign(new Error(reason), { code: 'ECONNRESET' }));
+  }
+
   /**
    * Ends the session, and with it its ephemeral nodes. With `keepSession`, only the connection
    * ends.
@@ -225,15 +237,18 @@ export class ZooKeeperClient {
     }
     const reason = this.#lastError?.message ?? 'none was made yet';
     const error = new Error(`there is no connection to ${this.#options.servers}: ${reason}`);
-    throw Object.assign(error, { code: 'ECONNREFUSED' });
+    throw Object.assign(error, { code: 'ECONNREFUSED', cause: this.#lastError });
   }
 
   #connect(): void {
+    const chosen = this.#options.choose?.();
+    this.#at = chosen?.index ?? this.#at;
     const server = this.#servers[this.#at];
     if (this.#isClosed || server === undefined) return;
     const { tls, sessionTimeoutMs = 30_000, answerTimeoutMs = 10_000 } = this.#options;
     const connection = new Connection({
       server,
+      lookup: chosen?.lookup,
       tls: tls?.(),
       session: this.#session,
       sessionTimeoutMs,

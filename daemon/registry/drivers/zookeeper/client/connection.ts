@@ -1,7 +1,7 @@
 // One connection to one server. It begins or continues a session, returns the answers in order, and
 // ends if the server no longer answers. The client then creates the next one.
 
-import { connect as connectPlain, type Socket } from 'node:net';
+import { connect as connectPlain, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectSecure, type ConnectionOptions } from 'node:tls';
 import { ByteReader, ByteWriter, FrameCutter } from './bytes.ts';
 import type { Server } from './connect-string.ts';
@@ -21,6 +21,7 @@ const treeReads: ReadonlySet<number> = new Set([operations.getData, operations.g
 export interface ConnectionConfig {
   readonly server: Server;
   readonly tls: ConnectionOptions | undefined;
+  readonly lookup?: LookupFunction | undefined;
   readonly session: Session;
   /** The requested time. The server decides. */
   readonly sessionTimeoutMs: number;
@@ -87,14 +88,15 @@ export class Connection {
     this.#sessionTimeoutMs = options.sessionTimeoutMs;
     this.#cutter = new FrameCutter(options.maxResponseBytes);
     const { host, port } = options.server;
+    const { lookup } = options;
     const begin = (): void => {
       this.#isConnected = true;
       this.#write(encodeConnect(options.session, options.sessionTimeoutMs, options.lastSeen));
     };
     this.#socket =
       options.tls === undefined
-        ? connectPlain({ host, port, noDelay: true }, begin)
-        : connectSecure({ host, port, ...options.tls }, begin);
+        ? connectPlain({ host, port, lookup, noDelay: true }, begin)
+        : connectSecure({ host, port, lookup, ...options.tls }, begin);
     this.#socket.on('data', (chunk: Buffer) => this.#take(chunk));
     this.#socket.on('error', (error) => this.end(error));
     this.#socket.on('close', () => {
@@ -181,10 +183,12 @@ export class Connection {
   }
 
   #take(chunk: Buffer): void {
-    this.#lastHeardMs = performance.now();
     this.#safely(() => {
       let turn: Buffer[] | undefined;
-      for (const message of this.#cutter.take(chunk)) {
+      const messages = [...this.#cutter.take(chunk)];
+      // A large answer is on its way.
+      if (messages.length === 0) this.#lastHeardMs = performance.now();
+      for (const message of messages) {
         turn ??= this.#nextTurn();
         turn.push(message);
         // The caller must have used an answer before the next message counts. Events have no caller.
@@ -235,6 +239,8 @@ export class Connection {
       if (event !== undefined) this.#options.event(event);
       return;
     }
+    // Calls are answered in order. Events and pings go on at a server that hangs in a write, so they show no progress.
+    if (xid === this.#waiting.keys().next().value) this.#lastHeardMs = performance.now();
     const waiting = this.#waiting.get(xid);
     this.#waiting.delete(xid);
     if (waiting === undefined)

@@ -64,6 +64,7 @@ export const errors = {
   nodeExists: -110,
   notEmpty: -111,
   authFailed: -115,
+  readOnly: -119,
   /** The server then closes the connection. */
   loginRequired: -124,
   quota: -125,
