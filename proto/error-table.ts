@@ -160,6 +160,7 @@ export const errorTable = {
   'invite.name-taken': { grpc: 'ALREADY_EXISTS', exit: 'config' },
   'invite.own-name': { grpc: 'ALREADY_EXISTS', exit: 'config' },
   'invite.own-site-only': { grpc: 'PERMISSION_DENIED', exit: 'config' },
+  'invite.not-listening': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'invite.no-address': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'invite.not-stored': { grpc: 'UNAVAILABLE', exit: 'io' },
   'invite.unconfirmed': { grpc: 'UNAVAILABLE', exit: 'temporary' },
@@ -329,6 +330,7 @@ export const errorTable = {
   'go-syncer.same-directory': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
 
   'import.unknown-format': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'import.template': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'import.syntax': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'import.wrong-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'import.dump-damaged': { grpc: 'INVALID_ARGUMENT', exit: 'config' },

@@ -62,7 +62,7 @@ const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first'
 
 /** Defaults for the parameters that older daemons do not send. */
 const addedParameters: Partial<Record<ErrorCode, MessageParameters>> = {
-  'invite.unreachable': { proxy: 'unknown' },
+  'invite.unreachable': { proxy: 'unknown', cause: 'other' },
   'invite.other-site': { proxy: 'none' },
 };
 

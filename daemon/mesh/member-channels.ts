@@ -105,30 +105,33 @@ function open(transport: Transport, to: Endpoint, timeoutMs: number): Promise<Me
   const opened = Promise.withResolvers<MemberChannel>();
   const closed = Promise.withResolvers<undefined>();
   transport
-    .channel({ ...to, tls: true }, async ({ address, credentials, tunnel, superseded }) => {
-      const channel = new Channel(address, credentials, {
-        ...clientOptions,
-        // A tunnel closes when its other end is gone.
-        ...(tunnel === undefined
-          ? { ...pingOptions, 'grpc.keepalive_timeout_ms': patienceMs }
-          : {}),
-        'grpc.max_receive_message_length': largestAnswerBytes,
-      });
-      try {
-        await untilReady(channel, Date.now() + timeoutMs);
-        const outdated = new AbortController();
-        channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
-        superseded?.addEventListener('abort', () => outdated.abort());
-        opened.resolve({
-          channel,
-          outdated: outdated.signal,
-          close: () => closed.resolve(undefined),
+    .channel(
+      { ...to, tls: true },
+      async ({ address, target = address, credentials, tunnel, superseded }) => {
+        const channel = new Channel(target, credentials, {
+          ...clientOptions,
+          // A tunnel closes when its other end is gone.
+          ...(tunnel === undefined
+            ? { ...pingOptions, 'grpc.keepalive_timeout_ms': patienceMs }
+            : {}),
+          'grpc.max_receive_message_length': largestAnswerBytes,
         });
-        await closed.promise;
-      } finally {
-        channel.close();
-      }
-    })
+        try {
+          await untilReady(channel, Date.now() + timeoutMs);
+          const outdated = new AbortController();
+          channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
+          superseded?.addEventListener('abort', () => outdated.abort());
+          opened.resolve({
+            channel,
+            outdated: outdated.signal,
+            close: () => closed.resolve(undefined),
+          });
+          await closed.promise;
+        } finally {
+          channel.close();
+        }
+      },
+    )
     .catch(opened.reject);
   return opened.promise;
 }

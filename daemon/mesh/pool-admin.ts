@@ -1,6 +1,5 @@
 // What people do with a closed pool: invite, join, expel, secure.
 
-import { isIPv6 } from 'node:net';
 import { SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type {
   ExpelRequest,
@@ -19,7 +18,6 @@ import { asNeighbour } from './directory/addresses.ts';
 import type { Directory } from './directory/directory.ts';
 import type { Member } from './directory/types.ts';
 import type { GossipPool } from './gossip/pool.ts';
-import { hostPort, isWildcard, readAddress } from '../support/address.ts';
 import type { Links } from './links/links.ts';
 import type { MemberCalls } from './member-calls.ts';
 import type { ReplicaQueries } from './replica-queries.ts';
@@ -36,11 +34,11 @@ import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { Statement } from './trust/statement.ts';
 import { every, type Clock, type Timer } from '../support/clock.ts';
-import { hostAddresses } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import type { PoolSetup } from './security-mode.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
+import { inviteAddresses } from './invite-addresses.ts';
 
 /** The members of the pool, and everything that changes them (docs/concepts/security.md). */
 export interface PoolAdmin {
@@ -81,8 +79,6 @@ export interface PoolAdminOptions {
 
 const defaultValidityMs = 86_400_000;
 const maxValidityMs = 365 * 86_400_000;
-/** More would make the code long, and others can usually reach one of the first. */
-const addressesInCode = 3;
 /** How often we check that we are in the pool, and whether each member has a certificate. */
 const pollIntervalMs = 3_000;
 const restartDelayMs = 200;
@@ -169,14 +165,6 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     );
   };
 
-  const codeAddresses = async (given: readonly string[]): Promise<readonly string[]> => {
-    if (given.length > 0) return given.map((text) => withPort(text, parts.rpcPort));
-    const { advertise } = config.rpc;
-    if (advertise !== undefined) return [hostPort(advertise.host, advertise.port)];
-    const { host } = config.gossip.advertise ?? config.rpc.bind;
-    const hosts = isWildcard(host) ? await ownAddresses(config.gossip.join) : [host];
-    return hosts.slice(0, addressesInCode).map((one) => hostPort(one, parts.rpcPort));
-  };
   /** Returns the pool, and founds it if there is none. */
   const found = (isClosed: boolean): ClosedPool => {
     if (place.mode === 'own') {
@@ -271,7 +259,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (!(forMs >= 60_000 && forMs <= maxValidityMs)) {
         throw wrongArgument('for_ms', String(forMs), '1m … 365d');
       }
-      const reachable = await codeAddresses(addresses);
+      const reachable = await inviteAddresses(config, parts.rpcPort, addresses);
       if (reachable.length === 0) throw new SyncerError('invite.no-address');
       const known = current();
       const open = neighbours().map(({ site }) => site);
@@ -321,7 +309,8 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       return { invited: [...invited], ...told };
     },
     async secure({ finish }) {
-      const reachable = await codeAddresses([]);
+      const reachable =
+        finish || waiting().length === 0 ? [] : await inviteAddresses(config, parts.rpcPort, []);
       const known = current();
       const now = known ?? found(neighbours().length === 0 && others().length === 0);
       if (finish && !now.roster.isClosed) now.close();
@@ -357,20 +346,4 @@ function limitsOf({ roster, root }: ClosedPool): Pick<Pool, 'limited'> {
   if (names.length === 0) return {};
   const related = [...roster.rights.relatedTo(root)].flatMap((one) => roster.siteOf(one) ?? []);
   return { limited: { names, related: names.filter((name) => related.includes(name)) } };
-}
-
-/** Throws `request.wrong-argument` for what nobody could dial. */
-function withPort(text: string, port: number): string {
-  const hasPort = /^(\[.*\]|[^:]*):\d+$/.test(text);
-  const address = hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
-  const { host, port: given } = readAddress(address);
-  const isHost = isIPv6(host) || /^[\w.-]{1,230}$/.test(host);
-  if (isHost && Number(given) > 0 && Number(given) < 65_536) return address;
-  throw wrongArgument('--addr', text, `sync.example.com, 203.0.113.7:${port}`);
-}
-
-/** Addresses of this machine that other machines may reach, the best first. */
-async function ownAddresses(peers: readonly string[]): Promise<readonly string[]> {
-  const all = await hostAddresses(peers);
-  return all.filter(({ isHostOnly }) => !isHostOnly).map(({ address }) => address);
 }

@@ -1,11 +1,12 @@
 // Opens a TCP connection to another syncer: directly if that works, and otherwise through an HTTP proxy.
 
+import dns from 'node:dns/promises';
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
 import { ProxyError, type HttpProxy, type ProxyProblem } from '../../proto/proxy/url.ts';
 import { environmentProxy } from '../../proto/proxy/variables.ts';
 import { systemProxyResolver } from '../../proto/system/system-proxy.ts';
-import { isLoopback, readAddress } from './address.ts';
+import { hostPort, isLoopback, readAddress } from './address.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { hasProxyVariable, proxiesFor } from './proxy/environment-proxy.ts';
 import { connectThrough } from './proxy/http-proxy.ts';
@@ -14,6 +15,7 @@ import { race, type AllFailed } from './proxy/race.ts';
 /** Long enough for a direct attempt whose first packet is lost, which is repeated after a second. */
 const headStartMs = 1_500;
 const shortHeadStartMs = 200;
+const pickTimeoutMs = 2_500;
 
 export interface DialOptions {
   /** Ends the attempt, which has no time limit of its own. It does not close the returned socket. */
@@ -27,6 +29,17 @@ export interface Dialled {
   readonly socket: Socket;
   /** `host:port` of the proxy; `undefined` for a direct connection. */
   readonly proxy: string | undefined;
+}
+
+const stalled = 'the connection was accepted and then stalled at';
+
+/** The reason if TCP has connected, and the first messages have not arrived in time. */
+export function stalledAt(address: string): string {
+  return `${stalled} ${address}`;
+}
+
+export function isStalled({ reason }: { readonly reason: string }): boolean {
+  return reason.includes(stalled);
 }
 
 const portRemedy = 'many proxies allow only port 443: let the other site serve on that port';
@@ -97,6 +110,45 @@ async function connectDirectly(address: string, signal: AbortSignal): Promise<Di
     if (signal.aborted) throw new Error(`${address} is silent`, { cause: error });
     // A name with several addresses fails with one error for each, and without a message.
     const errors = (error instanceof AggregateError ? error.errors : [error]) as Error[];
-    throw new Error(errors.map(({ message }) => message).join(', '), { cause: error });
+    throw new Error(errors.map(messageOf).join(', '), { cause: error });
+  }
+}
+
+/** Node writes an IPv6 address without brackets, so that its port looks like a part of it. */
+function messageOf({
+  message,
+  address = '',
+  port = 0,
+}: Error & { address?: string; port?: number }): string {
+  return address === '' ? message : message.replace(`${address}:${port}`, hostPort(address, port));
+}
+
+/**
+ * For a name with several IP addresses, returns the first that accepts a connection, and otherwise `address`. gRPC would
+ * try them itself, but never closes the attempts that have lost. Never rejects.
+ */
+export async function pickAddress(address: string): Promise<string> {
+  const { host, port } = readAddress(address);
+  if (isIP(host) !== 0) return address;
+  const signal = AbortSignal.timeout(pickTimeoutMs);
+  try {
+    const found = await Promise.race([
+      dns.lookup(host, { all: true }),
+      once(signal, 'abort').then(() => []),
+    ]);
+    if (found.length < 2) return address;
+    const attempts = found.map((one) => async (decided: AbortSignal) => {
+      const target = hostPort(one.address, Number(port));
+      (await connectDirectly(target, decided)).socket.destroy();
+      return target;
+    });
+    return await race(attempts, {
+      signal,
+      headStartMs: shortHeadStartMs,
+      discard: () => undefined,
+    });
+  } catch {
+    // The caller's own attempt reports why.
+    return address;
   }
 }

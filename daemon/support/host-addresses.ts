@@ -98,6 +98,15 @@ export function isOwnAddress(host: string, adapters = networkInterfaces()): bool
   return own.check(host.replace(/%.*/, ''), familyOf(host));
 }
 
+/** Whether a port that is bound to `bound` takes connections to an address of this machine. A name always passes. */
+export function listensAt(bound: string, ip: string): boolean {
+  if (bound === '0.0.0.0') return isIP(ip) !== 6;
+  if (isWildcard(bound) || isIP(bound) === 0) return true;
+  const own = new BlockList();
+  own.addAddress(bound.replace(/%.*/, ''), familyOf(bound));
+  return own.check(ip.replace(/%.*/, ''), familyOf(ip));
+}
+
 /** Whether a host is in the subnet of one of this machine's adapters. */
 export function isInOwnSubnet(host: string): boolean {
   return Object.values(networkInterfaces()).some((list = []) =>

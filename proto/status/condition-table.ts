@@ -167,6 +167,7 @@ export const conditionTable = {
     'pool-refused-merge':  ['warning', 'all', 'degrades', _,         _,       _,     ['diagnose']],
     'pool-flood':          ['warning', 'all', 'degrades', _,         _,       _,     ['diagnose']],
     'pool-limits-ignored': ['warning', 'all', _,          _,         _,       _,     ['sites']],
+    'member-cloned':       ['warning', 'all', _,          _,         _,       _,     ['sites']],
     'pool-local':          ['info',    'all', _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
     'pool-garbage':        ['info',    'all', _,          _,         _,       _,     []],
   }),

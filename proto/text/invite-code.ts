@@ -6,6 +6,15 @@ export const maxUses = 500;
 /** Without I, L, O and U, which are mistaken for others (Crockford's base 32). */
 export const codeLetters = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
+/** A mail program may have wrapped the code. */
+const withinText =
+  /(?:syncer\s+join\s+|--invitation[\s=]+|"code":\s*")((?:(?! --)[^"\r\n])+(?:\r?\n *[\dA-Z-]+ *$)*)/m;
+
+/** Returns the code in the output of `syncer invite` or in a line that uses it, and any other text as it is. */
+export function codeIn(text: string): string {
+  return withinText.exec(text)?.[1]?.trim() ?? text;
+}
+
 /** Returns the letters and digits of a code as somebody has pasted or typed it. */
 export function plainCode(typed: string): string {
   return (

@@ -14,6 +14,7 @@ const others = {
   refused: /ECONNREFUSED/,
   silent:
     /ETIMEDOUT|(?:Connect|Headers|Body) Timeout Error|Deadline exceeded|The operation was aborted due to timeout/,
+  stalled: /the connection was accepted and then stalled at/,
   late: /no answer (?:within|for)/,
   'no-route': /(?:EHOST|ENET)(?:UNREACH|DOWN)/,
   'no-host': /ENOTFOUND/,

@@ -1,7 +1,7 @@
 // An invitation into a pool: a text that one site copies and another pastes. It names gossip
 // addresses only; where the pool is encrypted, its key is handed over by another way.
 
-import { codeLetters, plainCode, sizeOfCode } from '../../proto/text/invite-code.ts';
+import { codeIn, codeLetters, plainCode, sizeOfCode } from '../../proto/text/invite-code.ts';
 import { wordsOf } from '../../proto/text/typed-text.ts';
 
 const prefix = 'syncer-join:';
@@ -20,7 +20,7 @@ const beginning = /^\W*[45]\w{4}\W\w{5}\W\w{5}\b/;
 
 /** Returns the code of `syncer invite` in what a person has typed or pasted; empty: it is something else. */
 export function readInviteCode(text: string): string {
-  const code = text.normalize('NFKC').replace(/^\W*syncer\s+join\s/i, '');
+  const code = codeIn(text.normalize('NFKC')).replace(/^\W*syncer\s+join\s/i, '');
   if (/[:.,]/.test(code)) return '';
   return code.replaceAll(/\W/g, '').length >= shortestCode || beginning.test(code) ? code : '';
 }

@@ -19,6 +19,7 @@ import type { Session } from '../session.ts';
 import { joinedAsReplica } from '../cluster/guide.ts';
 import { connectedNames, isWorkstation } from '../../../proto/status/workstation.ts';
 import { printCondition } from '../status-view.ts';
+import { codeIn } from '../../../proto/text/invite-code.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
@@ -41,7 +42,7 @@ export const joinCommand: CommandSpec = {
     const { t } = session;
     const typed = parts.join(' ');
     // Other users of the machine can read a command line.
-    const code = typed.startsWith('@') ? readGiven(typed.slice(1)) : typed;
+    const code = codeIn(typed.startsWith('@') ? readGiven(typed.slice(1)) : typed);
     if (dryRun === true) return preview(session, code);
     const client = await session.connect();
     const joinsAsWorkstation = isWorkstation(await client.call('getState', {}));

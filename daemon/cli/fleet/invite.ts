@@ -29,7 +29,7 @@ export const inviteCommand: CommandSpec = {
     { flags: '--list', about: 'cli.option.invite-list' },
     { flags: '--revoke <id>', about: 'cli.option.invite-revoke' },
   ],
-  exits: ['notFound', 'permission'],
+  exits: ['notFound', 'permission', 'config'],
   async run(session, _args, options) {
     const [option, other] = [
       'list',

@@ -141,3 +141,20 @@ it.for([
   const { registry } = importOf('', `server: { enabled: false }\nclient: { join: [${join}] }`);
   expect(registry('consul').addresses).toEqual([address]);
 });
+
+describe.each(['{{ .Values.x }}', '"{{ .Values.x }}"', '${X}'])('a template with %s', (mark) => {
+  const values = (lines: string) => imported(`syncCatalog:\n  enabled: true\n  ${lines}\n`);
+
+  it.each([`toConsul: ${mark}`, `{{- if .x }}\n  default: ${mark}\n  {{- end }}`])(
+    'is refused as one: %j',
+    (lines) => {
+      expect(() => values(lines)).toThrow(expect.objectContaining({ code: 'import.template' }));
+    },
+  );
+
+  it.each(['k8sAllowNamespaces', 'k8sDenyNamespaces'])('has a note about %s', (key) => {
+    expect(values(`toK8S: false\n  ${key}:\n  - ${mark}`).notes).toContain(
+      `template: syncCatalog.${key}`,
+    );
+  });
+});

@@ -49,30 +49,59 @@ const nodePortTypes = ['ExternalFirst', 'ExternalOnly', 'InternalOnly'];
 /** The name of the release and of its namespace in the installation guide of Consul. */
 const usualName = 'consul';
 
-/** The values, by their dotted keys. */
-function readerOf(values: Fields) {
+/** The values, by their dotted keys. `asked` collects those of texts, flags and lists. */
+function readerOf(values: Fields, asked = new Set<string>()) {
   const get = (key: string): unknown =>
     key.split('.').reduce<unknown>((value, name) => fieldsOf(value)[name], values);
+  const use = (key: string): unknown => {
+    asked.add(key);
+    return get(key);
+  };
   return {
     get,
-    text: (key: string) => textOf(get(key)).trim(),
-    flag: (key: string, fallback: boolean) => flagOf(get(key), key, fallback),
+    text: (key: string) => textOf(use(key)).trim(),
+    flag: (key: string, fallback: boolean) => flagOf(use(key), key, fallback),
     /** In Helm, `null` removes the default. */
     list: (key: string, fallback: readonly string[]) =>
-      get(key) === undefined ? fallback : listOf(get(key)).map(textOf).filter(Boolean),
+      get(key) === undefined ? fallback : listOf(use(key)).map(textOf).filter(Boolean),
   };
 }
 type Values = ReturnType<typeof readerOf>;
 
-export function setupOfConsulK8s(release: Release, { paused }: ImportOptions): Setup {
+/** Throws `import.template` if placeholders make the values invalid, and otherwise notes them. */
+export function setupOfConsulK8s(release: Release, options: ImportOptions): Setup {
+  const asked = new Set<string>();
+  const { get } = readerOf(release.values);
+  const templated = () => [...asked].filter((key) => listOf(get(key)).some(isPlaceholder));
+  try {
+    const setup = translate(release, options, asked);
+    return {
+      ...setup,
+      notes: [...setup.notes, ...templated().map((key) => differs('template', key))],
+    };
+  } catch (error) {
+    const place = templated().join(', ');
+    throw place === '' ? error : new SyncerError('import.template', { place }, error);
+  }
+}
+
+/** Without quotes, YAML reads `{{ name }}` as a map whose key is a map. */
+function isPlaceholder(value: unknown): boolean {
+  return (
+    /\{\{|\$\{/.test(textOf(value)) ||
+    Object.keys(fieldsOf(value)).some((key) => key.startsWith('{'))
+  );
+}
+
+function translate(release: Release, { paused }: ImportOptions, asked: Set<string>): Setup {
   const { fields, unread } = tracked(release.values);
-  const values = readerOf(fields);
+  const values = readerOf(fields, asked);
   const notes = [...release.notes];
   const nothing = (reason: Note): Setup => ({
     tool: 'consul-k8s',
     sites: [],
     transfers: [],
-    notes: [reason, ...release.notes],
+    notes: [reason, ...notes],
   });
   const { text, flag } = values;
   const isEnabled =

@@ -122,7 +122,12 @@ function documentsOf(text: string, source: string): readonly unknown[] {
   } catch (thrown) {
     // Nobody should be asked to correct the syntax of a file that is of another kind.
     if (!hasKey || programOf(text)?.advice === 'helm') return [];
-    throw thrown;
+    const isSyntax = thrown instanceof SyncerError && thrown.code === 'import.syntax';
+    // Within quotes or a comment, a placeholder is valid YAML.
+    const line = text.split('\n').findIndex((one) => /^[^#"']*(?:\{[{%]|[$%]\{)/.test(one)) + 1;
+    throw isSyntax && line > 0
+      ? new SyncerError('import.template', { place: `${source}:${line}` }, thrown)
+      : thrown;
   }
 }
 

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { isRole } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
+import { codeIn } from '../../../proto/text/invite-code.ts';
 import { addressesKey } from '../../../proto/text/registry-address.ts';
 import { withoutQuotes } from '../../../proto/text/typed-text.ts';
 import { checkValue } from '../../config/check.ts';
@@ -52,7 +53,7 @@ export function readEnrolment(options: OptionValues, environment: Environment): 
 /** Returns the code of an invitation, also from the line that `syncer invite` prints. Throws if it is none. */
 export function codeOf(invitation: string): string {
   const text = invitation.startsWith('@') ? readGiven(invitation.slice(1)) : invitation;
-  const code = (/syncer join (.+)/.exec(text)?.[1] ?? text).trim();
+  const code = codeIn(text).trim();
   readCode(code);
   return code;
 }

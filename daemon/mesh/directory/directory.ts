@@ -145,10 +145,11 @@ export class Directory {
   }
 
   routes(): Routes {
-    const { dialsOut, refusesRelay, links } = this.#links ?? {};
+    const { dialsOut, refusesRelay, links, clones } = this.#links ?? {};
     return {
       dialsOut,
       refusesRelay,
+      clones,
       links,
       uplink: links?.find(({ site, direction }) => direction === 'out' && site !== this.site),
       sites: new Map([...this.sites()].map(([name, { route }]) => [name, route])),

@@ -1,5 +1,6 @@
 // Which way leads to a site, from its syncers, the links and its stream.
 
+import { isStalled } from '../../support/dial.ts';
 import type { ImportPath, RoutingStatus, Routes, SiteRoute, Syncer } from './types.ts';
 
 export const noRoutes: Routes = { dialsOut: undefined, uplink: undefined, sites: new Map() };
@@ -32,6 +33,13 @@ export function routesFrom(own: string, links: RoutingStatus | undefined) {
 /** Whether the links lead to any other site. One of three syncers may reach them through another one. */
 export function isLinked({ sites }: Routes): boolean {
   return [...sites.values()].some((site) => site.isLinked);
+}
+
+/** Whether a site that we dial has accepted the connection, and then nothing came. */
+export function hasStalled(routes: Iterable<SiteRoute | undefined>): boolean {
+  return [...routes].some(
+    (route) => route?.dialsOut !== true && route?.failures.some(isStalled) === true,
+  );
 }
 
 /** Returns the sites at the other end of our links that have `peers.relay` turned off. */

@@ -30,7 +30,15 @@ export interface SiteEntry {
   readonly route: SiteRoute;
 }
 
+/** A member whose key several running machines have. */
+export interface Clone {
+  readonly site: string;
+  /** As the machines announce them. */
+  readonly addresses: readonly string[];
+}
+
 export interface Routes {
+  readonly clones?: readonly Clone[] | undefined;
   /** Whether other sites cannot connect to this syncer. `undefined` without links, as in an open pool. */
   readonly dialsOut: boolean | undefined;
   /** `undefined` in a pool without links. */
@@ -68,6 +76,7 @@ export interface SiteRoute {
 export type ImportPath = Pick<StreamStatus, 'relay' | 'via' | 'isTunnelled'>;
 
 export interface RoutingStatus {
+  readonly clones?: readonly Clone[];
   /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
   readonly dialsOut: boolean;
   readonly refusesRelay?: boolean;

@@ -99,6 +99,11 @@ export class Link {
       this.#suspend('another run of that syncer has connected', resumeAfterCloseMs);
   }
 
+  /** Drops the connection, so that the link goes on over a new one. */
+  reconnect(reason: string): void {
+    if (this.#state === 'open') this.#suspend(reason, resumeAfterLossMs);
+  }
+
   /** Ends for good, after the frames that wait. */
   close(reason: string): void {
     if (this.#state === 'closed') return;

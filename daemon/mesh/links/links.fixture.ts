@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,12 +25,20 @@ export const patiently = { timeout: 50_000 };
 
 export async function start(
   site: string,
-  options: { code?: string; isEdge?: boolean; mayRelay?: boolean; node?: string } = {},
+  options: {
+    code?: string;
+    isEdge?: boolean;
+    mayRelay?: boolean;
+    node?: string;
+    cloneOf?: string;
+  } = {},
 ) {
   const { node = site } = options;
   const dataDir = mkdtempSync(join(tmpdir(), 'syncer-links-'));
   const place = { dataDir, site, node: site };
-  if (options.code === undefined) createPool(place, { isClosed: true, neighbours: [] }, Date.now());
+  if (options.cloneOf !== undefined) cpSync(options.cloneOf, dataDir, { recursive: true });
+  else if (options.code === undefined)
+    createPool(place, { isClosed: true, neighbours: [] }, Date.now());
   else await joinPool(options.code, { ...place, isReplica: false }, Date.now());
   const closedPool = new ClosedPool(dataDir, clock);
   const transport = transportOf(closedPool, { protocols: [linkProtocol] });

@@ -122,3 +122,15 @@ it('lists an edge that runs under the name of another site’s syncer by its adm
   await expect.poll(() => hub.statusOf('north-2'), patiently).toBe('alive');
   expect(hub.directory.members().find(({ name }) => name === 'north')?.info?.cluster).toBe('north');
 });
+
+it('tells every member of a clone behind NAT, for as long as both machines run', async () => {
+  const { hub, north, south } = await startHubWithEdges();
+  const clone = await start('north', { cloneOf: north.dataDir, isEdge: true });
+  const clonesAt = ({ links, directory }: typeof hub) =>
+    expect.poll(() => links.rejoin().then(() => directory.routes().clones), patiently);
+  const addresses = [north.address, clone.address].sort();
+  for (const one of [hub, north, south, clone])
+    await clonesAt(one).toEqual([{ site: 'north', addresses }]);
+  await clone.stop();
+  await clonesAt(hub).toBeUndefined();
+});

@@ -6,11 +6,12 @@ import { errorMessage } from '../../../proto/error-message.ts';
 import { Member } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
+import { stalledAt } from '../../support/dial.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
 import type { Directory } from '../directory/directory.ts';
 import { announcesWorkstation, readTags, rpcAddressOf, withAbsence } from '../directory/tags.ts';
-import type { RoutingStatus } from '../directory/types.ts';
+import type { Clone, RoutingStatus } from '../directory/types.ts';
 import type { BlockingPool, GossipPool, PingResult } from '../gossip/pool.ts';
 import { withHandshakeTimeout } from '../transport/tls-client.ts';
 import { NotAMemberError, type Transport } from '../transport/transport.ts';
@@ -18,6 +19,7 @@ import type { Endpoint } from '../transport/types.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
 import { exchangeProofs } from '../trust/exchange.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
+import { findClones } from './clones.ts';
 import { DialBack } from './dial-back.ts';
 import { followRoutes } from './follow-routes.ts';
 import { GossipScope, seesOlderSyncer } from './gossip-scope.ts';
@@ -66,6 +68,8 @@ export class Links {
   readonly #scope: GossipScope;
   /** When the last check ran, and with which stored addresses. */
   #checked: { readonly atMs: number; readonly neighbours: readonly Neighbour[] } | undefined;
+  #clones: readonly Clone[] = [];
+  #isFindingClones = false;
   #needsProxy = false;
   #isScheduled = false;
   #isStopped = false;
@@ -148,12 +152,14 @@ export class Links {
   }
 
   status(): RoutingStatus {
-    return buildRoutingStatus(this.#network, this.#dialer.failures);
+    const status = buildRoutingStatus(this.#network, this.#dialer.failures);
+    return this.#clones.length === 0 ? status : { ...status, clones: this.#clones };
   }
 
   /** Joins gossip if this member should be in it and is not. To be called every few seconds. */
   async rejoin(): Promise<void> {
     if (this.#isCheckDue()) this.#schedule();
+    void this.#findClones();
     await this.#scope.join();
   }
 
@@ -186,6 +192,19 @@ export class Links {
   #report(): void {
     this.#options.transport.paths.updateSelf(asAnnounced(this.#network.self));
     this.#options.directory.reportLinks(this.status());
+  }
+
+  async #findClones(): Promise<void> {
+    if (this.#isFindingClones) return;
+    const { closedPool, logger } = this.#options;
+    this.#isFindingClones = true;
+    const clones = await findClones(this.#network, closedPool.roster);
+    this.#isFindingClones = false;
+    if (isDeepStrictEqual(clones, this.#clones)) return;
+    this.#clones = clones;
+    for (const one of clones)
+      logger.warn({ ...one }, `several machines run with the key of ${one.site}`);
+    this.#schedule();
   }
 
   #reportMember(member: Member, route: MemberRoute | undefined): void {
@@ -332,7 +351,9 @@ export class Links {
           this.#scope.older.add(address);
           transport.paths.foundOlder(target);
           this.#decide();
-        } else if (!signal.aborted) {
+        } else if (signal.aborted) {
+          throw new Error(stalledAt(address), { cause: error });
+        } else {
           await exchangeProofs(closedPool, address, closedPool.roster.rootsOf(site));
         }
         throw error;

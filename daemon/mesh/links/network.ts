@@ -4,6 +4,8 @@
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member, Open, Routes } from '../../../proto/gen/syncer/link/v1/link.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
+import { readAddress } from '../../support/address.ts';
+import { DnsWatch } from '../../support/dns-watch.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Content } from './frame-socket.ts';
 import { edgeHeartbeatSeconds, heartbeatSeconds, maxRelays } from './limits.ts';
@@ -86,8 +88,15 @@ export class Network {
       clock,
       heartbeatSeconds: () => (this.self.dialsOut ? edgeHeartbeatSeconds : heartbeatSeconds),
       onFrame: (content, tunnel) => this.#receive(added, content, tunnel),
-      onState: (state, reason) => this.#changed(added, state, reason),
+      onState: (state, reason) => {
+        if (state === 'closed') watch?.stop();
+        this.#changed(added, state, reason);
+      },
     });
+    const watch: DnsWatch | undefined =
+      facts.direction === 'out'
+        ? new DnsWatch(readAddress(facts.address).host, (detail) => link.reconnect(detail), clock)
+        : undefined;
     const added: MemberLink = {
       ...facts,
       link,

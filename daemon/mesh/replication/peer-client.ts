@@ -130,10 +130,18 @@ function unary<Request, Response>(
 }
 
 async function withClient<T>(
-  { address, credentials, limits, more }: PeerClientOptions & { readonly more?: ChannelOptions },
+  {
+    address,
+    target = address,
+    credentials,
+    limits,
+    more,
+  }: PeerClientOptions & { readonly more?: ChannelOptions },
   use: (client: Client) => Promise<T>,
 ): Promise<T> {
-  const client = new Client(address, credentials, {
+  const client = new Client(target, credentials, {
+    // An ingress may route by the name.
+    ...(target !== address && { 'grpc.default_authority': address }),
     ...channelOptions(limits),
     ...more,
   });

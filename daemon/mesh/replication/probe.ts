@@ -1,6 +1,9 @@
 // Tries the RPC port of another syncer with a lookup, which all versions answer and which changes nothing.
 
 import { Client, Metadata, status, type ChannelCredentials } from '@grpc/grpc-js';
+import { connect } from 'node:net';
+import { readAddress } from '../../support/address.ts';
+import { forwardLocally } from '../transport/local-forward.ts';
 import type { Clock } from '../../support/clock.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
 import { replicationService } from './grpc-service.ts';
@@ -30,14 +33,20 @@ export function probeHeaders(site: string, nowMs: number): Metadata {
   return headers;
 }
 
-/** Never rejects. */
-export function probeRpc(
+/** The port must be known to accept connections. */
+export async function probeRpc(
   address: string,
   credentials: ChannelCredentials,
   clock: Clock,
   timeoutMs: number,
 ): Promise<RpcAnswer> {
-  const client = new Client(`dns:${address}`, credentials, clientOptions);
+  const { host, port } = readAddress(address);
+  // gRPC never closes an attempt that hangs, which would keep `syncer doctor` from ending.
+  const forward = await forwardLocally(connect({ host, port: Number(port), noDelay: true }));
+  const client = new Client(forward.address, credentials, {
+    ...clientOptions,
+    'grpc.default_authority': address,
+  });
   const { path, requestSerialize, responseDeserialize } = replicationService.lookup;
   const request = { service: probedService, instance: '', pageToken: '', pageSize: 1 };
   const options = { deadline: Date.now() + timeoutMs };
@@ -47,6 +56,7 @@ export function probeRpc(
     client
       .makeUnaryRequest(path, requestSerialize, responseDeserialize, request, options, (error) => {
         client.close();
+        forward.close();
         if (error === null) resolve(answered);
         else if (error.code === status.DEADLINE_EXCEEDED) resolve({ kind: 'silent' });
         else resolve({ kind: 'refused', detail: detailOf(error) });

@@ -5,6 +5,7 @@ import { Emitter } from '../../../proto/system/emitter.ts';
 import { readAddress } from '../../support/address.ts';
 import { backoff } from '../../support/backoff.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
+import { DnsWatch } from '../../support/dns-watch.ts';
 import { isInOwnSubnet } from '../../support/host-addresses.ts';
 import { forwardLocally } from './local-forward.ts';
 import type { Random } from '../../support/random.ts';
@@ -82,6 +83,10 @@ export class Paths {
     const user = new AbortController();
     destination.users.set(user, route);
     this.#probeIfTunnelled(destination);
+    const watch =
+      route === undefined
+        ? new DnsWatch(readAddress(address).host, (detail) => user.abort(detail), clock)
+        : undefined;
     let close = (): void => undefined;
     try {
       if (route === undefined) return await run({ address, superseded: user.signal });
@@ -91,6 +96,7 @@ export class Paths {
       const path = { address, tunnel, superseded: user.signal, failure: () => stream.failure };
       return await run(path, stream);
     } finally {
+      watch?.stop();
       if (route !== undefined) clock.after(lingerMs, close);
       destination.users.delete(user);
       this.#probeIfTunnelled(destination);

@@ -7,7 +7,7 @@ import type { TLSSocket } from 'node:tls';
 import { readAddress } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import { ConnectionLimiter } from '../../support/connection-limiter.ts';
-import { dial, type DialOptions } from '../../support/dial.ts';
+import { dial, pickAddress, stalledAt, type DialOptions } from '../../support/dial.ts';
 import { listenOn } from '../../support/listen.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
@@ -111,7 +111,9 @@ export class Transport {
     const { socket: plain, proxy } = await dial(address, options);
     // `identify` checks the result, and also learns from a certificate that it refuses.
     const tls = { ...this.trust.tls(), rejectUnauthorized: false };
-    const socket = await secure(plain, tls, protocol, options.signal);
+    const socket = await secure(plain, tls, protocol, options.signal).catch((error: unknown) => {
+      throw options.signal.aborted ? new Error(stalledAt(address), { cause: error }) : error;
+    });
     const { site, root } = this.trust.identify(socket);
     if (site !== undefined) return { socket, peer: { site, root }, proxy };
     socket.destroySoon();
@@ -166,10 +168,12 @@ export class Transport {
     run: (channel: Channel) => Promise<Result>,
   ): Promise<Result> {
     const { site, address, tls } = to;
-    return this.paths.use(to, (path) => {
+    return this.paths.use(to, async (path) => {
+      const target = await pickAddress(path.address);
+      path.superseded?.throwIfAborted();
       const credentials = this.credentials(readAddress(address).host, tls, site);
       const identity = this.#options.closed?.trust.isClosed() === true ? { site } : undefined;
-      return run({ ...path, credentials, identity });
+      return run({ ...path, target, credentials, identity });
     });
   }
 

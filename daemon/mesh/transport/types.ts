@@ -80,6 +80,8 @@ export interface Path {
 
 /** What a gRPC client needs, which can only dial an address and cannot use a given stream. */
 export interface Channel extends Path {
+  /** The IP address to dial, if `address` has several. */
+  readonly target?: string;
   readonly credentials: ChannelCredentials;
   /** In a closed pool, the credentials let only this site answer. */
   readonly identity?: Pick<Identity, 'site'> | undefined;

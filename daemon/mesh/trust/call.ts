@@ -26,7 +26,8 @@ import {
   type ReadinessRequest,
   type SiteTokens,
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
-import { dial, hasProxyFor } from '../../support/dial.ts';
+import { isLoopback, readAddress } from '../../support/address.ts';
+import { dial } from '../../support/dial.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
 import { forwardLocally, type LocalForward } from '../transport/local-forward.ts';
 
@@ -60,7 +61,7 @@ export async function callPool<Name extends keyof Methods>(
   to: Callee,
 ): Promise<Methods[Name][1]> {
   const deadline = Date.now() + to.timeoutMs;
-  const forward = hasProxyFor(to.address) ? await dialForGrpc(to) : undefined;
+  const forward = isLoopback(readAddress(to.address).host) ? undefined : await dialForGrpc(to);
   const client = new Client(forward?.address ?? to.address, to.credentials, {
     'grpc.max_receive_message_length': maxMessageBytes,
     ...clientOptions,
@@ -87,7 +88,7 @@ export async function callPool<Name extends keyof Methods>(
   }
 }
 
-/** gRPC itself would use a proxy even where a direct connection works. Rejects like a call. */
+/** gRPC itself would use a proxy even where a direct connection works, and leave silent attempts open. Rejects like a call. */
 async function dialForGrpc(to: Callee): Promise<LocalForward> {
   try {
     const { socket } = await dial(to.address, { ...to, signal: AbortSignal.timeout(to.timeoutMs) });

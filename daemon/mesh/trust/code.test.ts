@@ -51,3 +51,16 @@ it('throws nothing but a SyncerError', () => {
     }),
   );
 });
+
+it.each([
+  'Run this at the other site:\r\n\r\n  syncer join CODE\r\n\r\nIt must reach 10.0.0.1:30191.',
+  '{\n  "code": "CODE",\n  "uses": 1\n}',
+  'sudo syncer setup --invitation CODE --managed-by ops',
+])('finds the code in %j', (text) => {
+  const code = writeCode({
+    addresses: ['10.0.0.1:30191'],
+    root: 'ab'.repeat(12),
+    secret: new Uint8Array(8),
+  });
+  expect(readCode(text.replace('CODE', code))).toEqual(readCode(code));
+});

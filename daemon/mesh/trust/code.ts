@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { isIPv4, isIPv6 } from 'node:net';
 import { SyncerError } from '../../../proto/errors.ts';
-import { codeLetters, plainCode, sizeOfCode } from '../../../proto/text/invite-code.ts';
+import { codeIn, codeLetters, plainCode, sizeOfCode } from '../../../proto/text/invite-code.ts';
 import { readAddress } from '../../support/address.ts';
 
 export interface Invitation {
@@ -44,7 +44,7 @@ export function writeCode({ addresses, root, secret }: Invitation): string {
 
 /** Reads a code as somebody has pasted or typed it. Throws `invite.no-code`, `invite.cut-code` or `invite.misread-code`. */
 export function readCode(typed: string): Invitation {
-  const text = plainCode(typed);
+  const text = plainCode(codeIn(typed));
   const bytes = text.includes('U') ? undefined : fromLetters(text);
   if (bytes === undefined || text.length < 2 || (bytes[0] ?? 0) >> 5 !== version) {
     throw new SyncerError('invite.no-code', { code: shown(typed) });

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -108,4 +110,23 @@ it.each(locales)('describes the errors of an older daemon in %s', (locale) => {
   for (const error of errors) {
     expect(describeError(error, createTranslator(locale)).remedy).not.toContain('{');
   }
+});
+
+it('names the MTU if a connection is accepted and stalls, and rpc.bind if it is refused', async () => {
+  useProxyVariables('');
+  const server = createServer((socket) => socket.on('error', () => undefined).resume());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const failure = () =>
+    failureOf(findInviter({ ...invitationFor('a'), addresses: [address] }, Date.now(), 0));
+  const [stalled] = await Promise.all([
+    failure(),
+    expect(
+      transport.connectAt(address, 'h2', { signal: AbortSignal.timeout(3_000) }),
+    ).rejects.toThrow('stalled'),
+  ]);
+  expect(remedyOf(stalled)).toContain('MTU');
+  expect(describeError(stalled, createTranslator('zh-CN')).text).toContain('停滞');
+  server.close();
+  expect(remedyOf(await failure())).toContain('rpc.bind');
 });

@@ -6,7 +6,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { dial, DialError, type Dialled } from '../../support/dial.ts';
+import { dial, DialError, isStalled, stalledAt, type Dialled } from '../../support/dial.ts';
 import { hasProxyVariable } from '../../support/proxy/environment-proxy.ts';
 import type { Invitation } from './code.ts';
 import { readRoot, type Root } from './site-key.ts';
@@ -106,7 +106,7 @@ async function fetchCertificate(
     await once(tls, 'secureConnect', { signal });
     return tls.getPeerCertificate(true);
   } catch (error) {
-    const reason = signal.aborted ? `${address} is silent` : `${address}: ${errorMessage(error)}`;
+    const reason = signal.aborted ? stalledAt(address) : `${address}: ${errorMessage(error)}`;
     throw proxy === undefined
       ? new DialError(reason, undefined)
       : new DialError(`${reason}, through the proxy ${proxy}`, 'failed');
@@ -121,10 +121,20 @@ const problemOrder = ['invalid', 'login', 'scheme', 'failed', 'forbidden'] as co
 function unreachable(errors: readonly unknown[]): SyncerError {
   const failures = errors.filter((error) => error instanceof DialError);
   const problem = problemOrder.find((one) => failures.some((each) => each.proxyProblem === one));
+  const reasons = errors.map((error) =>
+    error instanceof DialError ? error.reasons : errorMessage(error),
+  );
+  const isRefused =
+    !hasProxyVariable(process.env) &&
+    problem === undefined &&
+    reasons.every((one) => one.includes('ECONNREFUSED'));
   return new SyncerError('invite.unreachable', {
-    reasons: errors
-      .map((error) => (error instanceof DialError ? error.reasons : errorMessage(error)))
-      .join('; '),
+    reasons: reasons.join('; '),
+    cause: reasons.some((reason) => isStalled({ reason }))
+      ? 'stalled'
+      : isRefused
+        ? 'refused'
+        : 'other',
     proxy: problem ?? (hasProxyVariable(process.env) ? 'exempt' : 'none'),
   });
 }
@@ -132,7 +142,10 @@ function unreachable(errors: readonly unknown[]): SyncerError {
 /** Returns the error of a daemon's join, with another remedy if only the caller's shell has a proxy. */
 export function withShellProxy(error: unknown, shell: NodeJS.ProcessEnv): unknown {
   const isUnreachable = error instanceof SyncerError && error.code === 'invite.unreachable';
-  return isUnreachable && error.parameters.proxy === 'none' && hasProxyVariable(shell)
-    ? new SyncerError(error.code, { ...error.parameters, proxy: 'shell' }, error)
+  return isUnreachable &&
+    error.parameters.proxy === 'none' &&
+    error.parameters.cause !== 'stalled' &&
+    hasProxyVariable(shell)
+    ? new SyncerError(error.code, { ...error.parameters, proxy: 'shell', cause: 'other' }, error)
     : error;
 }

@@ -3,6 +3,7 @@
 import { ChannelCredentials, status, type ServiceError } from '@grpc/grpc-js';
 import { createSecureContext } from 'node:tls';
 import { fromServiceError } from '../../../proto/control/error-transport.ts';
+import { SyncerError } from '../../../proto/errors.ts';
 import type {
   JoinResponse,
   PreviewResponse,
@@ -19,6 +20,7 @@ import { hashOf } from './invitations.ts';
 import { joiningKey, type Neighbour } from './pool-file.ts';
 import { consentText, replicaText, successionText } from './statement.ts';
 import { pemOf, type Root } from './site-key.ts';
+import { stalledAt } from '../../support/dial.ts';
 
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
@@ -68,7 +70,7 @@ export async function joinPool(
   try {
     answer = await callPool('join', request, to);
   } catch (error) {
-    throw fromServiceError(error as ServiceError, to);
+    throw callError(error as ServiceError, to);
   }
   if (answer.siteSettings !== undefined) {
     await place.adopt?.(answer.siteSettings, readAddress(address).host);
@@ -144,8 +146,18 @@ export async function previewInvitation(
     };
   } catch (error) {
     if ((error as ServiceError).code === status.UNIMPLEMENTED) return { address };
-    throw fromServiceError(error as ServiceError, to);
+    throw callError(error as ServiceError, to);
   }
+}
+
+/** The inviter has just shown its certificate, so a call without an answer has stalled. */
+function callError(error: ServiceError, to: { address: string; timeoutMs: number }): SyncerError {
+  if (error.code !== status.DEADLINE_EXCEEDED) return fromServiceError(error, to);
+  return new SyncerError(
+    'invite.unreachable',
+    { reasons: stalledAt(to.address), cause: 'stalled' },
+    error,
+  );
 }
 
 function credentialsOf(root: Root): ChannelCredentials {

@@ -99,7 +99,7 @@ export function joined(texts: readonly Text[]): Text {
 
 const remedies: Readonly<Record<ProbeFailure, MessageKey>> = {
   unreachable: 'doctor.remedy.peer-unreachable',
-  silent: 'doctor.remedy.peer-unreachable',
+  silent: 'health.route-remedy.stalled',
   certificate: 'doctor.remedy.peer-certificate',
   'not-syncer': 'doctor.remedy.peer-address',
   'other-site': 'doctor.remedy.peer-address',

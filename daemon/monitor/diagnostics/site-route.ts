@@ -4,9 +4,9 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
-import { isLinked } from '../../mesh/directory/routes.ts';
+import { hasStalled, isLinked } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes, SiteRoute } from '../../mesh/directory/types.ts';
-import { clocksApart } from '../health/route-conditions.ts';
+import { clocksApart, cutOffRemedy } from '../health/route-conditions.ts';
 import { ok, skipped, type CheckContext, type OtherSite } from './check.ts';
 import { joined, type SiteFinding } from './site-probe.ts';
 
@@ -50,7 +50,7 @@ export function findingByRoute(
   const state = route?.isLinked === true ? 'no_stream' : dialsOut ? 'edge' : 'no_route';
   const remedy =
     !isLinked(routes) && routes.dialsOut === true
-      ? 'health.route-remedy.cut-off'
+      ? cutOffRemedy(routes)
       : state === 'edge'
         ? 'health.route-remedy.edge'
         : remedyOfAbsent(route);
@@ -95,6 +95,7 @@ export function withRoute(
 
 /** Only a site that is known to lack links gets advice about versions. */
 function remedyOfAbsent(route: SiteRoute | undefined) {
+  if (hasStalled([route])) return 'health.route-remedy.stalled';
   return route?.isOlder === true ? 'health.remedy.peer-unheard' : 'doctor.remedy.peer-cut-off';
 }
 

@@ -28,6 +28,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
     ...(input.view?.sharedRegistries ?? []).map((shared) =>
       sameRegistry(shared, input.sync.cluster),
     ),
+    ...cloneConditions(input),
     ...replicaConditions(input),
     ...(isWorkstation(input.sync) ? [] : goConditions(input)),
     ...expulsion(input),
@@ -86,6 +87,19 @@ function joinFailure(failure: JoinState['failures'][number]): Condition {
     subject: failure.address,
     values: { address: failure.address, detail: failure.detail },
   });
+}
+
+/** Leaves out the sites whose second machine another condition names. */
+function cloneConditions({ routes, view }: HealthInput): readonly Condition[] {
+  const named = [...(view?.conflicts ?? []), ...(view?.sharedRegistries ?? [])];
+  return (routes?.clones ?? [])
+    .filter(({ site }) => !named.some(({ cluster }) => cluster === site))
+    .map(({ site, addresses }) =>
+      condition('member-cloned', {
+        subject: site,
+        values: { site, addresses: addresses.join(', ') },
+      }),
+    );
 }
 
 export function nameConflict(conflict: IdentityConflict): Condition {

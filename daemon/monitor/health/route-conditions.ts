@@ -5,7 +5,7 @@ import type { RouteRemedy } from '../../../proto/status/actions.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { HealthCode } from '../../../proto/status/condition-table.ts';
 import { having } from '../../../proto/status/conditions.ts';
-import { isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
+import { hasStalled, isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
@@ -63,6 +63,10 @@ export function clocksApart(subject: string, routes: Routes, own: string): Condi
   return condition('clocks-apart', { subject, values: { ahead, behind, days } });
 }
 
+export function cutOffRemedy({ sites }: Routes): RouteRemedy {
+  return `health.route-remedy.${hasStalled(sites.values()) ? 'stalled' : 'cut-off'}`;
+}
+
 function chooseRemedy(
   code: HealthCode,
   peer: PeerStatus,
@@ -78,7 +82,7 @@ function chooseRemedy(
   }
   if (!isPresent(peer))
     return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
-  if (isCutOff) return 'health.route-remedy.cut-off';
+  if (isCutOff) return cutOffRemedy(routes);
   if (
     route?.isLinked !== true &&
     refusingRelays(routes).length > 0 &&

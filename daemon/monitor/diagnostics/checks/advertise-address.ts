@@ -1,10 +1,23 @@
 // Checks that peers can reach the address that we advertise.
 
-import { ok, skipped, warn, fail, type Check, type CheckContext } from '../check.ts';
+import {
+  ok,
+  skipped,
+  warn,
+  fail,
+  type Check,
+  type CheckContext,
+  type CheckFinding,
+} from '../check.ts';
 import { isWildcard, splitAddress } from '../../../config/addresses.ts';
 import { hostPort, isLoopback } from '../../../support/address.ts';
-import { hostAddresses, isInOwnSubnet, isOwnAddress } from '../../../support/host-addresses.ts';
-import { needsNoPort } from './ports.ts';
+import {
+  hostAddresses,
+  isInOwnSubnet,
+  isOwnAddress,
+  listensAt,
+} from '../../../support/host-addresses.ts';
+import { boundAddresses, needsNoPort } from './ports.ts';
 
 export const advertiseAddress: Check = {
   id: 'advertise-address',
@@ -21,7 +34,7 @@ export const advertiseAddress: Check = {
       const chosen = await chosenAddress(context);
       return chosen === undefined
         ? warn('doctor.text.advertise-offline', 'doctor.remedy.advertise-offline')
-        : ok('doctor.text.advertise', { address: chosen });
+        : ofOwnAddress(context, chosen);
     }
     if (!isOwnAddress(advertised.host)) {
       if (advertise === undefined) {
@@ -34,7 +47,7 @@ export const advertiseAddress: Check = {
         ? warn('doctor.text.advertise-foreign', 'doctor.remedy.advertise-foreign', { address })
         : ok('doctor.text.advertise-foreign', { address });
     }
-    if (!isLoopback(advertised.host)) return ok('doctor.text.advertise', { address });
+    if (!isLoopback(advertised.host)) return ofOwnAddress(context, address);
     const peer = [
       ...joinAddresses.map((text) => splitAddress(text).host),
       ...(running?.members ?? []).map((member) => member.address),
@@ -47,6 +60,19 @@ export const advertiseAddress: Check = {
     return warn('doctor.text.advertise-lonely', 'doctor.remedy.advertise', { address });
   },
 };
+
+function ofOwnAddress(context: CheckContext, address: string): CheckFinding {
+  const { host } = splitAddress(address);
+  const { rpc } = boundAddresses(context);
+  // A port that is bound to one address announces that one.
+  if (!isWildcard(rpc.host) || listensAt(rpc.host, host))
+    return ok('doctor.text.advertise', { address });
+  return warn('errors.invite.not-listening.text', 'errors.invite.not-listening.remedy', {
+    address: hostPort(host, rpc.port),
+    bind: hostPort(rpc.host, rpc.port),
+    all: hostPort('::', rpc.port),
+  });
+}
 
 /** What a daemon that listens on all addresses advertises, or would; `undefined` without a network. */
 async function chosenAddress({
