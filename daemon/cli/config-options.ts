@@ -13,7 +13,7 @@ import { thisMachine } from '../config/machine.ts';
 import type { OptionSpec, OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 import { readWithRights } from './read-file.ts';
-import { becomeUserOf, noteDataDir } from './service-user.ts';
+import { becomeUserOf, noteDataDir } from '../config/service-user.ts';
 
 /** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
 export const configOptions: readonly OptionSpec[] = [

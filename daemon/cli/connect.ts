@@ -6,7 +6,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { Environment } from '../../proto/service/paths.ts';
 import { withoutQuotes } from '../../proto/text/typed-text.ts';
 import { locateDaemon, type DaemonOptions } from './locate.ts';
-import { noteSocket } from './service-user.ts';
+import { noteSocket } from '../config/service-user.ts';
 
 /** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */
 export async function connect(

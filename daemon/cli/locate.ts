@@ -15,7 +15,7 @@ import { servicePaths, type Environment } from '../../proto/service/paths.ts';
 import { pathMeant } from '../../proto/text/typed-text.ts';
 import { findHolders, isHeld } from '../config/data-dir-lock.ts';
 import { homeDirectory } from '../../proto/system/home-directory.ts';
-import { withRightsFor } from './service-user.ts';
+import { withRightsFor } from '../config/service-user.ts';
 
 export interface DaemonOptions {
   readonly socket: string | undefined;

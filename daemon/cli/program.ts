@@ -13,10 +13,10 @@ import {
   type OptionSpec,
   type OptionValues,
 } from './command.ts';
+import { withPresentName } from './fleet/renamed-site.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
 import { wrap } from './width.ts';
-import { withPresentName } from './renamed-site.ts';
 
 /** Exit codes that every command can end with. */
 const commonExits: readonly ExitCodeName[] = [
@@ -171,7 +171,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     const own = command.args;
     const options = received.at(-2) as OptionValues;
     if (parts.io.ownsProcess === true)
-      (await import('./service-user.ts')).guardRoot(spec.name === 'daemon');
+      (await import('../config/service-user.ts')).guardRoot(spec.name === 'daemon');
     const session = createSession(
       parts.io,
       parts,

@@ -22,7 +22,7 @@ import type { ConfigEdit, ConfigError, ConfigValidation } from '../config/live/t
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';
 import type { Session } from './session.ts';
-import { becomeDaemonUser } from './service-user.ts';
+import { becomeDaemonUser } from '../config/service-user.ts';
 
 export interface RunningConfig {
   /** The given options, with the file that the daemon reads. This avoids changes to a file that no daemon reads. */

@@ -10,7 +10,7 @@ import { dataPath } from '../../store/data-dir/table.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
 import type { Session } from '../session.ts';
-import { becomeUserOf } from '../service-user.ts';
+import { becomeUserOf } from '../../config/service-user.ts';
 
 const stateExits: Readonly<Record<ServiceState, number>> = {
   running: exitCodes.ok,

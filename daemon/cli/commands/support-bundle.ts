@@ -9,7 +9,7 @@ import { readHolder } from '../../config/data-dir-lock.ts';
 import type { CommandSpec } from '../command.ts';
 import { loadFrom, orOfService } from '../config-options.ts';
 import { connectIfRunning, doctorOptions, localResults } from './doctor.ts';
-import { becomeDaemonUser, withRightsFor } from '../service-user.ts';
+import { becomeDaemonUser, withRightsFor } from '../../config/service-user.ts';
 
 export const supportBundleCommand: CommandSpec = {
   name: 'support-bundle',

@@ -18,7 +18,7 @@ import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import { differs, type ImportOptions, type Setup } from './setup.ts';
 import { readLimited, maxBytes, maxTextLength, tooComplex, tooLarge } from './size-limit.ts';
-import { becomeUserOf } from '../service-user.ts';
+import { becomeUserOf } from '../../config/service-user.ts';
 
 /**
  * Reads a path, `-` for standard input, or a URL, and returns the function that parses it, which may block for seconds.

@@ -10,7 +10,7 @@ import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import type { Session } from '../session.ts';
 import { configText } from './config-text.ts';
 import type { Setup, Site } from './setup.ts';
-import { withRightsFor } from '../service-user.ts';
+import { withRightsFor } from '../../config/service-user.ts';
 
 export interface SiteFile {
   readonly site: Site;

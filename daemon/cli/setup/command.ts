@@ -26,7 +26,7 @@ import {
   startRootHelper,
   type ServiceToSetUp,
 } from './root-helper.ts';
-import { becomeUserOf } from '../service-user.ts';
+import { becomeUserOf } from '../../config/service-user.ts';
 
 type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted';
 

@@ -1,4 +1,4 @@
-// `sudo syncer setup` becomes the service's user (../service-user.ts). A second process stays root, for the four steps
+// `sudo syncer setup` becomes the service's user (../../config/service-user.ts). A second process stays root, for the four steps
 // that need it. It takes no arguments from the first, so whoever controls that one can do no more than those steps.
 
 import { fork } from 'node:child_process';

@@ -15,7 +15,7 @@ import { startInBackground } from '../background-daemon.ts';
 import type { OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import type { Session } from '../session.ts';
-import { hasLeftRoot } from '../service-user.ts';
+import { hasLeftRoot } from '../../config/service-user.ts';
 
 export interface Target {
   readonly dataDir: string;

@@ -90,12 +90,14 @@ export async function callPool<Name extends keyof Methods>(
 
 /** gRPC itself would use a proxy even where a direct connection works, and leave silent attempts open. Rejects like a call. */
 async function dialForGrpc(to: Callee): Promise<LocalForward> {
+  const signal = AbortSignal.timeout(to.timeoutMs);
   try {
-    const { socket } = await dial(to.address, { ...to, signal: AbortSignal.timeout(to.timeoutMs) });
+    const { socket } = await dial(to.address, { ...to, signal });
     return await forwardLocally(socket);
   } catch (error) {
     const details = errorMessage(error);
-    const outcome = { code: status.UNAVAILABLE, details, metadata: new Metadata() };
+    const code = signal.aborted ? status.DEADLINE_EXCEEDED : status.UNAVAILABLE;
+    const outcome = { code, details, metadata: new Metadata() };
     throw Object.assign(new Error(details, { cause: error }), outcome);
   }
 }

@@ -65,6 +65,9 @@ export function peerChecks({
       const values = { count: found.filter((one) => one?.answers).length, total };
       // A site that was not tried may well answer.
       if (values.count === 0 && total < sites.length) return skipped('doctor.text.needs-daemon');
+      const stalled = 'health.route-remedy.stalled';
+      if (values.count === 0 && found.every((one) => one?.remedy?.key === stalled))
+        return fail('doctor.text.peers', stalled, values);
       if (values.count === 0)
         return fail(
           'doctor.text.peers',

@@ -1,7 +1,7 @@
 // A member can rename itself, also to get away from `syncer expel`. So an error about a former name has the present one.
 
-import { SyncerError } from '../../proto/errors.ts';
-import type { Session } from './session.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import type { Session } from '../session.ts';
 
 /** Returns `pool.renamed` in place of an error that says that there is no such site, and any other error as it is. */
 export async function withPresentName(session: Session, error: unknown): Promise<unknown> {
