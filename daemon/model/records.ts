@@ -61,6 +61,8 @@ export interface ExportHealth {
   readonly state: 'healthy' | 'unknown';
   /** Why, for people; empty when healthy. */
   readonly reason: string;
+  /** While `unknown`: the tombstones after this revision count nevertheless, because only other instances are in doubt. */
+  readonly provenAfter?: number | undefined;
   /** Number of instances that rules exclude from the export, if known. */
   readonly withheld?: number;
   /** Missing if there are none, or if the site does not report them. */

@@ -98,6 +98,8 @@ export interface RegistryChange {
    * such as a backup.
    */
   readonly doubted?: readonly string[];
+  /** With `kept`: no backup was restored, so even what was registered after the memory was noted has left. */
+  readonly unbroken?: boolean;
 }
 
 export interface RegistryObserver {

@@ -21,7 +21,7 @@ import type { CallGrants } from './export/call-grants.ts';
 import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
 import type { DecisionLog } from './history/decision-log.ts';
-import { mayHaveEndedLeases, mayHaveLost } from './local/condition.ts';
+import { mayHaveEndedLeases, mayHaveLost, mayHaveLostData } from './local/condition.ts';
 import type { ContinuityMarkers } from './local/continuity-markers.ts';
 import { refOf } from './local/local-view.ts';
 import type { Canary } from './measure/canary.ts';
@@ -111,6 +111,12 @@ export class Events implements RegistryObserver {
     if (before.state !== condition.state) {
       // The driver has already logged this in words, as a warning if it is one. This line is for scripts.
       logger.info({ condition }, 'the condition of the registry changed');
+    }
+    if (this.#deps.exporter.awaitsEarlierExport && !mayHaveLostData(before)) {
+      logger.warn(
+        { condition },
+        'the registry may have lost instances since the last run: their removal waits until their applications had time to register again, or until `syncer stop-waiting`',
+      );
     }
     decisions.registry(condition);
     this.#deps.noteUnexported();

@@ -2,7 +2,11 @@
 
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
-import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import type {
+  RegistryDriver,
+  RegistryMemory,
+  RegistryObserver,
+} from '../../daemon/registry/driver.ts';
 import { createSnapshotFeed } from '../../daemon/registry/informer/snapshot-feed.ts';
 import type { OverrideStore } from '../../daemon/store/overrides.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -37,6 +41,8 @@ export async function startReading(
     readonly election?: Election;
     readonly overrides?: OverrideStore;
     readonly isRestored?: boolean;
+    /** The registry's history shows that no backup was restored. */
+    readonly isUnbroken?: boolean;
   } = {},
 ) {
   const clock = new VirtualClock();
@@ -50,6 +56,20 @@ export async function startReading(
   });
   const driver = {
     ...feed,
+    start: (observer: RegistryObserver, memory: RegistryMemory) =>
+      feed.start(
+        {
+          condition: (condition) => observer.condition(condition),
+          changed: (change) =>
+            observer.changed(
+              change.kept && shared.isUnbroken
+                ? { ...change, doubted: [], unbroken: true }
+                : change,
+            ),
+        },
+        memory,
+      ),
+    kind: 'scripted',
     ownersWaitMs,
     wake: () => undefined,
     facts: () => ({}),

@@ -1,8 +1,10 @@
 // A start is a gap in observation: what was exported before is waited for, unless the registry proves that it has left.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { decodeHealth, healthMessage } from '../../daemon/mesh/replication/report-codec.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import { stampKeys } from '../../daemon/model/stamp.ts';
+import { PeerState } from '../../daemon/sync/peers/peer-state.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { MemoryDisk } from './memory-store.ts';
 import { service } from './one-engine.ts';
@@ -27,10 +29,10 @@ async function readAnew({ feed, clock }: Site, instances: readonly Instance[], t
 /** Other sites conclude an absence only from a healthy export. */
 const healthOf = ({ engine }: Site): string => engine.exportSource.health.state;
 
-async function startFollower(disk: MemoryDisk) {
+async function startFollower(disk: MemoryDisk, isUnbroken = false) {
   const changes = new Emitter();
   const election = { isLeader: false, epoch: 2, onChange: changes.on };
-  const site = await startReading(disk, { election });
+  const site = await startReading(disk, { election, isUnbroken });
   return {
     ...site,
     mirror({ engine: { exportSource: log } }: Site) {
@@ -189,4 +191,63 @@ it('does not wait at a new leader for an instance that it has seen leaving', asy
   for (const last of [10, 9, 9]) await follower.read(range(1, last), 100);
   follower.lead();
   expect([healthOf(follower), follower.engine.exportSource.size]).toEqual(['healthy', 10]);
+});
+
+it.each([
+  ['a kill', 'single', 'healthy'],
+  ['a kill', 'replica', 'healthy'],
+  ['an outage before the kill', 'single', 'unknown'],
+  ['an outage before the kill', 'replica', 'unknown'],
+  ['an outage at the start', 'single', 'unknown'],
+  ['an outage at the start', 'replica', 'unknown'],
+])(
+  'judges the newest by the history of the registry after %s: %s is %s',
+  async (what, role, health) => {
+    const outage = { reason: 'unreachable', detail: '', interrupts: true } as const;
+    const disk = new MemoryDisk();
+    const killed = await startReading(disk);
+    await killed.read(range(1, 9), 6_000);
+    await killed.read(range(1, 10), 0);
+    if (what === 'an outage before the kill') killed.feed.failed(outage);
+    await killed.clock.advanceAsync(2_000);
+
+    const replica = role === 'replica' ? await startFollower(disk, true) : undefined;
+    const site = replica ?? (await startReading(disk, { isUnbroken: true }));
+    if (what === 'an outage at the start') site.feed.failed(outage);
+    await site.read(range(1, 8), 100);
+    replica?.lead();
+    expect(healthOf(site)).toBe(health);
+    expect(site.proven()).toEqual(
+      role === 'single' && health === 'healthy' ? ['i/s/9', 'i/s/10'] : [],
+    );
+  },
+);
+
+it('lets other sites remove what has provably left, while it waits for the newest', async () => {
+  const { engine, read, clock } = await startReading(await diskWithTen());
+  await read(range(2, 9), 1_000);
+  const log = engine.exportSource;
+  const peerChanged = vi.fn();
+  const peer = new PeerState('a', 0, clock, {
+    peerChanged,
+    serviceChanged: vi.fn(),
+    reportTo: vi.fn(),
+  });
+  const removals = log.removed?.() ?? [];
+  const earlier = removals.map((each) => ({ ...each, key: 'i/s/0', revision: 1 }));
+  const left = () => ['i/s/0', 'i/s/1', 'i/s/10'].filter((key) => peer.hasLeft(key));
+  peer.remove([...earlier, ...removals], 1);
+  const health = decodeHealth(healthMessage(log.health));
+  const beat = { receivedAtMs: 1, clockOffsetMs: 0, roundTripMs: 1, provenEqual: false };
+  peer.heartbeat({ ...beat, position: log, health });
+  expect(left()).toEqual([]);
+  peerChanged.mockClear();
+  peer.advance(log);
+  expect([left(), peer.provesAbsence, peerChanged.mock.calls.length]).toEqual([
+    ['i/s/1'],
+    false,
+    1,
+  ]);
+  peer.setStreamState('silent', '');
+  expect(left()).toEqual([]);
 });

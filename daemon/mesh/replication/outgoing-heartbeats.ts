@@ -260,7 +260,14 @@ function beforeFirstRead({ reason }: ExportHealth): ExportHealth {
 /** An unknown state proves no absence. The end of a move would remove copies whose replacements have not been sent. */
 function duringPause(health: ExportHealth): ExportHealth {
   const move = health.move?.retired === undefined ? health.move : undefined;
-  return { ...health, state: 'unknown', reason: pausedReason, canary: undefined, move };
+  return {
+    ...health,
+    state: 'unknown',
+    reason: pausedReason,
+    canary: undefined,
+    move,
+    provenAfter: undefined,
+  };
 }
 
 /** Returns the sum of two figures, if both were measured. */

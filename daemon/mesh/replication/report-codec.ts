@@ -114,6 +114,7 @@ export function healthMessage(health: ExportHealth): HealthMessage {
     unexported: health.unexported && unexportedMessage(health.unexported),
     registryNames: health.registryNames,
     calls: health.calls,
+    provenAfter: health.provenAfter,
   };
 }
 
@@ -127,6 +128,7 @@ export function decodeHealth(message: HealthMessage | undefined): ExportHealth {
     state: healthy ? 'healthy' : 'unknown',
     reason: shorten(reason),
     ...(withheld === undefined ? {} : { withheld }),
+    ...(message.provenAfter === undefined ? {} : { provenAfter: message.provenAfter }),
     ...(links.length === 0 ? {} : { links: links.slice(0, maxLinks).flatMap(decodeImport) }),
     ...(unmeasured.length === 0 ? {} : { unmeasured: unmeasured.slice(0, maxSites).map(shorten) }),
     ...(canary === undefined ? {} : { canary: canaryOf(canary) }),

@@ -13,7 +13,7 @@ import type {
 import { ChangeTimes } from './change-times.ts';
 import { createConditionReporter } from './condition-reporter.ts';
 import { deriveCondition, type Held } from './condition.ts';
-import { newerThanKept } from './markers.ts';
+import type { Kept } from './since-last-run.ts';
 import { answered, interrupted, isSuspiciousLoss, kept, unseen, type Continuity } from './trust.ts';
 
 export interface ChangeReporterOptions {
@@ -100,28 +100,28 @@ export class ChangeReporter {
     this.#ownersUntilMs = undefined;
   }
 
-  /** The first call reports even an empty change. `hasKept` returns whether the registration of a marker still exists. */
+  /** The first call reports even an empty change. Only that one asks `judge`. */
   reportChange(
-    change: Omit<RegistryChange, 'seenAtMs' | 'kept' | 'doubted'>,
-    hasKept: (marker: string) => boolean,
+    change: Omit<RegistryChange, 'seenAtMs' | keyof Kept>,
+    judge: (memory: RegistryMemory) => Kept,
   ): void {
     const { clock, ownersWaitMs } = this.#options;
     const isFirst = !this.#synced;
-    const doubted = isFirst ? newerThanKept(this.#memory?.witnesses ?? [], hasKept) : undefined;
+    const sinceLastRun = isFirst && this.#memory !== undefined ? judge(this.#memory) : {};
     const { services, instances, removedInstances, removedServices } = change;
     const lists = [services, instances, removedInstances, removedServices];
     if (isFirst || lists.some(({ length }) => length > 0)) {
       const span = this.times.span();
       this.#observer?.changed({
         ...(span === undefined ? {} : { since: () => span }),
-        ...(doubted === undefined ? {} : { kept: true, doubted }),
+        ...sinceLastRun,
         ...change,
         seenAtMs: clock.nowMs(),
       });
     }
     // If most of what an earlier run knew is missing, owners may still be coming back.
     const known = this.#memory?.known;
-    if (isFirst && doubted === undefined && known !== undefined) {
+    if (isFirst && sinceLastRun.kept !== true && known !== undefined) {
       const present =
         services.filter((each) => !isCanaryService(each)).length +
         instances.filter((each) => !isCanary(each)).length;

@@ -20,6 +20,7 @@ import { ConfirmationReads } from './confirmation-reads.ts';
 import { Contradictions, differingBehind } from './contradictions.ts';
 import { maxWaitMs } from './schedule-types.ts';
 import { createSchedule, type ReadResult, type Schedule } from './schedule.ts';
+import { historyMarker } from './since-last-run.ts';
 import type {
   Group,
   InformerContext,
@@ -148,7 +149,10 @@ export class Informer<Data = undefined> {
   }
 
   markers(): readonly string[] | undefined {
-    return this.source.markers === undefined ? this.#store.markers() : this.source.markers();
+    const { source } = this;
+    const markers = source.markers === undefined ? this.#store.markers() : source.markers();
+    const history = source.history?.();
+    return markers && history ? [...markers, historyMarker(history)] : markers;
   }
 
   async #read(read: Read): Promise<ReadResult> {
@@ -300,7 +304,8 @@ export class Informer<Data = undefined> {
     const store = this.#store;
     // The doubt comes first. Otherwise, replacements of the held instances would look like additional ones.
     if (store.reporter.answering && store.isHolding) store.reportCondition(this.#status());
-    if (store.reportChanges()) this.#servicesChanged = true;
+    const history = store.reporter.synced ? undefined : this.source.history?.();
+    if (store.reportChanges(history)) this.#servicesChanged = true;
     this.#tools?.copies.report();
   }
 

@@ -34,11 +34,23 @@ export interface Source<Data = undefined> {
   facts(): Pick<RegistryFacts, 'version' | 'findings' | 'warnings'>;
   /** Replaces the cache's continuity markers for a later run. `undefined`: they are not known yet. */
   markers?(): readonly string[] | undefined;
+  /** As of the last read, or `undefined` if the registry does not show it. */
+  history?(): ServerHistory | undefined;
   /** Starts watches. A source sends nothing before this. */
   start?(memory: RegistryMemory | undefined): void;
   /** Runs after a successful read was reported. The next read waits for it, but its time is not counted as cost. */
   afterRead?(read: Read, changes: { readonly servicesChanged: boolean }): Promise<void> | void;
   stop?(): Promise<void> | void;
+}
+
+/** Shows a later run that no backup was restored in between (since-last-run.ts). */
+export interface ServerHistory {
+  /** Changes when the servers start again. */
+  readonly run: string;
+  /** Grows with the registry's changes. */
+  readonly position?: number;
+  /** Up to this position, a backup may have been restored without a restart. */
+  readonly unbrokenSince?: number;
 }
 
 /** Facts about a kind of registry that the proof of a removal depends on. */
@@ -47,6 +59,8 @@ export interface SourceTraits {
   readonly realServices?: boolean;
   /** If the newest registrations survive an interruption, the registry has kept its data (markers.ts). */
   readonly markersProveContinuity?: boolean;
+  /** No backup contains a registration that is a marker, so any that survives shows that nothing was lost. */
+  readonly isInMemory?: boolean;
   /** A write of ours is a hint for its group. The canary is exempt, because it measures unexpected changes. */
   readonly readsAfterWrite?: boolean;
 }

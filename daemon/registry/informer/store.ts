@@ -11,7 +11,8 @@ import { Cache } from './cache.ts';
 import { Removals, type Evidence } from './removals.ts';
 import { OwnWrites } from './own-writes.ts';
 import { ReadTimes } from './read-times.ts';
-import type { Page, ReadError, SourceStatus, Tenant } from './source.ts';
+import { judgeSinceLastRun } from './since-last-run.ts';
+import type { Page, ReadError, ServerHistory, SourceStatus, Tenant } from './source.ts';
 import { Tracker, type Applied } from './tracker.ts';
 import type { InformerTraits } from './traits.ts';
 import { settleMs } from './trust.ts';
@@ -110,7 +111,7 @@ export class Store<Data> {
   }
 
   /** Reports what has changed; the first report is the whole cache. Returns whether a service came, changed or went. */
-  reportChanges(): boolean {
+  reportChanges(history?: ServerHistory): boolean {
     const partitions = this.partitions();
     const all = partitions.map(({ tracker }) => tracker.drain());
     const change = {
@@ -123,7 +124,13 @@ export class Store<Data> {
     this.#spans = undefined;
     this.reporter.reportChange(
       spans === undefined ? change : { ...change, since: (instance) => spans.get(instance) },
-      (marker) => partitions.some(({ tracker }) => tracker.cache.hasKept(marker)),
+      (memory) => {
+        const caches = partitions.map(({ tracker }) => tracker.cache);
+        return judgeSinceLastRun(memory, caches, {
+          history,
+          isInMemory: this.#traits.isInMemory === true,
+        });
+      },
     );
     return change.services.length + change.removedServices.length > 0;
   }

@@ -348,7 +348,7 @@ export class ExportLog implements ExportSource {
 
   setHealth(health: ExportHealth): boolean {
     if (health.state === this.#health.state && health.reason === this.#health.reason) return false;
-    this.#health = { ...this.#health, ...health };
+    this.#health = { ...this.#health, provenAfter: undefined, ...health };
     return true;
   }
 

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../../proto/error-message.ts';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
-import { encodeHealthReason } from '../../model/health-reason.ts';
+import { decodeHealthReason, encodeHealthReason } from '../../model/health-reason.ts';
 import { because } from '../../model/reason.ts';
 import { encodeInstance, encodeService } from '../../model/record-codec.ts';
 import {
@@ -17,6 +17,7 @@ import {
 import type { Instance } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
+import { isLoss, mayHaveEndedLeases } from '../local/condition.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
@@ -35,6 +36,8 @@ export class Exporter {
   #driverCondition: RegistryCondition | undefined;
   #condition: RegistryCondition | undefined;
   #isRestored = false;
+  /** The revision before the first read of a registry that has kept its content. */
+  #keptAt: number | undefined;
   /** Whether the log is partial only because a crash has lost its newest records. */
   #hasLostNewest = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
@@ -48,7 +51,9 @@ export class Exporter {
     this.#view = view;
     this.#rules = rules;
     log.onChange(() => {
-      if (!this.#writes) this.#updateCondition(0);
+      if (this.#writes) return;
+      if (isLoss(decodeHealthReason(log.health.reason).code ?? '')) gap.revoke();
+      this.#updateCondition(0);
     });
   }
 
@@ -65,6 +70,7 @@ export class Exporter {
 
   /** Loaded records after this revision are newer than the stored continuity markers, which prove nothing about them. */
   markersStoredAt(revision: number): void {
+    if (revision === 0) this.#gap.revoke();
     this.#gap.doubt(this.#log.unconfirmedKeysAfter(revision));
   }
 
@@ -117,6 +123,7 @@ export class Exporter {
     }
     const nowMs = change.seenAtMs;
     this.#gap.read(change);
+    if (!this.#log.ready && this.#gap.isKept) this.#keptAt = this.#log.revision;
     if (!this.#log.ready && this.#hasLostNewest && this.#gap.isKept) this.#log.setPartial(false);
     if (!this.#log.ready && this.#isRestored && change.kept !== true) this.#log.setPartial(true);
     let wrote = false;
@@ -160,6 +167,7 @@ export class Exporter {
   condition(condition: RegistryCondition, nowMs: number): void {
     this.#driverCondition = condition;
     this.#gap.condition(condition);
+    if (mayHaveEndedLeases(condition)) this.#keptAt = undefined;
     this.review(nowMs);
   }
 
@@ -209,7 +217,11 @@ export class Exporter {
     const isChanged = log.setHealth(
       condition.state === 'answering'
         ? { state: 'healthy', reason: '' }
-        : { state: 'unknown', reason: encodeHealthReason(condition.reason, condition.detail) },
+        : {
+            state: 'unknown',
+            reason: encodeHealthReason(condition.reason, condition.detail),
+            provenAfter: this.awaitsEarlierExport ? this.#keptAt : undefined,
+          },
     );
     return isChanged || log.revision !== revision;
   }

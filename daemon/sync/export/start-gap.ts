@@ -14,6 +14,10 @@ export class StartGap {
   readonly #isMassLoss: () => boolean;
   /** Whether the registry has provably kept its content since the last run. */
   #kept = false;
+  /** Whether a replica has found at its start that the registry has lost nothing at all. */
+  #isUnbroken = false;
+  /** What is missing may have been lost before the last run ended, or while another replica led. */
+  #isRevoked = false;
   #hadOutage = false;
   /** Records whose absence proves nothing nevertheless, because a restored backup may lack them. */
   readonly #doubted = new Set<string>();
@@ -42,14 +46,21 @@ export class StartGap {
     for (const key of keys) this.#doubted.add(key);
   }
 
+  /** The registry's history no longer shows that what is missing has left. */
+  revoke(): void {
+    this.#isRevoked = true;
+  }
+
   /** Takes the proofs from a change that continues our own last run. */
-  read({ kept, doubted = [] }: RegistryChange): void {
+  read({ kept, unbroken, doubted = [] }: RegistryChange): void {
+    if (unbroken === true && !this.#isRevoked) this.#doubted.clear();
     this.#kept ||= kept === true && !this.#hadOutage;
     this.doubt(doubted.map((key) => `i/${key}`));
   }
 
   /** A follower's markers prove nothing, because it may never have seen what the leader exported. */
-  readAsFollower({ removedInstances }: RegistryChange): void {
+  readAsFollower({ removedInstances, unbroken }: RegistryChange): void {
+    this.#isUnbroken ||= unbroken === true;
     if (this.#isOver) return;
     for (const ref of removedInstances) this.#left.add(instanceRecordKey(ref));
   }
@@ -74,6 +85,7 @@ export class StartGap {
   }
 
   awaits(key: string): boolean {
+    if (this.#isUnbroken && !this.#isRevoked && !this.#hadOutage) return false;
     return !this.#isOver && !this.#left.has(key) && this.proofOf(key) === 'absence';
   }
 

@@ -41,7 +41,8 @@ export class ContinuityMarkers {
     const markers = this.#driver.witnesses?.();
     if (markers === undefined) return;
     this.#put(markersKey, markers.join('\n'));
-    if (exportRevision !== undefined) this.#put(revisionKey, String(exportRevision));
+    // The first revision is a service. So these markers cover no instance, but are not revoked.
+    this.#put(revisionKey, String(exportRevision ?? 1));
   }
 
   /** After an outage, surviving markers no longer show that what is missing has left. That holds until the next `save`. */

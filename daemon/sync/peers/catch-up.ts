@@ -13,6 +13,9 @@ export class CatchUp {
   #served: Position | undefined;
   /** The keys of what has left since then, until we have caught up. */
   readonly #left = new Set<string>();
+  /** `ExportHealth.provenAfter` of the last heartbeat. It holds once we have all that `#served` counts. */
+  #provenAfter: number | undefined;
+  #hasServed = false;
   #current = false;
 
   get isCurrent(): boolean {
@@ -24,6 +27,7 @@ export class CatchUp {
     this.#current = false;
     this.#goal = undefined;
     this.#served = undefined;
+    this.#hasServed = false;
     this.#left.clear();
   }
 
@@ -31,6 +35,7 @@ export class CatchUp {
   heard(position: Position, health: ExportHealth): void {
     // A peer that has just started, and not read its registry yet, only repeats what it knew before.
     if (isServing(health)) this.#served ??= position;
+    this.#provenAfter = health.provenAfter;
     if (health.state === 'healthy') this.#goal ??= position;
   }
 
@@ -40,13 +45,19 @@ export class CatchUp {
     if (revision > this.#served.revision) this.#left.add(key);
   }
   /** Whether a tombstone of this record proves that it is gone. */
-  hasLeft(key: string): boolean {
-    return this.#current || this.#left.has(key);
+  hasLeft(key: string, revision = 0): boolean {
+    if (this.#current || this.#left.has(key)) return true;
+    return this.#hasServed && revision > (this.#provenAfter ?? Infinity);
   }
 
-  /** We hold the log up to `at`. Returns true if that has just completed the catch-up. */
+  /** We hold the log up to `at`. Returns true if more tombstones count from now on. */
   reached(at: Position | undefined): boolean {
-    if (this.#current || this.#goal === undefined) return false;
+    if (this.#current) return false;
+    if (this.#goal === undefined) {
+      if (this.#hasServed || this.#served === undefined) return false;
+      this.#hasServed = this.#provenAfter !== undefined && hasReached(at, this.#served);
+      return this.#hasServed;
+    }
     this.#current = hasReached(at, this.#goal);
     if (this.#current) this.#left.clear();
     return this.#current;

@@ -190,7 +190,7 @@ export class PeerState implements ImportSink {
   }
   /** Whether a tombstone of this record proves that it is gone (catch-up.ts). */
   hasLeft(key: string): boolean {
-    return this.#catchUp.hasLeft(key);
+    return this.#catchUp.hasLeft(key, this.removal(key)?.revision);
   }
   /**
    * Whether we have the peer's whole and current export, and its registry confirms it. Only then does the absence

@@ -2,7 +2,8 @@
 // its own catalog. If one of them has the same registration as before, and the index did not go
 // back, the data is the same (consul.md, "Reads").
 
-import type { ConsulInstance } from './wire.ts';
+import type { ServerHistory } from '../../assemble.ts';
+import type { Agent, ConsulInstance } from './wire.ts';
 
 const rememberedLeaders = 5;
 
@@ -27,6 +28,17 @@ export class ContinuityCheck {
   /** Whether these servers have none in common with those of the last comparison. */
   isOtherConsul(instances: readonly ConsulInstance[]): boolean {
     return areDisjoint(this.#servers, serversIn(instances));
+  }
+
+  /** A restart begins a new term. A restore needs none, but becomes the last snapshot, after all earlier indexes. */
+  history(raft: Agent['raft']): ServerHistory | undefined {
+    if (raft === undefined || this.#servers.size === 0 || this.#index === Infinity)
+      return undefined;
+    return {
+      run: [raft.term, ...[...this.#servers].sort()].join(),
+      position: Math.max(this.#index, raft.snapshotIndex),
+      unbrokenSince: raft.snapshotIndex,
+    };
   }
 
   /** Records that a snapshot was restored, which the index hides again after the next write. */

@@ -6,6 +6,7 @@ import { isAway, type RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import { createClusterCheck } from './cluster-check.ts';
 import type { ConsulSettings } from './options.ts';
+import type { Agent } from './wire.ts';
 
 export interface ServerCheck {
   /** Runs the checks if they are due. Returns why a read may be incomplete. */
@@ -15,6 +16,7 @@ export interface ServerCheck {
   readonly version: string;
   /** `undefined` if the token may not read the agent. */
   readonly datacenter: string | undefined;
+  readonly raft: Agent['raft'];
   /** The state of the token, for people. */
   readonly accessControl: string;
   /** Which addresses lead to different registries, as far as they have answered. */
@@ -29,7 +31,7 @@ export function createServerCheck(
   const cluster = createClusterCheck(api, settings.addresses);
   let dueMs = -Infinity;
   let accessControl = 'not asked for';
-  let agent: { readonly version: string; readonly datacenter: string } | undefined;
+  let agent: Agent | undefined;
 
   return {
     async run() {
@@ -58,6 +60,9 @@ export function createServerCheck(
     },
     get datacenter() {
       return settings.datacenter ?? agent?.datacenter;
+    },
+    get raft() {
+      return agent?.raft;
     },
     get accessControl() {
       return accessControl;

@@ -12,6 +12,7 @@ import {
   type Pacing,
   type PageOutput,
   type Read,
+  type ServerHistory,
   type Source,
   type SourceStatus,
   type Tools,
@@ -233,6 +234,10 @@ export class ConsulSource implements Source<EntryData> {
   status(): SourceStatus {
     const { client, serverCheck } = this.#options;
     return { address: client.address, serversDiffer: serverCheck.serversDiffer };
+  }
+
+  history(): ServerHistory | undefined {
+    return this.#continuity.history(this.#options.serverCheck.raft);
   }
 
   identity(): string | undefined {

@@ -118,9 +118,18 @@ export function decodeServers(body: unknown): readonly string[] {
 export function decodeAgent(body: unknown): {
   readonly version: string;
   readonly datacenter: string;
+  /** Only a server has it. */
+  readonly raft?: { readonly term: number; readonly snapshotIndex: number };
 } {
-  const config = objectOf(objectOf(body, 'answer').Config, 'Config');
-  return { version: stringAt(config, 'Version'), datacenter: stringAt(config, 'Datacenter') };
+  const { Config, Stats } = objectOf(body, 'answer');
+  const config = objectOf(Config, 'Config');
+  const raft = objectOf(objectOf(Stats ?? {}, 'Stats').raft ?? {}, 'raft');
+  const [term, snapshotIndex] = [Number(raft.term), Number(raft.last_snapshot_index)];
+  return {
+    version: stringAt(config, 'Version'),
+    datacenter: stringAt(config, 'Datacenter'),
+    ...(term > 0 && snapshotIndex >= 0 && { raft: { term, snapshotIndex } }),
+  };
 }
 
 /** Returns the metadata of this node from an answer of `/catalog/nodes`. */
@@ -211,3 +220,5 @@ function decodeCheck(value: unknown): ConsulCheck {
 function weightOf(value: unknown): number {
   return typeof value === 'number' && Number.isSafeInteger(value) ? value : 1;
 }
+
+export type Agent = ReturnType<typeof decodeAgent>;

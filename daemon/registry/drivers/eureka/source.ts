@@ -166,6 +166,7 @@ export function createSource(options: SourceOptions): Source<App> {
   };
 
   return {
+    traits: { isInMemory: true },
     async list(read, output) {
       const beganMs = clock.monotonicMs();
       unproven.prune(cache, beganMs);

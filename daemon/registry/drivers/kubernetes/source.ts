@@ -13,6 +13,7 @@ import {
   type Page,
   type PageOutput,
   type Read,
+  type ServerHistory,
   type Source,
   type SourceStatus,
   type Tools,
@@ -130,6 +131,12 @@ export class KubernetesSource implements Source<Instance> {
 
   status(): SourceStatus {
     return { address: this.#options.client.servers.current };
+  }
+
+  /** The API shows no restart of its store, but a restore takes the versions back. */
+  history(): ServerHistory | undefined {
+    const position = Math.max(...this.#options.watches.all.map((watch) => watch.position));
+    return position > 0 ? { run: '', position } : undefined;
   }
 
   identity(): string {

@@ -1,19 +1,27 @@
 // What the server in use says about itself and its cluster.
 
+import type { ServerHistory } from '../../assemble.ts';
+import { listIn, objectOf } from '../../http/json.ts';
 import type { NacosApi } from './api.ts';
 import type { NacosAddress } from './options.ts';
+
+const historyTimeoutMs = 2_000;
 
 export class ClusterState {
   version: string | undefined;
   isClustered = false;
   /** The cluster names each of our addresses as one of its servers, so none is a load balancer. */
   isDirect = false;
-  readonly #api: Pick<NacosApi, 'state' | 'members'>;
+  history: ServerHistory | undefined;
+  readonly #api: Pick<NacosApi, 'state' | 'members' | 'read'>;
   readonly #addresses: readonly NacosAddress[];
   #isDue = true;
   #asking: Promise<void> | undefined;
 
-  constructor(api: Pick<NacosApi, 'state' | 'members'>, addresses: readonly NacosAddress[]) {
+  constructor(
+    api: Pick<NacosApi, 'state' | 'members' | 'read'>,
+    addresses: readonly NacosAddress[],
+  ) {
     this.#api = api;
     this.#addresses = addresses;
   }
@@ -32,6 +40,19 @@ export class ClusterState {
     if (!this.isClustered) await this.#asking;
   }
 
+  /** A standalone server describes itself when it starts. In a cluster, the servers renew that all the time. */
+  async readHistory(): Promise<void> {
+    this.history = undefined;
+    if (this.isClustered) return;
+    const run = await this.#api
+      .read(
+        (dialect) => ({ ...dialect.members(), decode: describedAt }),
+        AbortSignal.timeout(historyTimeoutMs),
+      )
+      .catch(() => undefined);
+    if (run?.ok === true && run.value !== undefined) this.history = { run: run.value };
+  }
+
   async #ask(): Promise<void> {
     const state = await this.#api.state();
     this.version = state?.version;
@@ -43,4 +64,12 @@ export class ClusterState {
       members?.ok === true &&
       this.#addresses.every(({ origin }) => members.value.includes(new URL(origin).host));
   }
+}
+
+function describedAt(body: unknown): string | undefined {
+  const [self, ...others] = listIn(objectOf(body, 'answer').data, 'members');
+  const { lastRefreshTime } = objectOf(objectOf(self, 'member').extendInfo, 'extendInfo');
+  return typeof lastRefreshTime === 'number' && others.length === 0
+    ? String(lastRefreshTime)
+    : undefined;
 }

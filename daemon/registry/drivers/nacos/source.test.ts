@@ -42,6 +42,7 @@ async function setUp() {
   };
   const api: SourceOptions['api'] = {
     state: () => Promise.resolve({ version: '3.1.0', isClustered: false }),
+    read: () => Promise.reject(new Error('not offered')),
     members: () => answer('members', []),
     all: () => answer('all', [...server.instances]),
     services(locations) {

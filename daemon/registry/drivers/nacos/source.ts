@@ -59,7 +59,7 @@ const copiesIntervalMs = 500;
 const pushReplicationMs = 2_000;
 
 export interface SourceOptions {
-  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state' | 'members'>;
+  readonly api: Pick<NacosApi, 'all' | 'counts' | 'services' | 'state' | 'members' | 'read'>;
   readonly informer: InformerContext<Listing>;
   readonly ids: NacosIds;
   readonly tools: Tools;
@@ -81,6 +81,7 @@ export interface SourceOptions {
 }
 
 export class NacosSource implements Source<Listing> {
+  readonly traits = { isInMemory: true };
   readonly stalls: Stalls;
   readonly #options: SourceOptions;
   readonly #servers: ClusterReader;
@@ -131,8 +132,15 @@ export class NacosSource implements Source<Listing> {
     await this.#subscriptions.stop();
   }
 
-  list(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
-    return read.scope === 'all' ? this.#listAll(output) : this.#listChanged(read, output);
+  async list(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
+    if (read.scope !== 'all') return this.#listChanged(read, output);
+    const result = await this.#listAll(output);
+    if (result.ok && this.#options.informer.afterGap) await this.#state.readHistory();
+    return result;
+  }
+
+  history(): ClusterState['history'] {
+    return this.#state.history;
   }
 
   lookUp(

@@ -101,6 +101,7 @@ export function timedCluster(count: number, isDirect = true, compatibility = new
       if (waitMs > 0) await sleep(clock, waitMs);
       return { version: '3.1.0', isClustered: count > 1 };
     },
+    read: () => Promise.reject(new Error('not offered')),
     members: () =>
       call('members', () =>
         (isDirect ? addresses : ['http://10.9.9.9:8848']).map((url) => new URL(url).host),

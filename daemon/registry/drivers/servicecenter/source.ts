@@ -14,6 +14,7 @@ import type {
   PageOutput,
   Read,
   RegistryDatabase,
+  ServerHistory,
   ServiceLookup,
   Source,
   SourceStatus,
@@ -34,6 +35,7 @@ import { NameFinder } from './name-finder.ts';
 import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts';
 import { ServerCheck } from './server-check.ts';
 import type { ServerDefaults } from './server-defaults.ts';
+import { ServerRun } from './server-run.ts';
 import { noRevision } from './find-bodies.ts';
 import { groupOf, ServiceCatalog, type Name } from './service-catalog.ts';
 import { unreadableFindings } from './unreadable.ts';
@@ -96,6 +98,7 @@ export class ServiceCenterSource implements Source {
   readonly #tenants: readonly TenantState[];
   readonly #catalogs: readonly ServiceCatalog[];
   readonly #serverCheck: ServerCheck;
+  readonly #serverRun: ServerRun;
   readonly #etcd: EtcdFollower | undefined;
   readonly #probe: ChangeProbe;
   /** Set if another server may answer than the one that capabilities and revisions are from. */
@@ -119,6 +122,7 @@ export class ServiceCenterSource implements Source {
     });
     const catalogs = (this.#catalogs = this.#tenants.map(({ catalog }) => catalog));
     this.#serverCheck = new ServerCheck({ ...options, catalogs });
+    this.#serverRun = new ServerRun(options, tenantsOf(settings));
     const { etcdAccess: access, auditMs: compareMs } = settings;
     this.#etcd = access && new EtcdFollower({ ...options, access, catalogs, compareMs });
     this.#probe = new ChangeProbe({ api, clock, etcd: this.#etcd });
@@ -127,6 +131,7 @@ export class ServiceCenterSource implements Source {
   start(memory: RegistryMemory | undefined): void {
     const exported = new Set(memory?.exported?.map((key) => key.split('/', 1)[0] ?? ''));
     for (const catalog of this.#catalogs) catalog.exported = exported;
+    this.#serverRun.memory = memory;
     // Without a login, every service is listed.
     if (this.#options.settings.credentials !== undefined) this.#exported = new Set(exported);
     this.#etcd?.start();
@@ -166,6 +171,7 @@ export class ServiceCenterSource implements Source {
       : this.#readGroups(scope, read, output));
     this.#noteFailure(error);
     if (error !== undefined) return { ok: false, error };
+    if (typeof scope === 'string') await this.#serverRun.update();
     const wasProbe = scope === 'changes' && this.#probe.intervalMs !== undefined;
     // A probe dates the next change, but is no evidence for a removal.
     return wasProbe ? { ok: true, coverage: 'partial', exhaustive: true } : { ok: true };
@@ -228,6 +234,10 @@ export class ServiceCenterSource implements Source {
       expectsOneAnswer: true,
       error: this.#exportedError ?? forbidden?.lookups.error,
     };
+  }
+
+  history(): ServerHistory | undefined {
+    return this.#serverRun.history;
   }
 
   facts(): Pick<RegistryFacts, 'version' | 'findings'> {

@@ -20,6 +20,7 @@ export interface SessionState {
   /** The server in use, in the format of the configuration. */
   readonly address: string;
   readonly version: string;
+  readonly seen?: Pick<ZooKeeperClient, 'session' | 'lastChange'> | undefined;
   /** Why the last connection has ended or failed, until there is a new one. */
   readonly error: Error | undefined;
 }
@@ -63,6 +64,10 @@ export class Session implements Calls, SessionState {
   get address(): string {
     const urls = this.#client === undefined ? this.#settings.addresses : this.#urls;
     return urls[this.servers.current] ?? '';
+  }
+
+  get seen(): SessionState['seen'] {
+    return this.#client;
   }
 
   readonly children: Calls['children'] = (path, watch) => this.#open().children(path, watch);

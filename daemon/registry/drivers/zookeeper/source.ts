@@ -13,6 +13,7 @@ import {
   type PageOutput,
   type Read,
   type ReadError,
+  type ServerHistory,
   type Source,
   type SourceStatus,
   type Step,
@@ -56,6 +57,7 @@ export class ZooKeeperSource implements Source<Instance> {
   #hasRead = false;
   /** Whether the cache has the creation ids of all instances. */
   #hasMarkers = false;
+  #history: ServerHistory | undefined;
   #deniedCount = 0;
   #lostPermission: ReadError | undefined;
 
@@ -130,6 +132,10 @@ export class ZooKeeperSource implements Source<Instance> {
     return this.#hasMarkers ? this.#options.informer.cache.markers() : undefined;
   }
 
+  history(): ServerHistory | undefined {
+    return this.#history;
+  }
+
   facts(): ReturnType<Source['facts']> {
     const { tree, index, projector } = this.#context;
     const { version } = this.#options.session;
@@ -199,6 +205,13 @@ export class ZooKeeperSource implements Source<Instance> {
     }
     if (changed.size > 0) this.#serviceIds = index.serviceIds();
     output.emit({ serviceIds: this.#serviceIds });
+    const {
+      session: { seen },
+      informer,
+    } = this.#options;
+    // Other programs write all the time, and each new value is stored.
+    if (seen !== undefined && (changed.size > 0 || informer.afterGap))
+      this.#history = historyOf(seen);
     this.#hasMarkers = index.undated.size === 0;
   }
 
@@ -213,4 +226,11 @@ export class ZooKeeperSource implements Source<Instance> {
       yield { instance, serviceKey: key, place: consumerNameOf({ ...key, ...service }), tool };
     }
   }
+}
+
+/** An ensemble begins an epoch when it starts. A single server has none, but its session ids begin with the time of its start. */
+function historyOf({ session, lastChange }: NonNullable<SessionState['seen']>): ServerHistory {
+  const epoch = lastChange >> 32n;
+  const run = epoch > 0n ? `epoch ${epoch}` : `start ${session.id >> 24n}`;
+  return { run, position: Number(BigInt.asUintN(32, lastChange)) };
 }

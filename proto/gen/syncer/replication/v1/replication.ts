@@ -399,7 +399,11 @@ export interface Health {
     | RegistryNames
     | undefined;
   /** Only for a site that requests calls or may make them. Absent from a healthy export: none are allowed. */
-  calls?: CallAnswer | undefined;
+  calls?:
+    | CallAnswer
+    | undefined;
+  /** While it is not healthy: the tombstones after this revision count nevertheless. */
+  provenAfter?: number | undefined;
 }
 
 /** What the receiving site may call through the pool. */
@@ -3505,6 +3509,7 @@ function createBaseHealth(): Health {
     unexported: undefined,
     registryNames: undefined,
     calls: undefined,
+    provenAfter: undefined,
   };
 }
 
@@ -3548,6 +3553,9 @@ export const Health: MessageFns<Health> = {
     }
     if (message.calls !== undefined) {
       CallAnswer.encode(message.calls, writer.uint32(802).fork()).join();
+    }
+    if (message.provenAfter !== undefined) {
+      writer.uint32(880).uint64(message.provenAfter);
     }
     return writer;
   },
@@ -3669,6 +3677,14 @@ export const Health: MessageFns<Health> = {
             message.calls = CallAnswer.decode(reader, reader.uint32());
             continue;
           }
+          case 110: {
+            if (tag !== 880) {
+              break;
+            }
+
+            message.provenAfter = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3709,6 +3725,7 @@ export const Health: MessageFns<Health> = {
     message.calls = (object.calls !== undefined && object.calls !== null)
       ? CallAnswer.fromPartial(object.calls)
       : undefined;
+    message.provenAfter = object.provenAfter ?? undefined;
     return message;
   },
 };

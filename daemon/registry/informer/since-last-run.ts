@@ -1,0 +1,65 @@
+// Decides at a start whether the registry has kept its data since the last run. Markers alone cannot tell the newest
+// instances leaving from a backup that was restored, and under churn the newest always leave. The server's history can.
+
+import { instanceKey } from '../codec/instance-fields.ts';
+import type { RegistryChange, RegistryMemory } from '../driver.ts';
+import type { Cache } from './cache.ts';
+import { newerThanKept } from './markers.ts';
+import type { ServerHistory } from './source.ts';
+
+export type Kept = Pick<RegistryChange, 'kept' | 'doubted' | 'unbroken'>;
+
+/** Stored among the markers. Earlier versions take it for the oldest registration, of an instance that has left. */
+const historyPattern = /^(\d+):(\S*): history$/;
+
+export function historyMarker({ run, position = 0 }: ServerHistory): string {
+  return `${position}:${encodeURIComponent(run)}: history`;
+}
+
+export function judgeSinceLastRun<Data>(
+  { witnesses = [], exported = [] }: Partial<RegistryMemory>,
+  caches: readonly Cache<Data>[],
+  server: { readonly history: ServerHistory | undefined; readonly isInMemory: boolean },
+): Kept {
+  const course = compare(witnesses, server.history);
+  if (course === 'went-back') return {};
+  const doubted = newerThanKept(
+    witnesses.filter((each) => !historyPattern.test(each)),
+    (marker) => caches.some((cache) => cache.hasKept(marker)),
+  );
+  const isUnbroken =
+    doubted === undefined
+      ? course === 'continued' && isStillFilled(exported, caches)
+      : course === 'continued' || server.isInMemory;
+  if (isUnbroken) return { kept: true, doubted: [], unbroken: true };
+  return doubted === undefined ? {} : { kept: true, doubted };
+}
+
+function compare(witnesses: readonly string[], now: ServerHistory | undefined) {
+  const [, before, run] = witnesses.flatMap((each) => historyPattern.exec(each) ?? []);
+  if (now === undefined || run !== encodeURIComponent(now.run)) return 'unknown';
+  const { position = 0, unbrokenSince = 0 } = now;
+  if (position < Number(before)) return 'went-back';
+  return unbrokenSince <= Number(before) ? 'continued' : 'unknown';
+}
+
+/**
+ * A running server can be emptied too. Without a surviving marker, it was not if it still has an instance that can have no
+ * marker. And nobody is left to wait for if each service has as many instances as before.
+ */
+function isStillFilled<Data>(exported: readonly string[], caches: readonly Cache<Data>[]): boolean {
+  const services = Array.from(
+    Map.groupBy(exported, (key) => key.slice(0, key.indexOf('/'))),
+    ([serviceId, keys]) => ({
+      keys: new Set(keys),
+      natives: caches
+        .flatMap((cache) => [...(cache.instancesOf(serviceId)?.values() ?? [])])
+        .filter(({ origin }) => origin === undefined),
+    }),
+  );
+  const hasUnmarked = services.some(({ keys, natives }) =>
+    natives.some((each) => each.registration === undefined && keys.has(instanceKey(each))),
+  );
+  const areReplaced = services.every(({ keys, natives }) => natives.length >= keys.size);
+  return hasUnmarked || (services.length > 0 && areReplaced);
+}
