@@ -7,7 +7,7 @@ import type { ServiceKey } from './service.ts';
 export interface RequestedCalls {
   /** `serviceDigest`. */
   readonly services: number[];
-  /** `instanceDigest` of the instances whose copies it keeps without a record, as during a hold. */
+  /** `instanceDigest` of the instances whose copies it keeps without a current record, as during a hold or a pause. */
   readonly kept: number[];
 }
 
@@ -18,7 +18,7 @@ export interface CallAnswer {
   /** `instanceDigest`. */
   readonly notListed: number[];
   readonly forbidden: number[];
-  /** Those of `RequestedCalls.kept` that are not exported. Missing before 0.4.0, which serves none of them. */
+  /** Answers `RequestedCalls.kept`. 0.4.0 leaves out those that it exports, and earlier versions serve no others. */
   readonly kept?: { readonly served: number[]; readonly refused: number[] } | undefined;
   /** The lists are empty, and the last answer still holds. */
   readonly isRepeated: boolean;

@@ -8,6 +8,7 @@ import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
+import type { SyncEngineOptions } from '../../daemon/sync/parts.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
@@ -16,7 +17,11 @@ import { ModelRegistry } from './model-registry.ts';
 import { service } from './one-engine.ts';
 import { SiteClock } from './site-clock.ts';
 
-export async function startSite(siteName: string, clock: VirtualClock) {
+export async function startSite(
+  siteName: string,
+  clock: VirtualClock,
+  more?: Partial<SyncEngineOptions>,
+) {
   const [registry, disk] = [new ModelRegistry(clock), new MemoryDisk()];
   const machine = new SiteClock(clock);
   const start = async () => {
@@ -31,6 +36,7 @@ export async function startSite(siteName: string, clock: VirtualClock) {
       driver: driverOver(registry, process),
       random: seededRandom(1),
       logger: silentLogger,
+      ...more,
     });
     await engine.start();
     return { engine, coordinator, process };

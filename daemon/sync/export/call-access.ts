@@ -81,24 +81,22 @@ export function callersByService(
   ]);
 }
 
-/** Says which of the copies that a site keeps are still served, although they are not exported. */
+/** Says which of the copies that a site keeps still lead to an instance that is up. */
 export function answerToKept(
   site: string,
   kept: ReadonlySet<number>,
-  exported: readonly CallableService[],
-  lost: readonly CallableService[],
+  services: readonly CallableService[],
 ): NonNullable<CallAnswer['kept']> {
   if (kept.size === 0) return { served: [], refused: [] };
-  const digestsIn = (services: readonly CallableService[]) =>
-    new Set(
-      services
-        .flatMap((each) => (allows(each, site) ? each.endpoints : []))
-        .map(({ instance }) => instanceDigest(instance.serviceId, instance.instanceId)),
-    );
-  const [live, served] = [digestsIn(exported), digestsIn(lost)];
+  const served = new Set(
+    services
+      .flatMap((each) => (allows(each, site) ? each.endpoints : []))
+      .filter(({ instance }) => instance.status === 'UP')
+      .map(({ instance }) => instanceDigest(instance.serviceId, instance.instanceId)),
+  );
   return {
     served: [...kept].filter((digest) => served.has(digest)),
-    refused: [...kept].filter((digest) => !served.has(digest) && !live.has(digest)),
+    refused: [...kept].filter((digest) => !served.has(digest)),
   };
 }
 

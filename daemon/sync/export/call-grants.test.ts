@@ -1,15 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { ExporterSession } from '../../mesh/replication/exporter-session.ts';
-import * as codec from '../../mesh/replication/frame-codec.ts';
-import type { ExporterFrame } from '../../mesh/replication/frames.ts';
-import { HeartbeatPolicy, type Liveness } from '../../mesh/replication/heartbeat-policy.ts';
-import { ImporterSession } from '../../mesh/replication/importer-session.ts';
-import { defaultLimits as limits } from '../../mesh/replication/limits.ts';
-import { newFigures } from '../../mesh/replication/stream-figures.ts';
+import { connect } from '../../mesh/replication/connect.fixture.ts';
 import { instanceDigest } from '../../model/call-consent.ts';
 import type { GrantTable } from '../../model/calls.ts';
 import { serviceDigest, type ImportReport } from '../../model/import-report.ts';
-import type { ExportSource, ImportSink, RemovalProof } from '../../model/records.ts';
+import type { RemovalProof } from '../../model/records.ts';
 import { defaultRules, type Rule, type Rules } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
@@ -124,52 +118,6 @@ function importingSite(clock: VirtualClock) {
   return Object.assign(site, { peer, serviceChanged });
 }
 
-/** Returns the frames of the exporter, as they are sent. */
-function connect(
-  clock: VirtualClock,
-  source: ExportSource,
-  sink: ImportSink,
-  site = 'b',
-  liveness: Liveness = 'transport',
-) {
-  const frames: ExporterFrame[] = [];
-  const policy = new HeartbeatPolicy(liveness, limits, () => 1);
-  const common = { clock, limits, policy, node: 'n', registry: '', via: 'pull' } as const;
-  const exporter: ExporterSession = new ExporterSession({
-    ...common,
-    source,
-    figures: newFigures(),
-    admit: () => undefined,
-    port: {
-      end: vi.fn(),
-      send(frame) {
-        frames.push(frame);
-        const bytes = codec.encodeExporterFrame(frame);
-        clock.after(1, () => importer.receive(codec.decodeExporterFrame(bytes)));
-        return true;
-      },
-    },
-  });
-  const importer = new ImporterSession({
-    ...common,
-    sink,
-    cluster: site,
-    wantedRegistry: '',
-    figures: newFigures(),
-    port: {
-      end: vi.fn(),
-      send(frame) {
-        const bytes = codec.encodeImporterFrame(frame);
-        clock.after(1, () => exporter.receive(codec.decodeImporterFrame(bytes)));
-      },
-    },
-  });
-  exporter.start();
-  importer.start();
-  clock.advance(5_000);
-  return frames;
-}
-
 describe('grants', () => {
   it('cost a site without calls nothing', async () => {
     const { register, serve, read, log, granted } = await exportingSite([]);
@@ -248,7 +196,7 @@ describe('grants', () => {
     const follower = await exportingSite([allowing], false);
     const sink = new FollowerLog(follower.log, () => true, clock);
     leader.register('orders', ['10.0.0.1:80']);
-    connect(clock, leader.log, sink, 'a');
+    connect(clock, leader.log, sink, { site: 'a' });
     leader.register('orders', ['10.0.0.2:80']);
     clock.advance(10);
     expect(follower.table()).toEqual(leader.table());
@@ -287,7 +235,7 @@ describe('consent', () => {
       const consent = () => ids.map((id) => b.peer.callConsent('orders', id));
       a.register('orders', ids);
       expect(consent()[0]).toBe('unknown');
-      const frames = connect(clock, a.log, b.peer, 'b', liveness);
+      const frames = connect(clock, a.log, b.peer, { site: 'b', liveness });
       expect([consent()[0], a.grants.requests().length]).toEqual(['not-allowed', 1]);
 
       a.setRules([{ ...allowing, match: {} }]);
@@ -320,7 +268,7 @@ describe('consent', () => {
     const mirror = new MirroredExports(clock);
     a.register('orders', ['10.0.0.1:80']);
     connect(clock, a.log, mirror.keep(b.peer));
-    connect(clock, mirror.of('a')!, c.peer, 'c', liveness);
+    connect(clock, mirror.of('a')!, c.peer, { site: 'c', liveness });
     expect([b, c].map(({ peer }) => peer.callConsent('orders', '10.0.0.1:80'))).toEqual([
       'allowed',
       consent,

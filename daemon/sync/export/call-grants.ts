@@ -226,7 +226,7 @@ export class CallGrants implements CallExchange {
     for (const site of new Set([...this.#sites, ...this.#answers.keys()])) {
       const answer = {
         ...answerTo(site, this.#sites.includes(site) ? services : [], this.#check),
-        kept: answerToKept(site, this.#requested.get(site)?.kept ?? new Set(), exported, lost),
+        kept: answerToKept(site, this.#requested.get(site)?.kept ?? new Set(), services),
       };
       const before = this.#answers.get(site);
       const isConcerned = answer.services.length > 0 || this.#requested.has(site);

@@ -62,6 +62,13 @@ export class PeerCalls {
     return served.has(digest) || (refused.has(digest) ? false : undefined);
   }
 
+  /** Whether the peer has said that calls of an instance fail, whatever its record here says. */
+  refuses(serviceId: string, instanceId: string): boolean {
+    const heard = this.#heard;
+    if (typeof heard === 'string' || (heard.kept?.refused.length ?? 0) === 0) return false;
+    return this.servesKept(serviceId, instanceId) === false;
+  }
+
   recordsChanged(): void {
     this.#request = undefined;
   }

@@ -270,15 +270,19 @@ export class PortKeeper {
     return new Set(this.claims.flatMap(({ route }) => route.ports.map(({ owner }) => owner)));
   }
 
-  /** Asks each site to go on serving the instances that have copies here, but no records. */
+  /** Asks each site about the instances whose copies no current record keeps right. */
   #requestKept(table: PortTable): void {
     const used = [...table.entries.values()].flatMap(({ to, freedMs }) =>
       to !== undefined && freedMs === undefined ? to : [],
     );
     const bySite = Map.groupBy(used, ({ site }) => site);
-    for (const [site, peer] of this.#options.state.peers.all) {
+    const { peers } = this.#options.state;
+    for (const [site, peer] of peers.all) {
+      // The export of a site that has paused it is `unknown` too.
+      const isFrozen =
+        peers.isPaused(site) || peer.health.state !== 'healthy' || peer.excess !== undefined;
       const kept = (bySite.get(site) ?? []).filter(
-        (to) => instanceAt(to, peer)?.unproven !== false,
+        (to) => isFrozen || instanceAt(to, peer)?.unproven !== false,
       );
       peer.calls.kept = [
         ...new Set(kept.map(({ target }) => instanceDigest(...readCallTarget(target)))),

@@ -80,7 +80,7 @@ export class Router {
     const isDenied = ports.some(({ owner }) => this.denied.has(owner));
     const health = isDenied
       ? this.#now(because('pool-no-port'))
-      : this.#healthOf(contribution, source, locals);
+      : this.#healthOf(contribution, source, needs.isUp, locals);
     const wasUp = present?.instance.status === 'UP' && isRouted(present.instance);
     const checking = wasUp || !needs.isUp ? undefined : this.#now(because('pool-checking'));
     const obstacle = health === 'unsure' ? checking : health;
@@ -197,12 +197,15 @@ export class Router {
   #healthOf(
     { peer, source }: Contribution,
     { instanceId, unproven }: PeerInstance,
+    isUp: boolean,
     ports: readonly number[],
   ): RouteHealth {
     if (!this.#isAvailable) return this.#now(because('pool-unavailable'));
     if (this.isStopping) return this.#now(because('pool-stopped'));
     const { cluster } = peer;
-    const isServed = !unproven || peer.calls.servesKept(source.serviceId, instanceId);
+    const isServed = unproven
+      ? peer.calls.servesKept(source.serviceId, instanceId)
+      : !(isUp && peer.calls.refuses(source.serviceId, instanceId));
     if (isServed === false) return this.#now(because('pool-not-exported', { cluster }));
     const consent = peer.callConsent(source.serviceId, instanceId);
     if (consent !== 'allowed' && consent !== 'unknown') {
@@ -267,7 +270,10 @@ export class Router {
 /** Whether a site neither exports an instance, nor serves it for a copy that is kept here. */
 export function isUnexported(to: CallDestination, peer: Contribution['peer'] | undefined): boolean {
   const isMissing = instanceAt(to, peer)?.unproven ?? peer?.isCurrent === true;
-  return isMissing && peer?.calls.servesKept(...readCallTarget(to.target)) === false;
+  const ids = readCallTarget(to.target);
+  return isMissing
+    ? peer?.calls.servesKept(...ids) === false
+    : peer?.calls.refuses(...ids) === true;
 }
 
 export function instanceAt(
