@@ -363,6 +363,7 @@ export const errorTable = {
   'move.no-site': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'move.name-taken': { grpc: 'ALREADY_EXISTS', exit: 'failure' },
   'move.needs-one-syncer': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'move.separates': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.replicas': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.no-pool': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'move.no-registry': { grpc: 'UNAVAILABLE', exit: 'unavailable' },

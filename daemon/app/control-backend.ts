@@ -6,6 +6,7 @@ import type { ControlBackend } from '../api/control/ports.ts';
 import { createSiteViews } from '../api/control/site-views.ts';
 import type { JoinState } from '../mesh/membership/join-loop.ts';
 import { pinnedRelays } from '../mesh/security-mode.ts';
+import { previewInvitation } from '../mesh/trust/join.ts';
 import { createCheckContext } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { Moment } from '../support/clock.ts';
@@ -92,6 +93,7 @@ export function controlBackend(
     exportStatuses: () => exportStatuses(cluster, replication.streams(), engine.exportSource),
     importStatuses: () => replication.streams().filter(({ direction }) => direction === 'import'),
     consumersOf: sameRegistry.driver.builtIn?.consumersOf,
+    previewInvitation: (code) => previewInvitation(code, clock.nowMs()),
     moves: startMoves(context, parts, () =>
       formerView.status(sites.status()).peers.map((peer) => peer.cluster),
     ),

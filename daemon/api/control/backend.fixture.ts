@@ -169,7 +169,9 @@ export function fixtureBackend(
     problems: () => [],
     consumersOf: undefined,
     consumerNames: async () => ({ names: [] }),
+    previewInvitation: () => Promise.resolve({}),
     moves: {
+      pair: () => undefined,
       secondDaemon: () => undefined,
       health: () => undefined,
       finished: () => undefined,

@@ -151,6 +151,10 @@ export interface ControlBackend {
   /** How the export of each peer comes here, and the kind of its registry. */
   importStatuses(): readonly Pick<StreamStatus, 'cluster' | 'registryKind' | 'relay' | 'via'>[];
   readonly consumersOf: BuiltInFeatures['consumersOf'] | undefined;
+  /** Asks the site that has made a code, without using it up. */
+  previewInvitation(
+    code: string,
+  ): Promise<{ readonly site?: string | undefined; readonly replica?: boolean | undefined }>;
   readonly moves: MoveSteps;
   /** Asks a site, which may be this one, for its part of the report of a move. Rejects if it does not answer. */
   moveFacts(site: string, request: MoveFactsRequest, timeoutMs: number): Promise<MoveFacts>;

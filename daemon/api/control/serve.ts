@@ -18,6 +18,7 @@ import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { RequestSpec } from '../../../proto/control/request-spec.ts';
 import { isAllowedInDemo } from './demo.ts';
+import { checkDuringMove, type MovingBackend } from './move/during-move.ts';
 import type { ControlBackend } from './ports.ts';
 import type { RequestScheduler } from './scheduler.ts';
 
@@ -54,10 +55,8 @@ export interface Serve {
 
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. By default, callers are those of the socket. */
 export function createServe(
-  backend: Pick<
-    ControlBackend,
-    'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls' | 'demo'
-  >,
+  backend: MovingBackend &
+    Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls' | 'demo'>,
   scheduler: RequestScheduler,
   closing: AbortSignal,
   identify = (call: Asked): Access =>
@@ -111,7 +110,8 @@ export function createServe(
         const inTurn = turnOf(person, cancelled.signal);
         const work = () => answer(call.request, cancelled.signal, person, inTurn);
         // A command never waits for read-only requests.
-        if (!isReadOnly(call)) return work();
+        if (!isReadOnly(call))
+          return checkDuringMove(backend, methodOf(call), call.request).then(work);
         return (
           ((await forward(call)) as Awaited<ReturnType<typeof work>> | undefined) ?? inTurn(work)
         );

@@ -6,7 +6,7 @@ import type { ControlParts } from '../control-parts.ts';
 import type { StartContext } from '../start-context.ts';
 import { cancelMove, goBack } from './cancel.ts';
 import { finishMove, retireOldSite } from './finish.ts';
-import { secondSettingsFile } from './record.ts';
+import { isSecondDirectory, secondSettingsFile } from './record.ts';
 import { assessRetirement } from './retirement.ts';
 import { MoveRun } from './run.ts';
 import { startMove } from './start.ts';
@@ -32,6 +32,11 @@ export function startMoves(
   };
   return {
     secondDaemon,
+    pair() {
+      const { current } = run.record;
+      if (current?.hasSecond === true) return { from: current.from.name, to: current.to.name };
+      return isSecondDirectory(context.config.dataDir) ? run.setting() : undefined;
+    },
     health: () => (run.record.current?.phase === 'running' ? run.second?.health : undefined),
     finished() {
       const { finished } = run.record;

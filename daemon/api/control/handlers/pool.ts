@@ -121,14 +121,12 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
     getReplicaSetup: serve.unary(() => backend.guide.setup()),
     inviteReplicas: serve.unary(async (request, _signal, by) => {
       requireRegistry(backend);
-      requireNoSecondDaemon(backend);
       const invitations = await backend.guide.invite(request, isManager(by));
       audit(backend, by, 'invited', because('invited-replicas'));
       return invitations;
     }),
     switchToCluster: serve.unary(async (_request, _signal, by) => {
       requireRegistry(backend);
-      requireNoSecondDaemon(backend);
       await prepareRestart(backend);
       await backend.guide.switchMode();
       audit(backend, by, 'configured', because('switched-to-cluster'));
@@ -140,12 +138,6 @@ export function poolHandlers(backend: ControlBackend, serve: Serve) {
       return outcome;
     }),
   } satisfies Partial<ControlServiceServer>;
-}
-
-/** Only a single syncer can run the second daemon of a move, and share its decisions with it. */
-function requireNoSecondDaemon({ moves }: ControlBackend): void {
-  const second = moves.secondDaemon();
-  if (second !== undefined) throw new SyncerError('move.needs-one-syncer', { to: second.site });
 }
 
 function absenceOf(forMs: number | undefined): number | undefined {

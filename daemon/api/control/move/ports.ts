@@ -19,6 +19,8 @@ export type ReadReport = (from: string, to: string) => Promise<MoveReport>;
 
 export interface MoveSteps {
   secondDaemon(): SecondDaemon | undefined;
+  /** The two sites, if this is one of the two daemons of a move. */
+  pair(): { readonly from: string; readonly to: string } | undefined;
   /** How the second daemon is doing while the move runs. */
   health(): SecondDaemonHealth | undefined;
   finished(): FinishedMove | undefined;
