@@ -90,6 +90,7 @@ export const conditionTable = {
     'services-unreadable': ['warning', 'all', 'degrades', _,         _,        'own', ['diagnose']],
     'copies-contested':    ['warning', 'all', 'degrades', _,         _,        'own', ['diagnose']],
     'writes-refused':      ['warning', 'all', 'degrades', 'differs', _,        'own', ['site']],
+    'renewals-failing':    ['warning', 'all', 'degrades', _,         _,        'own', ['diagnose']],
     'own-copies':          ['warning', 'all', 'degrades', _,         _,        _,     ['diagnose']],
     'paused-all':          ['info',    'all', _,          'paused',  'paused', _,     ['resume'], { badge: 'site', listing: 'pinned' }],
     'withdrawn':           ['info',    'all', 'stops',    _,         'closed', _,     ['reopen'], { listing: 'pinned' }],

@@ -83,7 +83,13 @@ async function restartWithoutProvider({ lab, provider, reconnect }: World): Prom
 describe.each<[string, (world: World) => unknown]>([
   ['a pause of the import', ({ hub }) => hub.engine.pause('lab')],
   ['a pause of the export', pauseLab],
-  ['both pauses', (world) => [pauseLab(world), world.hub.engine.pause('lab')]],
+  [
+    'both pauses',
+    (world) => {
+      pauseLab(world);
+      world.hub.engine.pause('lab');
+    },
+  ],
   ...(['lab', 'hub'] as const).map((site): [string, (world: World) => unknown] => [
     `a pause of the export over a restart of the ${site}`,
     async (world) => {

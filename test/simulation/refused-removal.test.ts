@@ -34,6 +34,7 @@ it.for(['invalid', 'conflict', 'too-large', 'rights'] as const)(
     expect([...engine.differences('b')]).toMatchObject([
       { kind: 'refused', reason: { key: `reason.failed-${code}` } },
     ]);
+    expect([...engine.instances({})]).toMatchObject([{ hasLeft: true }]);
     expect(engine.closing(undefined)).toMatchObject([{ copies: 1 }]);
 
     remove.mockRestore();
@@ -61,3 +62,21 @@ it('a copy that a renewal has wrongly reported as missing is still removed', asy
   await deregister();
   expect(copies()).toBe(0);
 });
+
+it.for(['rights', 'invalid', 'server-error', 'unreachable'] as const)(
+  'renewals that fail as %s are shown until one succeeds',
+  async (code) => {
+    const { clock, engine, driver } = await withOneCopy();
+    const renew = vi.spyOn(driver(), 'renew').mockResolvedValue(failedAs(code, 'no'));
+    // After a sleep, all leases are renewed.
+    clock.jumpWallClock(60_000);
+    await clock.advanceAsync(15_000);
+    expect(engine.status().leases.failing).toMatchObject({
+      count: 1,
+      reason: { key: `reason.failed-${code}` },
+    });
+    renew.mockRestore();
+    await clock.advanceAsync(5_000);
+    expect(engine.status().leases.failing).toBeUndefined();
+  },
+);

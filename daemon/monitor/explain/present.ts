@@ -18,6 +18,7 @@ const situations = [
   'unusable',
   'merged',
   'changed',
+  'not-removed',
   'here',
   'lost',
   'unconfirmed',
@@ -75,6 +76,8 @@ function groupsOf<Key>(
 function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situation {
   const { state, stateReason, instance, unreachable } = found;
   if (trace?.lostMs !== undefined) return 'lost';
+  const isRefused = stateReason?.key.startsWith('reason.failed-') === true;
+  if (found.hasLeft === true && isRefused && instance.status === 'UP') return 'not-removed';
   switch (state) {
     case 'native':
     case 'in-sync':
@@ -224,6 +227,10 @@ function answerFor(
       );
     case 'pending':
       return answer('pending', { service, site, count: facts.waiting }, 'watch');
+    case 'not-removed': {
+      const sentence = textOf('why.not-removed', { service, site, address, reason: reason ?? '' });
+      return { code: 'leaving', sentence, action: { verb: 'show-differences', target: site } };
+    }
     case 'leaving':
       return answer('leaving', { service, site, reason: reason ?? '' }, 'show-activity', name);
     case 'unreadable':

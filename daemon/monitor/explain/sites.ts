@@ -32,6 +32,7 @@ export function siteLines(facts: WhyFacts): readonly SiteLine[] {
   let lost = 0;
   for (const row of instances) {
     const { originCluster, instance, state } = row;
+    if (row.hasLeft === true) continue;
     if (state === 'native' && traces.get(row)?.lostMs !== undefined) {
       lost += 1;
       continue;

@@ -312,3 +312,13 @@ describe('why something cannot be reached', () => {
     expect(answerWhy(factsOf('payments', { instances })).code).toBe('here');
   });
 });
+
+it('neither counts nor calls well an instance that has left, and whose removal is refused', () => {
+  const reason = because('failed-rights', { detail: 'HTTP 403' });
+  const running = found('shanghai', 'in-sync');
+  const facts = factsOf('payments', {
+    instances: [running, { ...found('shanghai', 'pending', { reason }), hasLeft: true }],
+  });
+  expect(answerWhy(facts)).toMatchObject({ code: 'leaving', sentence: { key: 'why.not-removed' } });
+  expect(siteLines(facts)).toEqual(siteLines({ ...facts, instances: [running] }));
+});

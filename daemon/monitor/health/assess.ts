@@ -10,6 +10,7 @@ import type { MissingData } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { TextValue } from '../../../proto/status/health.ts';
 import type { Severity } from '../../../proto/status/condition-facts.ts';
+import { isAway } from '../../sync/local/condition.ts';
 import { callConditions, withCallOffer, withoutCalled } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
@@ -72,7 +73,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...callConditions(input),
     ...pauseConditions(peers, input),
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
-    ...backlogConditions(input.sync.queue, input.exportStatuses ?? []),
+    ...backlogConditions(input.sync.queue, input.exportStatuses ?? [], input.sync.refusedWrites),
     ...viewConditions(input.sync, peers, input.exportStatuses ?? []),
     ...badServerConditions(input.sync.registry),
     ...riskySettings(input.sync.registry),
@@ -177,6 +178,9 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
         },
       }),
     );
+  }
+  if (sync.leases.failing !== undefined && !isAway(sync.condition)) {
+    found.push(condition('renewals-failing', { subject: '', values: sync.leases.failing }));
   }
   for (const { cluster: subject, ...values } of sync.refusedWrites ?? []) {
     found.push(condition('writes-refused', { subject, values }));

@@ -48,3 +48,27 @@ it('warns the origin of removals that others hold', () => {
     '39 instances of this site are missing, and their removal waits at guangzhou and shanghai.',
   ]);
 });
+
+it('names failing heartbeats, unless the whole registry is away', () => {
+  const leases = { ...input({}).sync.leases, failing: { count: 44, reason: verbatim('403') } };
+  const condition = { state: 'unknown', reason: 'unreachable', detail: '' };
+  expect(conditionsWith({}, { leases })).toMatchObject([{ code: 'renewals-failing' }]);
+  expect(conditionsWith({}, { leases, condition })).toMatchObject([
+    { code: 'registry-unreachable' },
+  ]);
+});
+
+it.for(['quota', 'rights', 'policy'])(
+  'does not promise that writes refused for %s drain',
+  (code) => {
+    const queue = { ...input({}).sync.queue, waiting: 3, backlogMs: 60_000 };
+    const refusedWrites = [
+      { cluster: 'b', count: 3, service: 'orders', code, reason: verbatim('no') },
+    ];
+    const remedies = conditionsWith({}, { queue, refusedWrites })
+      .map(({ remedy }) => renderText(remedy, english, nowMs))
+      .join();
+    expect(remedies).toContain('wait until it accepts them');
+    expect(remedies.includes('applications at this site')).toBe(code === 'quota');
+  },
+);

@@ -25,6 +25,7 @@ export interface ReportedExport {
 export function backlogConditions(
   { waiting, inFlight, etaMs, backlogMs }: SyncStatus['queue'],
   streams: readonly ReportedExport[],
+  refusedWrites: SyncStatus['refusedWrites'] = [],
 ): readonly Condition[] {
   const there = streams.flatMap(({ cluster: subject, state, report }) => {
     if (state !== 'connected' || report?.backlogMs === undefined) return [];
@@ -36,7 +37,8 @@ export function backlogConditions(
   if (!isLong && backlogMs === undefined) return there;
   const values = {
     count: waiting === 0 ? inFlight : waiting,
-    known: etaMs === undefined ? 'no' : 'yes',
+    refused: refusedWrites.length > 0 ? 'yes' : 'no',
+    known: refusedWrites.length > 0 || etaMs === undefined ? 'no' : 'yes',
     eta: etaMs === undefined ? '' : { durationMs: etaMs },
     aged: backlogMs === undefined ? 'no' : 'yes',
     age: backlogMs === undefined ? '' : { durationMs: backlogMs },

@@ -1,10 +1,11 @@
 // Renews the leases of copies, each after a third of its time, or as often as the registry expects renewals
 // (`renewEveryMs`). Renewals are sent in batches and spread evenly.
 
+import { because, type Reason } from '../../model/reason.ts';
 import { InstanceMap } from '../../model/instance-map.ts';
 import { leaseSecondsOf } from '../../model/service.ts';
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
-import type { InstanceRef, RegistryDriver } from '../../registry/driver.ts';
+import type { InstanceRef, RegistryDriver, WriteFailure } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { deadline } from '../../support/deadline.ts';
 import { randomInt, type Random } from '../../support/random.ts';
@@ -27,6 +28,9 @@ const maxBatches = 2;
 
 /** Delay before a failed batch is sent again. */
 const retryMs = 2000;
+
+/** Renewals that fail for this long are reported. */
+const failingAfterMs = 5_000;
 
 const batchTimeoutMs = 20_000;
 
@@ -72,6 +76,7 @@ export interface LeaseFigures {
   readonly inTimeShare: number | undefined;
   readonly renewed: number | undefined;
   readonly lastRoundMs: number | undefined;
+  readonly failing: { readonly count: number; readonly reason: Reason } | undefined;
 }
 
 export class LeaseKeeper {
@@ -79,6 +84,8 @@ export class LeaseKeeper {
   readonly #leases = new InstanceMap<Lease>();
   /** Leases by the slot in which they are due. */
   readonly #slots = new Map<number, Set<Lease>>();
+  /** Those whose last renewal has failed, the oldest failure first. */
+  readonly #failing = new Map<Lease, { readonly sinceMs: number; readonly reason: Reason }>();
   readonly #abort = new AbortController();
   #running = false;
   #timer: Timer | undefined;
@@ -103,6 +110,7 @@ export class LeaseKeeper {
   setRunning(running: boolean): void {
     if (running === this.#running) return;
     this.#running = running;
+    this.#failing.clear();
     this.#timer?.cancel();
     if (!running) return;
     this.#last = undefined;
@@ -115,6 +123,7 @@ export class LeaseKeeper {
 
   /** Renews all leases soon, to find out what the registry has lost, after it was away or if it looks empty. */
   renewSoon(): void {
+    this.#failing.clear();
     if (!this.#running) return;
     for (const lease of this.#leases.values()) {
       const spreadMs = Math.min(recheckSpreadMs, lease.leaseMs / 6);
@@ -168,6 +177,7 @@ export class LeaseKeeper {
     if (lease === undefined) return;
     this.#unschedule(lease);
     this.#leases.delete(ref);
+    this.#failing.delete(lease);
     if (isCanary(lease)) this.#canaries--;
   }
 
@@ -190,8 +200,11 @@ export class LeaseKeeper {
     const kept = this.#leases.size - this.#canaries;
     // Without any lease, none is late. At a follower, no further cycle would replace a late one.
     const last = kept === 0 || !this.#running ? undefined : this.#last;
+    const [first] = this.#failing.values();
+    const isFailing = first !== undefined && this.#now() - first.sinceMs >= failingAfterMs;
     return {
       kept,
+      failing: isFailing ? { count: this.#failing.size, reason: first.reason } : undefined,
       inTimeShare: last === undefined ? undefined : last.renewed / last.total,
       renewed: last?.total,
       lastRoundMs: this.#lastRoundMs,
@@ -235,6 +248,7 @@ export class LeaseKeeper {
 
   #renewed(lease: Lease, atMs: number): void {
     lease.renewedMs = atMs;
+    this.#failing.delete(lease);
     const dueMs = lease.leaseMs * renewalShare * (0.9 + 0.2 * this.#options.random.next());
     const maxMs = this.#maxIntervalMs;
     this.#schedule(lease, dueMs < maxMs ? atMs + dueMs : this.#uncrowdedMs(atMs, maxMs));
@@ -293,8 +307,10 @@ export class LeaseKeeper {
       const renewable = batch.filter((lease) => {
         if (this.#leases.get(lease.ref) !== lease) return false;
         const isOrphaned = this.#options.isOrphaned(lease.ref);
-        if (isOrphaned) this.#schedule(lease, this.#now() + orphanRecheckMs);
-        return !isOrphaned;
+        if (!isOrphaned) return true;
+        this.#failing.delete(lease);
+        this.#schedule(lease, this.#now() + orphanRecheckMs);
+        return false;
       });
       if (renewable.length > 0) void this.#renew(renewable);
     }
@@ -314,7 +330,7 @@ export class LeaseKeeper {
     try {
       const refs = batch.map(({ ref }) => ref);
       const result = await this.#options.driver.renew(refs, signal);
-      if (!result.ok) this.#retryLater(batch);
+      if (!result.ok) this.#retryLater(batch, result.failure);
       else this.#done(batch, result.value.missing, sentMs);
     } catch {
       // The registry did not answer in time, or we are stopping.
@@ -344,10 +360,17 @@ export class LeaseKeeper {
     if (missing.length > 0) this.#options.missing(missing);
   }
 
-  #retryLater(batch: readonly Lease[]): void {
+  #retryLater(batch: readonly Lease[], failure?: WriteFailure): void {
+    const reason = failure && because(`failed-${failure.code}`, { detail: failure.detail });
     const dueMs = this.#now() + retryMs;
     for (const lease of batch) {
-      if (this.#leases.get(lease.ref) === lease) this.#schedule(lease, dueMs);
+      if (this.#leases.get(lease.ref) !== lease) continue;
+      this.#schedule(lease, dueMs);
+      if (reason === undefined || isCanary(lease) || !this.#running) continue;
+      this.#failing.set(lease, {
+        sinceMs: this.#failing.get(lease)?.sinceMs ?? this.#now(),
+        reason,
+      });
     }
   }
 }

@@ -80,6 +80,8 @@ export interface InstanceRow {
     | 'left-out';
   /** Whether a status of DOWN is the syncer's word for a copy that is out of service. */
   readonly isTakenOut?: boolean;
+  /** Its origin no longer has it, and its removal waits for no decision. */
+  readonly hasLeft?: boolean;
   /** `undefined` if the state needs no explanation. */
   readonly stateReason: Reason | undefined;
   /** End of the copy's lease as we last renewed it, milliseconds since 1970. */

@@ -171,6 +171,8 @@ export interface SyncStatus {
     readonly inTimeShare: number | undefined;
     /** Number of leases that the last round renewed; missing: there was none. */
     readonly renewed?: number | undefined;
+    /** The leases whose renewals keep failing, and the reason of the first. */
+    readonly failing?: { readonly count: number; readonly reason: Reason } | undefined;
     readonly lastRoundMs: number | undefined;
   };
   readonly peers: readonly PeerStatus[];

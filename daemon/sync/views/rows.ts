@@ -290,6 +290,7 @@ export function unwantedRow(
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
+    hasLeft: held === undefined && (cause.kind === 'tombstone' || cause.kind === 'absence'),
     isTakenOut: isOut || isRouted(copy.instance),
     stateReason: isKept ? because('person-keeps') : (held?.reason ?? refusal ?? cause.reason),
     probe: sources.reachability.formerProbeOf(copy.instance),

@@ -45,6 +45,7 @@ export function moveOf(situation: Situation) {
   };
 
   const moves: MoveSteps = {
+    pair: () => undefined,
     secondDaemon: () => undefined,
     health: () => undefined,
     finished: () => finished,

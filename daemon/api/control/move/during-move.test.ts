@@ -73,7 +73,7 @@ describe.each([
   ['a daemon without a move', undefined],
 ])('at %s', (_, pair) => {
   it.each(cases)('%s %j in the pool %j', async (method, request, pool, refusal) => {
-    const backend = fixtureBackend();
+    const backend = fixtureBackend('unused');
     const view = { ...backend.poolAdmin.view(), standing: 'open', sites: [], ...pool };
     const status = pool.isAway === true ? 'failed' : 'alive';
     vi.spyOn(backend.moves, 'pair').mockReturnValue(pair);
