@@ -107,7 +107,7 @@ export class ClockWatch {
 }
 
 /** Wall clocks that differ by less, such as those of two replicas, count as equal. */
-const toleranceMs = 2_000;
+export const toleranceMs = 2_000;
 
 /** Whether the wall clock shows a time before one that was stored, as after a boot without a battery. */
 export function isBehind(clock: Clock, writtenMs: number): boolean {
@@ -173,6 +173,33 @@ export class Moment {
   /** The date to show for a deadline: what the wall clock reads when `agoMs` is 0. */
   get dueMs(): number {
     return this.#dateMs + asStep(this.#clock.nowMs() - this.agoMs - this.#dateMs);
+  }
+}
+
+/** Returns a date by the wall clock as it is set now. */
+export type Redate = (dateMs: number) => number;
+
+/** Moves the dates between `firstMs` and `lastMs` by `stepMs`, which is only known to the second. */
+export function redating(firstMs: number, lastMs: number, stepMs: number): Redate {
+  return (ms) => (ms >= firstMs && ms <= lastMs + 1_000 ? ms + stepMs : ms);
+}
+
+/** Corrects the dates of this run that are stored, sent, or too many to be a `Moment` each. */
+export class ClockSteps {
+  readonly #clock: Clock;
+  #started: Moment;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#started = new Moment(clock);
+  }
+
+  /** Returns the correction once for each step. Ask before noting a new date, which needs none. */
+  take(): Redate | undefined {
+    const { stepMs, dateMs } = this.#started;
+    if (stepMs === 0) return undefined;
+    this.#started = new Moment(this.#clock, dateMs);
+    return redating(dateMs - stepMs, this.#clock.nowMs() - stepMs, stepMs);
   }
 }
 

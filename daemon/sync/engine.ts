@@ -148,8 +148,14 @@ function createLifecycle(
     if (state.isAnswering) markers.save(state.leads ? log.revision : undefined);
   };
 
+  const followClock = (): void => {
+    for (const part of [log, parts.held, ...state.peers.all.values()]) part.followClock();
+    if (parts.exporter.awaitsEarlierExport) parts.exporter.review(parts.clock.nowMs());
+  };
+
   const forgetOld = createAgeing(parts);
   const housekeeping = (): void => {
+    followClock();
     forgetOld();
     state.peers.saveLastHeard();
     hooks.endDuePauses();
@@ -209,6 +215,7 @@ function createLifecycle(
 
     async stop(drainMs, restarts) {
       for (const unsubscribe of subscriptions) unsubscribe();
+      followClock();
       parts.role.stop();
       await stopWriting(drainMs);
       for (const part of [parts.leases, parts.readBack, parts.verifier, parts.prober]) part.stop();

@@ -18,8 +18,8 @@ import type { WriteQueue } from './apply/write-queue.ts';
 import type { WriteVerifier } from './apply/write-verifier.ts';
 import { copyJobKey } from './apply/writer.ts';
 import type { CallGrants } from './export/call-grants.ts';
-import type { ExportLog } from './export/export-log.ts';
 import type { Exporter } from './export/exporter.ts';
+import type { OfferingLog } from './export/offers.ts';
 import type { DecisionLog } from './history/decision-log.ts';
 import { mayHaveEndedLeases, mayHaveLost, mayHaveLostData } from './local/condition.ts';
 import type { ContinuityMarkers } from './local/continuity-markers.ts';
@@ -44,7 +44,7 @@ interface EventDependencies {
   readonly driver: RegistryDriver;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly log: ExportLog;
+  readonly log: OfferingLog;
   readonly exporter: Exporter;
   readonly markers: ContinuityMarkers;
   readonly grants: CallGrants | undefined;
@@ -88,6 +88,7 @@ export class Events implements RegistryObserver {
     for (const instance of change.instances) this.#keepLease(instance);
     this.#deps.moveMemory.noteNatives(affected);
     this.#deps.grants?.viewChanged(change);
+    this.#deps.log.followClock();
     exporter.changed(this.#dated(change));
     if (!state.viewed) this.#firstView();
     for (const keyText of affected) {

@@ -7,7 +7,7 @@ import type { Objective } from '../model/objective.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { ownersWaitMs } from '../registry/default-options.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
-import type { Clock } from '../support/clock.ts';
+import { ClockSteps, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import { LargeImports } from './apply/large-imports.ts';
@@ -246,6 +246,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
 function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const { state, store, driver, clock } = parts;
   const log = new OfferingLog(state.cluster, store);
+  log.clockSteps = new ClockSteps(clock);
   log.pauses = state.peers.pauses;
   const markers = new ContinuityMarkers(driver, store);
   const startGap = new StartGap(clock, driver.ownersWaitMs ?? ownersWaitMs.default, () => {

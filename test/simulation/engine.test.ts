@@ -173,7 +173,7 @@ describe('the engine', () => {
     const rules = { ...defaultRules, import: [{ match: {}, action: 'exclude' as const }] };
     expect(engine.plan(rules)).toMatchObject({ items: [], leftOut: [{ count: 3 }] });
     // A change does not get slow by waiting for the end of the pause.
-    engine.peer('b').upsert([instanceRecord(3)], clock.nowMs());
+    engine.peer('b').upsert([{ ...instanceRecord(3), originTimeMs: clock.nowMs() }], clock.nowMs());
     await clock.advanceAsync(3000);
     engine.resume('b');
     await clock.advanceAsync(3000);

@@ -306,3 +306,15 @@ it('calls a service in a private network of its site well only if it has a route
   await w.wait();
   expect(health()).toBe('well');
 });
+
+it('knows since when a route is broken after the clock was set', async () => {
+  const w = world();
+  const engine = await w.start();
+  await w.offer(engine, 1);
+  w.setPath(false);
+  await w.wait(15_000);
+  w.clock.jumpWallClock(86_400_000);
+  await w.wait(5_000);
+  const ages = Array.from(engine.differences('b'), ({ sinceMs }) => w.clock.nowMs() - sinceMs);
+  expect(ages).toEqual([20_000]);
+});

@@ -321,3 +321,13 @@ it('keeps the port that a successor has got under its own name', async () => {
   await w.offer(engine, 1, 'c');
   expect(w.shown()).toEqual(['21000 UP']);
 });
+
+it('leads a shared port to the new instance although the clock of its site was set back', async () => {
+  const w = world();
+  const engine = await w.start();
+  await w.offer(engine, 1);
+  const again = instanceRecord(7, { endpoints: ['rest://10.0.0.0:80'] });
+  engine.peer('b').upsert([{ ...again, originTimeMs: 0 }], w.clock.nowMs());
+  await w.wait();
+  expect(w.gateway.entry(21_000)?.to).toEqual(to(7));
+});

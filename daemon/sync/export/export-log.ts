@@ -17,9 +17,10 @@ import {
 } from '../../model/records.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
 import { stateKeys } from '../../store/state-keys.ts';
+import type { Redate } from '../../support/clock.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { Random } from '../../support/random.ts';
-import { RecordSet } from './record-set.ts';
+import { RecordSet, type UnconfirmedRecord } from './record-set.ts';
 import { RevisionIndex } from './revision-index.ts';
 
 /**
@@ -44,16 +45,6 @@ const partialKey = 'export/partial';
 
 /** The patterns of a record that is offered to all sites. */
 export const everybody: readonly string[] = ['*'];
-
-/** A live record of an earlier process that the registry has not shown yet. Its content is unknown. */
-interface UnconfirmedRecord {
-  /** It was offered to all sites. */
-  readonly isForAll: boolean;
-  readonly kind: RecordKind;
-  readonly revision: number;
-  readonly hash: number;
-  readonly originTimeMs: number;
-}
 
 /** Written by the exporter, read by replication. */
 export class ExportLog implements ExportSource {
@@ -158,6 +149,16 @@ export class ExportLog implements ExportSource {
       upToRevision = revision;
     }
     if (upToRevision > 0) this.#forgetRemovals(upToRevision);
+  }
+
+  redate(redate: Redate): void {
+    for (const entry of [...this.records(), ...this.#tombstones.values()]) {
+      const originTimeMs = redate(entry.originTimeMs);
+      if (originTimeMs === entry.originTimeMs) continue;
+      Object.assign(entry, { originTimeMs });
+      if (!('proof' in entry)) this.#store.putExported(entry);
+      else if (entry.revision > this.#storedFloor) this.#store.putTombstone(entry);
+    }
   }
 
   /** Returns the keys of an earlier process that the registry has not shown since. */

@@ -17,6 +17,7 @@ import {
 import type { Instance } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
+import { toleranceMs } from '../../support/clock.ts';
 import { isLoss, mayHaveEndedLeases } from '../local/condition.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
@@ -252,7 +253,10 @@ export class Exporter {
     let condition = this.#driverCondition;
     if (condition?.state === 'answering' && (isPartial || awaited > 0)) {
       const waiting = this.#gap.waitingFor(isPartial ? undefined : awaited);
-      if (before?.state === 'unknown' && before.detail === waiting.detail) return;
+      if (before?.state === 'unknown' && before.detail === waiting.detail) {
+        const stepMs = (waiting.missing?.untilMs ?? 0) - (before.missing?.untilMs ?? 0);
+        if (Math.abs(stepMs) < toleranceMs) return;
+      }
       condition = waiting;
     }
     if (condition === undefined || condition === before) return;

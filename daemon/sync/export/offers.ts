@@ -14,6 +14,7 @@ import type {
 } from '../../model/records.ts';
 import type { Successions } from '../../model/succession.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
+import type { ClockSteps, Redate } from '../../support/clock.ts';
 import { withSuccessions } from '../rules/audience.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
@@ -37,6 +38,7 @@ export class OfferingLog extends ExportLog {
   successions: Successions | undefined;
   pauses: { stopsExportTo(site: string): boolean } | undefined;
   calls: CallExchange | undefined;
+  clockSteps: Pick<ClockSteps, 'take'> | undefined;
   readonly #offers = new Map<string, Offer>();
 
   /** A new key must not read the part that was built for the earlier one. */
@@ -54,6 +56,13 @@ export class OfferingLog extends ExportLog {
     for (const offer of this.#offers.values()) offer.forgetOldRemovals(nowMs);
   }
 
+  /** Corrects the dates of the records if the wall clock was set. Other sites measure their delay from them. */
+  followClock(): void {
+    const redate = this.clockSteps?.take();
+    if (redate === undefined) return;
+    for (const log of [this, ...this.#offers.values()]) log.redate(redate);
+  }
+
   /** The sites that have asked this process for the export. */
   get readers(): Iterable<string> {
     return this.#offers.keys();
@@ -68,6 +77,7 @@ export class OfferingLog extends ExportLog {
   }
 
   offerFor(site: string): ExportSource {
+    this.followClock();
     // A replica of our own cluster needs everything, so that it can offer the same parts.
     if (site === this.cluster) return this;
     let offer = this.#offers.get(site);
@@ -150,6 +160,10 @@ class Offer implements ExportSource {
 
   forgetOldRemovals(nowMs: number): void {
     this.#part?.forgetOldRemovals(nowMs);
+  }
+
+  redate(redate: Redate): void {
+    this.#part?.redate(redate);
   }
 
   rebuild(): void {

@@ -1,7 +1,17 @@
 // The live records of an export, with their digests and counts.
 
 import { bucketOf, DigestTable } from '../../model/digest.ts';
-import type { ExportRecord } from '../../model/records.ts';
+import type { ExportRecord, RecordKind } from '../../model/records.ts';
+
+/** A live record of an earlier process that the registry has not shown yet. Its content is unknown. */
+export interface UnconfirmedRecord {
+  /** It was offered to all sites. */
+  readonly isForAll: boolean;
+  readonly kind: RecordKind;
+  readonly revision: number;
+  readonly hash: number;
+  readonly originTimeMs: number;
+}
 
 export class RecordSet {
   readonly #records = new Map<string, ExportRecord>();

@@ -7,7 +7,7 @@ import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
 import { stateKeys } from '../../store/state-keys.ts';
-import { Moment, type Clock } from '../../support/clock.ts';
+import { ClockSteps, type Clock } from '../../support/clock.ts';
 import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
@@ -56,12 +56,12 @@ export class DecisionLog {
   #newUntilMs = Number.NEGATIVE_INFINITY;
   #follows = false;
   /** When this run began, as the incidents have it. */
-  #started: Moment;
+  readonly #clockSteps: ClockSteps;
 
   constructor(store: Pick<Store, 'audit' | 'putState' | 'deleteState'>, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
-    this.#started = new Moment(clock);
+    this.#clockSteps = new ClockSteps(clock);
   }
 
   /** Loads the incidents of earlier runs, and notes for how long no syncer ran. */
@@ -268,15 +268,9 @@ export class DecisionLog {
 
   /** Corrects the dates that this run has given to incidents, after the wall clock was set. */
   #followClock(): void {
-    const { stepMs, dateMs } = this.#started;
-    if (stepMs === 0) return;
-    this.#started = new Moment(this.#clock, dateMs);
-    for (const incident of this.#incidents.shift(
-      dateMs - stepMs,
-      this.#clock.nowMs() - stepMs,
-      stepMs,
-    ))
-      this.#changed.set(incident.id, incident);
+    const redate = this.#clockSteps.take();
+    if (redate === undefined) return;
+    for (const incident of this.#incidents.redate(redate)) this.#changed.set(incident.id, incident);
   }
 
   #take(entry: AuditEntry): void {

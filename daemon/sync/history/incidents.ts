@@ -157,11 +157,8 @@ export class Incidents {
       .map((incident) => this.#drop(incident));
   }
 
-  /** Moves the dates within a span by `stepMs`, and returns the changed incidents. */
-  shift(firstMs: number, lastMs: number, stepMs: number): readonly Incident[] {
-    // A step is only known to the second.
-    const moved = (ms: number): number =>
-      ms >= firstMs && ms <= lastMs + 1_000 ? ms + stepMs : ms;
+  /** Returns the changed incidents. */
+  redate(moved: (dateMs: number) => number): readonly Incident[] {
     const changed = [...this.#all.values()].flatMap((incident) => {
       const counters = Object.entries(incident.counters).map(
         ([name, tally]) =>

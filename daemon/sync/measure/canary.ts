@@ -8,7 +8,7 @@ import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { readInstanceStamp, stampInstance, stampKeys } from '../../model/stamp.ts';
 import { instanceKey } from '../../registry/codec/instance-fields.ts';
 import type { InstanceRef, RegistryChange, RegistryDriver } from '../../registry/driver.ts';
-import type { Clock } from '../../support/clock.ts';
+import { ClockWatch, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { ExportLog } from '../export/export-log.ts';
 import { refOf } from '../local/local-view.ts';
@@ -52,6 +52,8 @@ interface PresentCanary {
 interface Awaited {
   readonly text: string;
   readonly sentMs: number;
+  /** A change during which the clock was set has no date. */
+  readonly clockWatch: ClockWatch;
   takenMs?: number;
 }
 
@@ -217,7 +219,7 @@ export class Canary {
     }
     this.#changedMs = nowMs;
     const sentMs = clock.nowMs();
-    const awaited: Awaited = { text: String(sentMs), sentMs };
+    const awaited: Awaited = { text: String(sentMs), sentMs, clockWatch: new ClockWatch(clock) };
     this.#awaited = awaited;
     if ((await this.#put(cluster, awaited.text)) !== undefined) awaited.takenMs = clock.nowMs();
   }
@@ -238,6 +240,7 @@ export class Canary {
     if (origin !== state.cluster || awaited === undefined || !isAwaited) return true;
     this.#awaited = undefined;
     const takenMs = awaited.takenMs ?? clock.nowMs();
+    if (awaited.clockWatch.isSet) return true;
     const spreadMs = (takenMs - awaited.sentMs) / 2;
     log.updateHealth({ canary: { originTimeMs: awaited.sentMs + spreadMs, spreadMs } });
     log.notify();

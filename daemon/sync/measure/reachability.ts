@@ -116,7 +116,8 @@ export class Reachability {
 
   /** Returns why a copy is unreachable; `undefined` if it is reachable, or that is not known. */
   findingOf(copy: ProbedCopy): Unreachable | undefined {
-    if (copy.route?.obstacle !== undefined) return copy.route.obstacle;
+    const obstacle = copy.route?.obstacle;
+    if (obstacle !== undefined) return { reason: obstacle.reason, sinceMs: obstacle.since.dateMs };
     const failure = this.#failureOf(copy);
     if (failure === undefined || failure.tries < failureThreshold) return undefined;
     const { answer, endpoint, sinceMs } = failure;

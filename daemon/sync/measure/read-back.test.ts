@@ -6,7 +6,12 @@ import type { PeerState } from '../peers/peer-state.ts';
 import { ReadBack } from './read-back.ts';
 
 const found = { instanceId: 'a', endpoints: [], properties: {} } as unknown as Instance;
-const peer = { cluster: 'beijing', clockOffsetMs: 0, roundTripMs: 0 } as unknown as PeerState;
+const peer = {
+  cluster: 'beijing',
+  clockOffsetMs: 0,
+  roundTripMs: 0,
+  theirClock: { isPossible: () => true },
+} as unknown as PeerState;
 const ref = { domain: '', project: '', serviceId: 's', instanceId: 'a' };
 
 const driver = {

@@ -92,6 +92,7 @@ export class ReadBack {
   ): void {
     // The age of a record from a snapshot says nothing about the delay.
     if (source.receivedAtMs === 0 || peer.clockOffsetMs === undefined) return;
+    if (!peer.theirClock.isPossible(source)) return;
     const nowMs = this.#clock.monotonicMs();
     const arrivedMs = nowMs - (this.#clock.nowMs() - source.receivedAtMs);
     if (dueMs !== undefined && dueMs - arrivedMs > otherCauseMs) return;

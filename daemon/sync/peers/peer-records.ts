@@ -13,6 +13,7 @@ import {
   type RemovalRecord,
 } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
+import type { Redate } from '../../support/clock.ts';
 import { ownText, packBytes } from '../../support/compact-strings.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 
@@ -33,13 +34,13 @@ export interface PeerInstance {
   readonly instanceId: string;
   readonly revision: number;
   readonly hash: number;
-  readonly originTimeMs: number;
+  originTimeMs: number;
   /** As in `ExportRecord`. */
   readonly spreadMs: number | undefined;
   /** What `originalOf` reads. */
   readonly payload: string;
   /** When it arrived as a change; 0 if it came in a snapshot, in which case its age says nothing about the delay. */
-  readonly receivedAtMs: number;
+  receivedAtMs: number;
   /** Its copy was written. Another write has another cause, and says nothing about the delay either. */
   wasWritten: boolean;
   /** A snapshot omitted it, and its absence is not proven yet. */
@@ -116,6 +117,11 @@ export class PeerRecords {
   /** Returns how a record left the export, if that is remembered. */
   removal(key: string): PeerRemoval | undefined {
     return this.#removals.peek(key) ?? this.#done.peek(key);
+  }
+  /** Follows a step of the peer's clock (`originTimeMs`), or of ours. */
+  redate(field: 'originTimeMs' | 'receivedAtMs', redate: Redate): void {
+    for (const { instances } of this.#services.values())
+      for (const each of instances.values()) each[field] &&= redate(each[field]);
   }
   /** Notes that the copy is gone. */
   removalDone(key: string): void {

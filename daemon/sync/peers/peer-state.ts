@@ -17,10 +17,11 @@ import type {
   RemovalRecord,
 } from '../../model/records.ts';
 import { periodicSaveMs } from '../../store/state-keys.ts';
-import { Moment, ClockWatch, type Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerCalls } from './peer-calls.ts';
+import { PeerClock } from './peer-clock.ts';
 import { PeerRecords, type PeerRemoval, type PeerService } from './peer-records.ts';
 import { SilenceClock } from './silence-clock.ts';
 
@@ -62,6 +63,7 @@ export class PeerState implements ImportSink {
   /** When it has last ended a pause of its export. */
   resumed: Moment | undefined;
   readonly calls: PeerCalls;
+  readonly theirClock: PeerClock;
   readonly #clock: Clock;
   readonly #observer: PeerObserver;
   readonly #records = new PeerRecords();
@@ -79,9 +81,6 @@ export class PeerState implements ImportSink {
   #streamState: StreamState = 'connecting';
   #linkReason = '';
   #since: Moment;
-  #clockOffsetMs: number | undefined;
-  /** Whether our wall clock was set since that was measured. */
-  readonly #clockWatch: ClockWatch;
   #quietMs: number | undefined;
   #intervalMs = 0;
   #roundTripMs: number | undefined;
@@ -105,7 +104,7 @@ export class PeerState implements ImportSink {
     this.connected = Moment.stored(clock, (lastHeardMs ?? 0) - storedAheadMs);
     this.calls = new PeerCalls(site, this.#records);
     this.#clock = clock;
-    this.#clockWatch = new ClockWatch(clock);
+    this.theirClock = new PeerClock(clock, this.#records);
     this.#observer = observer;
     this.#silence = new SilenceClock(clock, lastHeardMs, awayUntilMs);
     this.#since = new Moment(clock);
@@ -152,7 +151,7 @@ export class PeerState implements ImportSink {
   }
   /** `undefined` until it is measured, also after our own clock was set. */
   get clockOffsetMs(): number | undefined {
-    return this.#clockWatch.isSet ? undefined : this.#clockOffsetMs;
+    return this.theirClock.offsetMs;
   }
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
@@ -242,6 +241,10 @@ export class PeerState implements ImportSink {
     return this.calls.consentTo(serviceId, instanceId);
   }
 
+  followClock(): void {
+    this.theirClock.followOurs();
+  }
+
   admit(announced?: number): boolean {
     const records = announced ?? this.size;
     const room = this.#observer.roomFor?.(this) ?? Infinity;
@@ -266,6 +269,7 @@ export class PeerState implements ImportSink {
 
   upsert(records: readonly ExportRecord[], receivedAtMs: number): void {
     this.#silence.heard(receivedAtMs);
+    this.followClock();
     for (const record of records) this.#records.put(record, this.#staging ? 0 : receivedAtMs);
     this.#announce();
   }
@@ -304,10 +308,8 @@ export class PeerState implements ImportSink {
 
   heartbeat(beat: PeerHeartbeat): void {
     this.#silence.heard(beat.receivedAtMs);
-    if (beat.clockOffsetMs !== undefined && beat.clockOffsetMs !== this.#clockOffsetMs) {
-      this.#clockOffsetMs = beat.clockOffsetMs;
-      this.#clockWatch.reset();
-    }
+    const hasAll = beat.health.state === 'healthy' && hasReached(this.position, beat.position);
+    this.theirClock.heard(beat.clockOffsetMs, hasAll);
     this.#roundTripMs = beat.roundTripMs ?? this.#roundTripMs;
     // A stream that stops being quiet shows a change of the canary that it had left out.
     if (beat.quietMs !== this.#quietMs) this.#canaryMs = undefined;

@@ -5,7 +5,7 @@ import type { InvisibleServices, LookupScope, ViewDifference } from '../../model
 import { because } from '../../model/reason.ts';
 import type { Service } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import { isDubbo } from '../rules/dubbo-names.ts';
 import type { Contribution } from './desired.ts';
 import type { ServicePlan } from './plan.ts';
@@ -27,18 +27,19 @@ type Driver = Pick<RegistryDriver, 'kind' | 'builtIn'>;
 export class Visibility {
   readonly #state: SyncState;
   readonly #driver: Driver;
-  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #clock: Clock;
   readonly #groups = new Map<string, Group>();
   /** By `keyText`. */
   readonly #members = new Map<string, { readonly service: Service; readonly group: Group }>();
   #isStale = false;
-  #found: readonly (Pick<InvisibleServices, 'cluster' | 'sinceMs'> & {
+  #found: readonly (Pick<InvisibleServices, 'cluster'> & {
+    readonly since: Moment;
     describe(): readonly InvisibleServices[];
   })[] = [];
   /** Worked out when somebody asks, because an import changes it with every service. */
   #described: readonly InvisibleServices[] | undefined;
 
-  constructor(state: SyncState, driver: Driver, clock: Pick<Clock, 'nowMs'>) {
+  constructor(state: SyncState, driver: Driver, clock: Clock) {
     this.#state = state;
     this.#driver = driver;
     this.#clock = clock;
@@ -143,17 +144,27 @@ export class Visibility {
     this.#described = undefined;
     this.#found = [...Map.groupBy(hidden, ([{ peer }]) => peer)].map(([peer, ofSite]) => {
       const { cluster } = peer;
-      const sinceMs =
-        this.#found.find((one) => one.cluster === cluster)?.sinceMs ?? this.#clock.nowMs();
+      const since =
+        this.#found.find((one) => one.cluster === cluster)?.since ?? new Moment(this.#clock);
       const describe = (): readonly InvisibleServices[] => {
         const others = [...peer.services()]
           .filter(({ instances }) => instances.size > 0)
           .flatMap((source) => this.#state.desired.contributionOf(source) ?? [])
           .filter((each) => !hidden.has(each));
         const described = describeInvisible(ofSite, others, this.#state.rules.source);
-        return described === undefined ? [] : [{ ...described, cluster, sinceMs }];
+        return described === undefined
+          ? []
+          : [
+              {
+                ...described,
+                cluster,
+                get sinceMs() {
+                  return since.dateMs;
+                },
+              },
+            ];
       };
-      return { cluster, sinceMs, describe };
+      return { cluster, since, describe };
     });
   }
 

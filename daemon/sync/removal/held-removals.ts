@@ -5,7 +5,7 @@ import type { Person } from '../../model/person.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { isSameRemoval } from '../../store/held-list.ts';
 import type { AuditEntry, HeldList, HeldRemoval } from '../../store/ports.ts';
-import { ClockWatch, Moment, type Clock } from '../../support/clock.ts';
+import { ClockSteps, ClockWatch, Moment, type Clock } from '../../support/clock.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
 import type { HeldSelection } from '../types.ts';
 import type { LocalView } from '../local/local-view.ts';
@@ -22,6 +22,7 @@ export class HeldRemovals {
   /** Counted once per change of the list, or end of a `keep`: each status asks for every site. */
   #waiting: { readonly counts: ReadonlyMap<string, number>; readonly untilMs: number } | undefined;
 
+  readonly #clockSteps: ClockSteps;
   readonly #clockWatch: ClockWatch;
   /** The ends of decisions to keep, by their stored date. */
   readonly #keepEnds = boundedMap<number, Moment>(1_000);
@@ -33,6 +34,7 @@ export class HeldRemovals {
   ) {
     this.#clock = clock;
     this.#clockWatch = new ClockWatch(clock);
+    this.#clockSteps = new ClockSteps(clock);
     this.#audit = audit;
     this.#view = view;
   }
@@ -104,10 +106,22 @@ export class HeldRemovals {
   /** Asks a person about a removal; `service` is the name of the copy's service. */
   hold(held: Omit<HeldRemoval, 'heldSinceMs' | 'decision'>, service: string): void {
     if (!this.isOpen || this.#list?.all.has(held.id) === true) return;
+    this.followClock();
     this.#list?.put({ ...held, heldSinceMs: this.#clock.nowMs(), decision: 'waiting' });
     this.#waiting = undefined;
     this.#services.set(held.id, service);
     this.#record('held', held, service, held.reason);
+  }
+
+  /** With the dates of a clock that was behind, the next start would end each decision to keep. */
+  followClock(): void {
+    const redate = this.#clockSteps.take();
+    if (redate === undefined) return;
+    for (const held of this.list()) {
+      const { keepUntilMs: untilMs } = held;
+      if (untilMs !== undefined) this.#keepEnds.set(untilMs, new Moment(this.#clock, untilMs));
+      this.#list?.put({ ...held, heldSinceMs: redate(held.heldSinceMs) });
+    }
   }
 
   /** Drops a removal that needs no decision any more: the origin names the instance again, or the copy is gone. */

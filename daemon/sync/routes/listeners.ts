@@ -89,7 +89,7 @@ export class Listeners {
               address: hostPort(this.#sent?.bind ?? this.host ?? '', subject),
             })
           : because('pool-no-path', { cluster: site });
-      return { reason, sinceMs: failing.since.dateMs };
+      return { reason, since: failing.since };
     }
     return broken.length === 0 ? undefined : 'unsure';
   }

@@ -238,7 +238,7 @@ export class PortKeeper {
     const free = table.free();
     const [served, denied] = [new Set<string>(), new Set<string>()];
     // After an application has restarted, its old and its new instance share a port, which leads to the new one.
-    const claims = this.claims.toSorted((a, b) => b.source.originTimeMs - a.source.originTimeMs);
+    const claims = newestFirst(this.claims);
     const reusable = table.reusable(this.#wantedOwners());
     for (const { route, contribution } of claims) {
       const lacking = route.ports.filter(({ owner }) => !table.isServed(owner));
@@ -388,4 +388,17 @@ export class PortKeeper {
       ({ instance, stamp }) => isRouted(instance) && stamp.originCluster !== cluster,
     );
   }
+}
+
+/** Dates order the claims. Those of one site for the same port go by revision, because its clock may have been set back. */
+function newestFirst(claims: readonly Claim[]): readonly Claim[] {
+  const placeOf = ({ contribution, route }: Claim): string =>
+    `${contribution.peer.cluster} ${route.ports[0]?.owner}`;
+  const rivals = Map.groupBy(
+    claims.toSorted((a, b) => a.source.revision - b.source.revision),
+    placeOf,
+  );
+  return claims
+    .toSorted((a, b) => b.source.originTimeMs - a.source.originTimeMs)
+    .map((claim) => rivals.get(placeOf(claim))?.pop() ?? claim);
 }

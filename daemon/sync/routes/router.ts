@@ -5,7 +5,7 @@ import { because, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { serviceKeyText, withoutVersion, type Service } from '../../model/service.ts';
 import { announcedPorts } from '../../registry/codec/dubbo/metadata.ts';
-import type { Clock } from '../../support/clock.ts';
+import { Moment, type Clock } from '../../support/clock.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
@@ -86,7 +86,7 @@ export class Router {
     const obstacle = health === 'unsure' ? checking : health;
     needs.obstacle = obstacle && {
       ...obstacle,
-      sinceMs: needs.obstacle?.sinceMs ?? obstacle.sinceMs,
+      since: needs.obstacle?.since ?? obstacle.since,
     };
     const host = this.host ?? unknownHost;
     return {
@@ -223,7 +223,7 @@ export class Router {
   }
 
   #now(reason: Reason): Obstacle {
-    return { reason, sinceMs: this.#clock.nowMs() };
+    return { reason, since: new Moment(this.#clock) };
   }
 
   #needsOf(contribution: Contribution, source: PeerInstance): Needs | undefined {

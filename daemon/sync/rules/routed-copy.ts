@@ -20,6 +20,7 @@ import {
   writeDeclaration,
 } from '../../registry/drivers/kubernetes/shape/service-property.ts';
 import { hostPort, readAddress } from '../../support/address.ts';
+import type { Moment } from '../../support/clock.ts';
 import type { CallableEndpoint } from './callable-endpoints.ts';
 
 export interface OwnedPort {
@@ -39,7 +40,7 @@ export interface RoutePort extends OwnedPort {
 /** Why calls fail, and since when, in milliseconds since 1970. */
 export interface Obstacle {
   readonly reason: Reason;
-  readonly sinceMs: number;
+  readonly since: Moment;
 }
 
 /** The ports here that lead to an instance of another site. */

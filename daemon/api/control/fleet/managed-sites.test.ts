@@ -89,3 +89,15 @@ it('corrects a wrong clock, keeps unchanged peers, and takes no strange tone', a
     verdict: { tone: 'unknown' },
   });
 });
+
+it.each([86_400_000, -86_400_000])(
+  'knows when it last heard a site after its clock was set by %i ms',
+  async (stepMs) => {
+    const site = connect('one');
+    await site.send({ report: reportWith('good') });
+    await site.end();
+    clock.jumpWallClock(stepMs);
+    expect(sites.list()).toMatchObject([{ seenMs: clock.nowMs() }]);
+    expect(new ManagedSites(store, saved, clock).list()).toMatchObject([{ seenMs: clock.nowMs() }]);
+  },
+);

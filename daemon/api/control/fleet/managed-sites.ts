@@ -7,7 +7,7 @@ import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/mana
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { StateStore } from '../../../store/ports.ts';
 import { stateKeys } from '../../../store/state-keys.ts';
-import type { Clock } from '../../../support/clock.ts';
+import { ClockSteps, type Clock } from '../../../support/clock.ts';
 import { heartbeatMs } from './reporter.ts';
 import { acceptReport, asAway } from '../../../../proto/status/site-report.ts';
 
@@ -39,6 +39,7 @@ interface Site {
 export class ManagedSites {
   readonly #store: StateStore;
   readonly #clock: Clock;
+  readonly #clockSteps: ClockSteps;
   readonly #sites = new Map<string, Site>();
   readonly #changes = new Emitter();
   readonly onChange = this.#changes.on;
@@ -46,6 +47,7 @@ export class ManagedSites {
   constructor(store: StateStore, saved: ReadonlyMap<string, string>, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
+    this.#clockSteps = new ClockSteps(clock);
     for (const [key, value] of saved) {
       if (!key.startsWith(prefix)) continue;
       const { name, role, seenMs, report } = ManagedSite.decode(Buffer.from(value, 'base64'));
@@ -54,6 +56,7 @@ export class ManagedSites {
   }
 
   list(): ManagedSite[] {
+    this.#followClock();
     return [...this.#sites.keys()].sort().flatMap((name) => this.#view(name) ?? []);
   }
 
@@ -81,6 +84,7 @@ export class ManagedSites {
     try {
       for await (const message of messages) {
         if (!isCurrent()) return;
+        this.#followClock();
         const before = stream.heard;
         stream.heard = this.#read(message, before);
         if (before === undefined) this.#remember(from.site, site, stream.heard);
@@ -95,6 +99,7 @@ export class ManagedSites {
   endSilent(): void {
     const nowMs = this.#clock.nowMs();
     this.#endWhere(({ heard }) => Math.abs(nowMs - (heard?.seenMs ?? nowMs)) > silenceMs);
+    this.#followClock();
   }
 
   endAll(): void {
@@ -132,6 +137,20 @@ export class ManagedSites {
     return { node, role, seenMs, report: acceptReport({ ...report, peers }, behindMs) };
   }
 
+  #followClock(): void {
+    const redate = this.#clockSteps.take();
+    if (redate === undefined) return;
+    const moved = <Said extends Omit<Heard, 'node'>>(said: Said): Said => {
+      const seenMs = redate(said.seenMs);
+      return { ...said, seenMs, report: acceptReport(said.report, seenMs - said.seenMs) };
+    };
+    for (const [name, site] of this.#sites) {
+      for (const stream of site.streams.values())
+        if (stream.heard) stream.heard = moved(stream.heard);
+      if (site.last !== undefined) this.#remember(name, site, moved(site.last));
+    }
+  }
+
   #endWhere(isOver: (stream: Stream) => boolean): void {
     for (const [name, { streams }] of this.#sites) {
       for (const [root, stream] of streams) if (isOver(stream)) this.#end(name, root);
@@ -148,7 +167,7 @@ export class ManagedSites {
     this.#changes.emit();
   }
 
-  #remember(name: string, site: Site, heard: Heard): void {
+  #remember(name: string, site: Site, heard: Omit<Heard, 'node'>): void {
     site.last = heard;
     const bytes = ManagedSite.encode({ ...heard, name, connected: false }).finish();
     this.#store.putState(prefix + name, Buffer.from(bytes).toString('base64'));
