@@ -75,7 +75,8 @@ export async function startLabRegistry(options: LabOptions = {}): Promise<LabReg
 
   const recordEvent = (what: string): void =>
     registry.history.record({ kind: 'server', cause: 'fault', who: 'registry', what });
-  const registerSelf = (): void => {
+  const noteStart = (): void => {
+    facts.startedMs = clock.nowMs();
     if (facts.selfRegister) registerOwnService(registry, facts, server.url);
   };
   const pauses = { count: 0 };
@@ -110,7 +111,7 @@ export async function startLabRegistry(options: LabOptions = {}): Promise<LabReg
       if (downMs > 0) await sleep(clock, downMs, closed.signal).catch(() => undefined);
       registry.restartLeases();
       registry.context.leases.resume(0);
-      registerSelf();
+      noteStart();
       await server.startAgain();
       recordEvent('started');
     },
@@ -126,7 +127,7 @@ export async function startLabRegistry(options: LabOptions = {}): Promise<LabReg
   const faults = new Faults(clock, options.random ?? systemRandom, actions);
 
   await server.listen(options.host ?? '127.0.0.1', options.port ?? 0);
-  registerSelf();
+  noteStart();
   // Keeps the process alive while the port is closed during a restart.
   const keepAlive = setInterval(() => undefined, 2 ** 30);
   return {

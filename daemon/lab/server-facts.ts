@@ -11,6 +11,7 @@ export interface ServerFacts {
   readonly build: Readonly<Record<string, string>>;
   readonly peerUrl: string;
   readonly selfRegister: boolean;
+  startedMs: number;
   /** Set after the server has registered itself. */
   ownServiceId: string | undefined;
   ownInstanceId: string | undefined;
@@ -29,6 +30,7 @@ export function serverFacts(registry: Registry, selfRegister: boolean): ServerFa
     },
     peerUrl: 'http://127.0.0.1:2380',
     selfRegister,
+    startedMs: 0,
     ownServiceId: undefined,
     ownInstanceId: undefined,
   };

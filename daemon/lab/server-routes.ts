@@ -31,6 +31,15 @@ export const serverRoutes: readonly Route[] = [
   },
   { method: 'GET', path: '/version', handle: () => json({ apiVersion: '3.0.0' }) },
   { method: 'GET', path: `${root}/health`, handle: health },
+  {
+    method: 'GET',
+    path: '/metrics',
+    handle: ({ facts }) => ({
+      kind: 'text',
+      status: 200,
+      text: `process_start_time_seconds ${facts.startedMs / 1_000}\n`,
+    }),
+  },
   { method: 'GET', path: '/v4/:/admin/dump', handle: dump },
   { method: 'GET', path: '/v4/:/admin/alarms', handle: () => json({}) },
   {
