@@ -2,8 +2,8 @@
 // contexts, and paths relative to a file.
 
 import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import { homeDirectory } from '../../../../proto/system/home-directory.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { withScheme } from '../../../../proto/text/typed-text.ts';
 import { nearest } from '../../../support/nearest.ts';
@@ -68,7 +68,7 @@ export interface KubeContext {
 /** Returns the files that kubectl would read. */
 export function defaultKubeconfigs(): readonly string[] {
   const named = (process.env.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
-  return named.length > 0 ? named : [join(homedir(), '.kube', 'config')];
+  return named.length > 0 ? named : [join(homeDirectory(), '.kube', 'config')];
 }
 
 /**
