@@ -150,8 +150,10 @@ export class Removals<Data> {
     // Real services outlive their instances, so their disappearance is never an ordinary departure.
     const mayBeLoss =
       realServices !== undefined || (gapEndMs !== undefined && polledMs <= gapEndMs + settleMs);
-    this.#isEmptyByLoss = isEmpty() && (this.#isEmptyByLoss || mayBeLoss);
-    if (this.#isEmptyByLoss) this.#lastEmptyMs = nowMs;
+    const wasEmpty = this.#isEmptyByLoss;
+    this.#isEmptyByLoss = isEmpty() && (wasEmpty || mayBeLoss);
+    // It may have been empty until just before the first read with content.
+    if (wasEmpty || this.#isEmptyByLoss) this.#lastEmptyMs = nowMs;
     this.#hadContent ||= !isEmpty();
     return () => ({
       nowMs,
