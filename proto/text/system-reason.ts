@@ -29,6 +29,7 @@ const others = {
   early: /certificate is not yet valid/,
   'other-name': /Hostname\/IP does not match certificate's altnames: .*/,
   'server-name': /the certificate is for another name: set registry\.tls\.serverName to one of/,
+  'asked-name': /it does not match(?= ')/,
   'own-expired': /alert certificate expired/,
   'own-missing': /alert certificate required/,
   'own-refused':

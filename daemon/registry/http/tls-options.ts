@@ -21,7 +21,7 @@ export function trustOptions({ ca, serverName, insecure }: ClientTls, isProxy = 
     allowPartialTrustChain: ca !== undefined,
     checkServerIdentity: (host: string, peer: PeerCertificate) => {
       const error = checkName(serverName ?? host, peer);
-      return error === undefined || isProxy ? error : withRemedy(error, peer);
+      return error === undefined || isProxy ? error : withRemedy(error, serverName, peer);
     },
   };
 }
@@ -35,11 +35,13 @@ function checkName(name: string, peer: PeerCertificate): Error | undefined {
 /** Names the setting, in the words that proto/text/system-reason.ts translates. */
 function withRemedy(
   error: Error,
+  serverName: string | undefined,
   { subjectaltname = '', subject }: Partial<PeerCertificate>,
 ): Error {
   const listed = subjectaltname.match(/(?<=(?:^|, )(?:DNS|IP Address):)[\w.:*-]+/g);
   const names = (listed ?? [subject?.CN ?? []].flat()).slice(0, 4).join(', ');
   if (names === '') return error;
   error.message = `the certificate is for another name: set registry.tls.serverName to one of '${names}'`;
+  if (serverName !== undefined) error.message += `; it does not match '${serverName}'`;
   return error;
 }
