@@ -15,6 +15,8 @@ export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
 export const second = 'bf47725027a835835675a31a7346593eaa8569cd';
 /** Version 0.3.0. */
 export const third = '5397331963bd21e84ca46bc8b304ec7fe4a2ba09';
+/** Version 0.4.0. */
+export const fourth = '80cca80d94f2e34160a50400c75b01839465dcf2';
 
 /** Packages of the releases that this checkout lacks, or has in another major version. */
 const ownPackages = ['better-sqlite3', 'prom-client'];
