@@ -61,6 +61,7 @@ describeShell('a shell that finds', () => {
     const shell = await startShell(stage.screen, { config });
     try {
       const page = await shell.window();
+      await page.getByRole('button', { name: 'Set up my own' }).click();
       await page.getByRole('link', { name: 'Syncers', exact: true }).click();
       await page.getByRole('radio', { name: 'Three' }).check();
       await page.getByRole('button', { name: 'Start', exact: true }).click();
@@ -81,7 +82,9 @@ describeShell('a shell that finds', () => {
       try {
         await waitForProcess(shell, ({ state }) => state === 'attached');
         expect(await shell.daemonPid()).toBe(daemon.pid);
-        const skip = (await shell.window()).getByRole('button', { name: 'Skip' });
+        const wizard = await shell.window();
+        await wizard.getByRole('button', { name: 'Set up my own' }).click();
+        const skip = wizard.getByRole('button', { name: 'Skip' });
         const page = await nextWindow(shell, () => skip.click());
         await page.getByRole('navigation').getByText('lab-1').first().waitFor();
       } finally {

@@ -34,12 +34,7 @@ const breaks = [
   ],
   ['key registry.pollMinMs default 40', 'daemon/config/schema.ts', 'prefault(40)', 'prefault(50)'],
   ['key gossip.profile takes "wan"', 'daemon/config/schema.ts', "'lan', 'wan',", "'lan',"],
-  [
-    'key clusterName variable SYNCER_CLUSTER_NAME',
-    'daemon/config/schema.ts',
-    "'cluster-name'",
-    "'site'",
-  ],
+  ['key clusterName variable SYNCER_CLUSTER_NAME', 'proto/flags.ts', "'cluster-name'", "'site'"],
   [
     'key registry.addresses requires a length at most 8',
     'daemon/config/schema.ts',
@@ -58,9 +53,14 @@ const breaks = [
     'env.SYNCER_NODE_BINARY',
     'env.SYNCER_NODE_FILE',
   ],
-  ['exit io 74', 'proto/errors.ts', 'io: 74', 'io: 73'],
-  ['error config.damaged exits 78', 'proto/errors.ts', "'config.damaged':", "'config.broken':"],
-  ['condition no-peers', 'proto/status/health.ts', "'no-peers':", "'alone':"],
+  ['exit io 74', 'proto/error-table.ts', 'io: 74', 'io: 73'],
+  [
+    'error config.damaged exits 78',
+    'proto/error-table.ts',
+    "'config.damaged':",
+    "'config.broken':",
+  ],
+  ['condition no-peers', 'proto/status/condition-table.ts', "'no-peers':", "'alone':"],
   [
     'metric syncer_peer_link gauge {peer,state}',
     'daemon/monitor/observability/metrics.ts',
@@ -88,8 +88,8 @@ const breaks = [
   [
     'rpc makeUiLink role viewer',
     'proto/control/requests.ts',
-    "makeUiLink: { role: 'viewer'",
-    "makeUiLink: { role: 'operator'",
+    /(?<=makeUiLink: \{[^}]*role: )'viewer'/,
+    "'operator'",
   ],
   [
     'message Text.key 1:string',
@@ -114,7 +114,7 @@ const breaks = [
 /** A default changes from the newest level on, and a row excuses a line. */
 const allowed = [
   ['daemon/config/schema.ts', "prefault('lan')", "prefault('local')"],
-  ['proto/errors.ts', 'internal: 70', 'internal: 72'],
+  ['proto/error-table.ts', 'internal: 70', 'internal: 72'],
   ['proto/compatibility.ts', /(?<=const levels = .*)\]/, ", '99.0.0']"],
   [
     'proto/compatibility.ts',

@@ -21,6 +21,9 @@ const worker = Number(process.env.VITEST_POOL_ID ?? 0) % workers;
 const given = new Set<number>();
 const maxGiven = (beyond - lowest) / workers / 2;
 
+/** Ports are taken in order, because random ones would soon leave no free range. The start differs between runs. */
+let next = randomInt(lowest, beyond);
+
 /** Returns a port of `host` that is free for TCP and UDP, and was not returned recently. */
 export function freePort(host = '127.0.0.1'): Promise<number> {
   return freePortWith([], host);
@@ -32,7 +35,7 @@ export async function freePortWith(
   host = '127.0.0.1',
 ): Promise<number> {
   for (let attempt = 0; attempt < 100_000; attempt += 1) {
-    const port = randomInt(lowest, beyond);
+    const port = (next = next + 1 < beyond ? next + 1 : lowest);
     const ports = [port, ...offsets.map((offset) => port + offset)];
     if (!ports.every((one) => isOfThisWorker(one) && !given.has(one))) continue;
     for (const one of ports) given.add(one);

@@ -79,7 +79,8 @@ describe.skipIf(skipped !== '')(`a move between kinds${skipped}`, () => {
     await register(nacos, 'stock', 2_020);
     const services = ['invoices not-moved', 'orders twice', 'stock moved'];
     await everywhere({ code: exitCodes.failure, services }, '--from', 'eureka', '--to', 'nacos');
-    expect((await ask(nacos, 'diff')).out).toContain('conflict');
+    // The report needs only the exports. The conflict shows when the write has been tried.
+    await eventually(async () => expect((await ask(nacos, 'diff')).out).toContain('conflict'));
 
     await configure(eureka, 'move: { from: eureka, to: nacos, since: 2026-03-02 }\n');
     await everywhere({ services });

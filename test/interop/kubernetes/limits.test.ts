@@ -108,7 +108,7 @@ describe.skipIf(skipped !== '')(
         site.kubectl(['create', '-n', 'syncer', '--dry-run=server', '-f', '-'], {
           apiVersion: 'v1',
           kind: 'Pod',
-          metadata: { name: 'syncer-0' },
+          metadata: { name: 'admission-check' },
           spec: { ...spec, ...more },
         });
       await create({});

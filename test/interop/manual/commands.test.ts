@@ -48,7 +48,8 @@ function refusal(call: string): Promise<string | undefined> {
   const io = {
     out: () => undefined,
     error: () => undefined,
-    environment: {},
+    // `--at all` asks a daemon for the sites, and must not find one of this machine.
+    environment: { SYNCER_DATA_DIR: join(docs, 'no-daemon') },
     isTerminal: false,
     columns: 80,
     rows: 24,
@@ -89,7 +90,8 @@ describe.each(names)('%s', (name) => {
       expect(Object.keys(manifest.scripts)).toContain(script);
     }
     for (const call of input.match(/(?<=^|sudo |[&|;] )syncer [^&|;>\n]*/gm) ?? []) {
-      expect.soft(await refusal(call), call).toBeUndefined();
+      const accepted = call.includes('--at all') ? 'control.not-running' : undefined;
+      expect.soft(await refusal(call), call).toBe(accepted);
     }
     // A sentence may name a command without its arguments.
     for (const call of new Set([...english.mentioned, ...chinese.mentioned])) {

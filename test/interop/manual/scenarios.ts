@@ -20,6 +20,12 @@ INSERT INTO task (source_cluster_id, dest_cluster_id, service_name, task_status)
 const serveOrders = (machine: Machine) =>
   machine.start('syncer lab --listen 0.0.0.0:8080', /http:/);
 
+/** A request needs a moment to reach the other site, less than a person does. */
+async function allowCalls(machine: Machine, line: string): Promise<string> {
+  await machine.until(`${line} --dry-run`, /./);
+  return machine.confirm(line);
+}
+
 export const scenarios: Readonly<Record<string, Scenario>> = {
   async 'start/install.md'(page, add) {
     const version = (await add('10.0.0.10').run(page.take('--version'))).trim();
@@ -63,7 +69,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     const [beijing, lab] = await twoSites(add, 'beijing', 'lab-2');
     await serveOrders(lab);
     await beijing.confirm(page.take('calls request'));
-    expect(await lab.confirm(page.take('calls allow'))).toContain('orders');
+    expect(await allowCalls(lab, page.take('calls allow'))).toContain('orders');
     expect(await beijing.run(page.take('peers.relayCalls'))).toMatch(/restart/i);
     expect(await beijing.run(page.take('calls.advertise'))).toMatch(/restart/i);
     await beijing.until(page.take('why'), /10\.0\.0\.5:21\d{3}/);
@@ -100,7 +106,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(orders).toContain(laptop.address);
     expect(orders).toContain(`left out orders 1.0.0 rest://${staging.address}`);
     await laptop.confirm(page.take('calls request'));
-    await staging.confirm(page.take('calls allow'));
+    await allowCalls(staging, page.take('calls allow'));
     await laptop.until('syncer instances payments', /127\.0\.0\.1:21\d{3}/);
     expect(await laptop.run('syncer instances orders')).toContain('left out');
     expect(await staging.run('syncer instances')).not.toContain(laptop.address);
