@@ -6,11 +6,11 @@ servers=test/interop/servers
 # without PROGRAM TEXT: allows the tests that need PROGRAM to be skipped, and has TEXT printed at the end of the run.
 without() {
   if lacks "$1"; then return; fi
-  TEST_MAY_LACK+="$1 "
+  TEST_MAY_LACK+=" $1"
   not_run+=("$2")
 }
 
-lacks() { [[ " $TEST_MAY_LACK" == *" $1 "* ]]; }
+lacks() { [[ " ${TEST_MAY_LACK//,/ } " == *" $1 "* ]]; }
 
 # debian PACKAGE…
 debian() {
@@ -70,6 +70,8 @@ need_peers() {
   else
     without consul 'Consul: it needs Go or CONSUL_BIN'
   fi
+  [ -n "${GO_SYNCER_BIN:-}" ] && [ -n "${GO_SYNCER_13_BIN:-}" ] ||
+    without go-syncer 'the Go syncer: it needs GO_SYNCER_BIN and GO_SYNCER_13_BIN'
   command -v go >/dev/null || without go 'go-chassis and the packaged desktop program: they need Go'
   if [ -n "${KUBE_APISERVER_BIN:-}" ] || command -v micromamba >/dev/null; then
     "$servers/kubernetes.sh" --install >/dev/null
@@ -83,16 +85,20 @@ need_desktop() {
   need_browser
   debian xvfb dbus-daemon gnome-keyring desktop-file-utils libnotify4 libsecret-1-0
   command -v go >/dev/null || without go 'the packaged desktop program: its etcd needs Go'
-  if [ -n "${ELECTRON_OVERRIDE_DIST_PATH:-}" ] || lacks electron; then return; fi
+  if [ -n "${ELECTRON_OVERRIDE_DIST_PATH:-}${no_electron:-}" ]; then return; fi
   if timeout 300 npx install-electron 2>"$scratch/electron.log"; then return; fi
-  if [ -z "${ELECTRON_RUNTIME_SCRIPT:-}" ]; then
-    cat "$scratch/electron.log"
-    without electron 'the desktop tests: Electron could not be downloaded. Set ELECTRON_RUNTIME_SCRIPT or ELECTRON_OVERRIDE_DIST_PATH'
-    return
+  local script=${ELECTRON_RUNTIME_SCRIPT:-../shared/tools/electron-runtime.sh}
+  if [ -f "$script" ] && ELECTRON_OVERRIDE_DIST_PATH=$(bash "$script"); then
+    export ELECTRON_OVERRIDE_DIST_PATH
+    not_run+=("the official Electron, whose download is unreachable: $ELECTRON_OVERRIDE_DIST_PATH ran instead")
+  elif lacks electron; then
+    no_electron=1
+    not_run+=('the desktop tests: Electron could not be downloaded, and TEST_MAY_LACK allows that')
+  else
+    cat "$scratch/electron.log" >&2
+    echo 'Electron could not be downloaded. Set ELECTRON_OVERRIDE_DIST_PATH, or TEST_MAY_LACK=electron to run without it.' >&2
+    exit 1
   fi
-  ELECTRON_OVERRIDE_DIST_PATH=$(bash "$ELECTRON_RUNTIME_SCRIPT")
-  export ELECTRON_OVERRIDE_DIST_PATH
-  not_run+=("the official Electron, whose download is unreachable: $ELECTRON_OVERRIDE_DIST_PATH ran instead")
 }
 
 need_suites() {
@@ -102,6 +108,4 @@ need_suites() {
   [ -n "${SERVICECENTER_2_BIN:-}" ] || without servicecenter-2 'ServiceCenter 2.2.0: it needs SERVICECENTER_2_BIN'
   [ -n "${NACOS_RELEASES:-}" ] || without nacos-releases 'Nacos 1.4, 2.0, 2.1 and 2.5: they need NACOS_RELEASES'
   [ -n "${JAVA_CHASSIS_3_REGISTRY_JAR:-}" ] || without java-chassis-3 'java-chassis 3: it needs JAVA_CHASSIS_3_REGISTRY_JAR'
-  [ -n "${GO_SYNCER_BIN:-}" ] && [ -n "${GO_SYNCER_13_BIN:-}" ] ||
-    without go-syncer 'the Go syncer: it needs GO_SYNCER_BIN and GO_SYNCER_13_BIN'
 }

@@ -1,8 +1,12 @@
-// The output of `npm test`, the same with and without a terminal: a line for each tenth of the files, and failures in full.
+// The output of `npm test`, the same with and without a terminal: a line for each tenth of the files, failures in full,
+// and files that have become too slow for it.
 
 import { DefaultReporter, type TestModule, type TestSpecification } from 'vitest/node';
+import { secondsOf, slowSeconds } from './suites/times.ts';
 
 const steps = 10;
+/** Leaves room for a slow machine. */
+const budgetSeconds = 5 * slowSeconds;
 
 export class ProgressReporter extends DefaultReporter {
   #total = 0;
@@ -21,6 +25,9 @@ export class ProgressReporter extends DefaultReporter {
 
   protected override printTestModule(module: TestModule): void {
     if (!module.ok()) this.log(`  failed: ${module.relativeModuleId}`);
+    const seconds = Math.round(module.diagnostic().duration / 1_000);
+    if (seconds > budgetSeconds && secondsOf(module.relativeModuleId) < slowSeconds)
+      this.log(`  slow: ${module.relativeModuleId} took ${seconds} s (see build/suites/times.ts)`);
     this.#done += 1;
     if (this.#done % Math.ceil(this.#total / steps) === 0 || this.#done === this.#total) {
       this.log(`  ${this.#done} of ${this.#total} files`);

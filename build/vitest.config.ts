@@ -1,14 +1,18 @@
-// The projects: `unit` beside the source, with the simulations; `node-sqlite`, the store's tests with its other library;
+// The projects: `unit` beside the source, with the simulations; `slow`, those of them that take seconds;
+// `node-sqlite`, the store's tests with its other library;
 // `journey`, `system` and `pool` with built daemons; `browser` with Chromium; `interop` with real peers; `desktop` with a
 // real Electron; `alone`, whose tests need the machine for themselves.
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './longest-first.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 import { SkipReporter } from './skip-reporter.ts';
 import { quickFiles } from './suites/quick.ts';
-import { find, suiteOf } from './suites/select.ts';
+import { ResultsReporter } from './suites/results.ts';
+import { find } from './suites/select.ts';
 import { sizes } from './suites/table.ts';
+import { slowFiles } from './suites/times.ts';
 import { testTags } from './test-tags.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -18,6 +22,7 @@ process.env.NODE_COMPILE_CACHE ??= `${root}node_modules/.cache/compiled`;
 
 /** What the scripts of package.json set, unless the caller has. They cannot say it in a way that cmd.exe understands. */
 const defaultsOfScripts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  test: { TEST_SEEDS: '3' },
   'test:nightly': sizes.full,
   'test:soak': { TEST_NIGHTLY: '1', SOAK_MINUTES: '120' },
 };
@@ -32,7 +37,12 @@ if (isNpmTest) {
   for (const name of proxyVariables) Reflect.deleteProperty(process.env, name);
 }
 
-const { TEST_NIGHTLY: nightly, TEST_SUITE: suite } = process.env;
+const {
+  TEST_NIGHTLY: nightly,
+  TEST_SUITE: suite,
+  TEST_FILES: fileList,
+  TEST_RESULTS: resultLog,
+} = process.env;
 
 /**
  * Returns the time limit of a test. It only ends tests that hang, so it leaves room for a busy machine. At night,
@@ -60,19 +70,27 @@ const buildProgram = 'test/support/build-program.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
-/** Returns the test files that match, limited to `TEST_SUITE`: one of the longer suites, or `quick` for CI. */
-function ofSuite(include: string[]): string[] {
-  if (suite === undefined) return include;
-  const quick = suite === 'quick' ? quickFiles() : [];
-  return find(include).filter((file) => quick.includes(file) || suiteOf(file) === suite);
-}
+/** The files of this run, if it is limited to a list in the file `TEST_FILES`, or to the quick sets of CI. */
+const listed = fileList === undefined ? undefined : readFileSync(fileList, 'utf8').split('\n');
+const chosen = listed ?? (suite === 'quick' ? quickFiles() : undefined);
+
+const units = [
+  '{daemon,proto,build,renderer,main}/**/*.test.ts',
+  'test/{simulation,random-pool}/**/*.test.ts',
+];
+/** The main simulation always belongs to `npm test`, with few seeds. */
+const slowUnits = find(units).filter(
+  (file) =>
+    slowFiles.includes(file) && ![histories, 'test/simulation/simulation.test.ts'].includes(file),
+);
 
 function project(name: string, include: string[], options: Options): { test: Options } {
   return {
     test: {
       name,
       root,
-      include: ofSuite(include),
+      include:
+        chosen === undefined ? include : find(include).filter((file) => chosen.includes(file)),
       environment: 'node',
       tags: testTags,
       setupFiles: ['build/property-seed.ts'],
@@ -91,14 +109,8 @@ export default defineConfig({
   root,
   test: {
     projects: [
-      project(
-        'unit',
-        [
-          '{daemon,proto,build,renderer,main}/**/*.test.ts',
-          'test/{simulation,random-pool}/**/*.test.ts',
-        ],
-        { exclude: [histories], testTimeout: limitMs(120_000) },
-      ),
+      project('unit', units, { exclude: [histories, ...slowUnits], testTimeout: limitMs(120_000) }),
+      project('slow', slowUnits, { testTimeout: limitMs(120_000) }),
       project('node-sqlite', usingSqlite, {
         testTimeout: limitMs(120_000),
         // As on a system where the binary of better-sqlite3 does not load. Workers inherit the flag.
@@ -150,7 +162,11 @@ export default defineConfig({
       }),
     ],
     sequence: { sequencer: LongestFirst },
-    reporters: [isNpmTest ? new ProgressReporter() : 'default', new SkipReporter()],
+    reporters: [
+      isNpmTest ? new ProgressReporter() : 'default',
+      new SkipReporter(),
+      ...(resultLog === undefined ? [] : [new ResultsReporter(resultLog)]),
+    ],
     silent: isNpmTest && 'passed-only',
     coverage: { provider: 'v8', include: ['daemon/**/*.ts'] },
     maxWorkers: 4,

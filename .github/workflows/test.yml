@@ -30,6 +30,7 @@ jobs:
           node-version: 24
       # The README's command, in each system's own shell.
       - run: npm ci && npm test
+      - run: npm run test:slow
       - run: npm run test:system
       - run: npm run test:browser
 

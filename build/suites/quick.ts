@@ -1,4 +1,4 @@
-// What `.ci/run` runs beside `npm test`. All other test files are left to the longer suites.
+// What `.ci/run` runs beside `npm test`. All other test files are left to `npm run test:all` and the longer suites.
 
 import { find } from './select.ts';
 
@@ -7,8 +7,9 @@ export const quickSets = [
   'test/interop/*/contract.test.ts',
   'test/interop/{monitoring,nacos/version-2,zookeeper/access,serf/membership,serf/keys,serf/events-and-queries}.test.ts',
   'test/interop/frameworks/quick.test.ts',
-  'test/ui/{catalogue,daemon-away,move,overview,pages,removals,replicas,settings,stop-waiting}.test.ts',
-  'test/desktop/{first-run,lifecycle,samples,sandbox,secrets,security,tray}.test.ts',
+  'test/interop/manual/commands.test.ts',
+  'test/ui/**/*.test.ts',
+  'test/desktop/{first-run,lifecycle,samples,sandbox,secrets,security,tray,workstation}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',
 ];
 
@@ -19,7 +20,6 @@ export const heavy = [
   'test/driver-{kit/conformance,kit/faults,zoo/zoo}.test.ts',
   'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
   'test/fail-closed/settings.test.ts',
-  'test/interface/breaks.test.ts',
   'test/network/{first-sites,laptop,two-adapters,workstation}.test.ts',
   'test/{package/sbom,pool/away,pool/names,pool/secure,pool/setup,replication/quiet-sites}.test.ts',
   'test/web/{flood,start}.test.ts',

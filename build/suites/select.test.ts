@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { heavy, quickFiles, quickHistories, quickSets } from './quick.ts';
-import { covers, find, suiteOf, suitesFor } from './select.ts';
+import { covers, filesFor, find, fitting, suiteOf, suitesFor, testFiles } from './select.ts';
 import { suites } from './table.ts';
+import { secondsOf, slowFiles } from './times.ts';
 
 it('has a suite for every test file, and test files in every suite', () => {
-  const files = find(['{daemon,proto,build,renderer,main,test}/**/*.test.ts']);
+  const files = testFiles();
   expect(new Set(files.map((file) => suiteOf(file) ?? file))).toEqual(new Set(Object.keys(suites)));
 });
 
@@ -36,7 +37,7 @@ it('takes a folder for all that is in it', () => {
 });
 
 it.each([
-  ['daemon/registry/drivers/consul/sink.ts', ['consul', 'kinds', 'soak', 'system', 'unit']],
+  ['daemon/registry/drivers/consul/sink.ts', ['consul', 'kinds', 'system', 'unit']],
   ['daemon/registry/drivers/consul/codec.test.ts', ['unit']],
   ['test/interop/nacos/fixture.ts', ['nacos']],
   ['main/index.ts', ['desktop', 'unit']],
@@ -44,4 +45,27 @@ it.each([
   ['docs/start/two-sites.md', ['manual']],
 ])('%s calls for %j', (file, expected) => {
   expect(suitesFor([file])).toEqual(expected);
+});
+
+it('has times only for files that exist', () => {
+  const files = new Set(testFiles());
+  expect(slowFiles.filter((file) => !files.has(file))).toEqual([]);
+});
+
+it('orders test files by their distance from the change', () => {
+  const files = filesFor(['daemon/registry/drivers/consul/codec.ts', 'test/ui/move.test.ts']);
+  const order = [
+    'test/ui/move.test.ts',
+    'daemon/registry/drivers/consul/codec.test.ts',
+    'test/interop/consul/contract.test.ts',
+    'test/e2e/journey.test.ts',
+  ];
+  expect(files.filter((file) => order.includes(file))).toEqual(order);
+  expect(files).not.toContain('test/ui/pages.test.ts');
+});
+
+it('fills a time budget from the front, without files that are longer than it', () => {
+  const long = 'test/interop/consul/contract.test.ts';
+  const quick = Array.from({ length: 100 }, (_, index) => `${index}.test.ts`);
+  expect(fitting([long, ...quick], 5.1 * secondsOf('0.test.ts'))).toEqual(quick.slice(0, 10));
 });

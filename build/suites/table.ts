@@ -11,7 +11,7 @@ const drivers = 'daemon/registry/drivers';
 
 /** What every kind of registry shares. */
 const registryCore = [
-  'daemon/registry/{*.ts,catalog,codec,http,informer,writer}',
+  'daemon/registry/{*.ts,catalog,codec,http,informer,servers,writer}',
   'daemon/driver-kit/conformance',
   'test/contract',
   'test/interop/servers',
@@ -62,7 +62,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   manual: {
     tests: ['test/interop/manual/**'],
-    paths: ['docs/{start,guides}', 'docs/zh-CN/{start,guides}', 'daemon/cli'],
+    paths: ['docs/{start,guides}', 'docs/zh-CN/{start,guides}', 'daemon/cli', 'proto/locales'],
   },
   replicas: {
     tests: ['test/interop/cluster/**', 'test/cluster/**'],
@@ -118,7 +118,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/interop/soak/overload.test.ts'],
     paths: ['daemon/registry/{informer,writer}', 'daemon/sync/apply'],
   },
-  soak: { tests: ['test/interop/soak/**'], paths: ['daemon/{registry,sync}'] },
+  soak: { tests: ['test/interop/soak/**'], paths: ['daemon/registry/{informer,writer}'] },
   simulation: {
     tests: ['test/simulation/**'],
     paths: [
@@ -132,7 +132,12 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   browser: {
     tests: ['test/ui/**'],
-    paths: ['renderer', 'proto', 'daemon/{api,monitor}', 'build/manual'],
+    paths: [
+      'renderer',
+      'proto/{control,gen,ipc,locales,setup,status,text}',
+      'daemon/{api,monitor}',
+      'build/manual',
+    ],
   },
   fleet: {
     tests: ['test/desktop/managed-edges.test.ts'],
@@ -144,7 +149,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   system: {
     tests: ['test/*/**'],
-    paths: ['daemon', 'proto', 'test/support', 'docs/monitoring', 'build/interface'],
+    paths: ['daemon', 'proto/!(locales)', 'test/support', 'docs/monitoring', 'build/interface'],
   },
   unit: { tests: ['{daemon,proto,build,renderer,main}/**'], paths: [] },
 };
