@@ -88,7 +88,7 @@ const breaks = [
   [
     'rpc makeUiLink role viewer',
     'proto/control/requests.ts',
-    /(?<=makeUiLink: \{[^}]*role: )'viewer'/,
+    /(?<=makeUiLink: \{[^}]*)'viewer'/,
     "'operator'",
   ],
   [
