@@ -21,6 +21,7 @@ import { createWriter, type WriterCache, type WriterContext } from './writer/wri
 export { maxWaitMs } from './informer/schedule-types.ts';
 export { hashOf } from './informer/cache.ts';
 export { RecentWrites } from './informer/recent-writes.ts';
+export { storedHistory } from './informer/since-last-run.ts';
 export { snapshotEntries, versionOf, type Snapshot } from './informer/snapshot-feed.ts';
 export type * from './informer/source.ts';
 export type * from './writer/sink.ts';

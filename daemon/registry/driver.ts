@@ -118,6 +118,8 @@ export interface RegistryMemory {
   readonly witnesses?: readonly string[];
   /** The instances (`serviceId/instanceId`) that were exported. */
   readonly exported?: readonly string[];
+  /** The last run had ended by then, milliseconds since 1970. */
+  readonly endedByMs?: number;
 }
 
 /** Why a write did not happen. With `retry`, the same call may succeed later. */

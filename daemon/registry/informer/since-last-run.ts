@@ -1,6 +1,7 @@
 // Decides at a start whether the registry has kept its data since the last run. Markers alone cannot tell the newest
 // instances leaving from a backup that was restored, and under churn the newest always leave. The server's history can.
 
+import { unescape } from 'node:querystring';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { RegistryChange, RegistryMemory } from '../driver.ts';
 import type { Cache } from './cache.ts';
@@ -14,6 +15,14 @@ const historyPattern = /^(\d+):(\S*): history$/;
 
 export function historyMarker({ run, position = 0 }: ServerHistory): string {
   return `${position}:${encodeURIComponent(run)}: history`;
+}
+
+/** Returns what `historyMarker` has stored. */
+export function storedHistory(
+  witnesses: readonly string[] = [],
+): { readonly run: string; readonly position: number } | undefined {
+  const [, position, run] = witnesses.flatMap((each) => historyPattern.exec(each) ?? []);
+  return run === undefined ? undefined : { run: unescape(run), position: Number(position) };
 }
 
 export function judgeSinceLastRun<Data>(
@@ -36,11 +45,11 @@ export function judgeSinceLastRun<Data>(
 }
 
 function compare(witnesses: readonly string[], now: ServerHistory | undefined) {
-  const [, before, run] = witnesses.flatMap((each) => historyPattern.exec(each) ?? []);
-  if (now === undefined || run !== encodeURIComponent(now.run)) return 'unknown';
+  const before = storedHistory(witnesses);
+  if (now === undefined || before?.run !== now.run) return 'unknown';
   const { position = 0, unbrokenSince = 0 } = now;
-  if (position < Number(before)) return 'went-back';
-  return unbrokenSince <= Number(before) ? 'continued' : 'unknown';
+  if (position < before.position) return 'went-back';
+  return unbrokenSince <= before.position ? 'continued' : 'unknown';
 }
 
 /**

@@ -3,7 +3,7 @@
 
 import type { RegistryDriver, RegistryMemory } from '../../registry/driver.ts';
 import type { StateStore } from '../../store/ports.ts';
-import { stateKeys } from '../../store/state-keys.ts';
+import { periodicSaveMs, stateKeys } from '../../store/state-keys.ts';
 
 const { markers: markersKey, markersRevision: revisionKey } = stateKeys;
 
@@ -24,7 +24,10 @@ export class ContinuityMarkers {
     copies: number,
   ): RegistryMemory {
     const witnesses = saved.get(markersKey)?.split('\n');
+    const [aliveMs, regularEnd] = saved.get(stateKeys.alive)?.split(' ') ?? [];
+    const endedByMs = Number(aliveMs) + (regularEnd === undefined ? periodicSaveMs : 0);
     return {
+      ...(endedByMs > 0 && { endedByMs }),
       known: exportedKeys.length + copies,
       ...(witnesses === undefined ? {} : { witnesses }),
       exported: exportedKeys.flatMap((key) => (key.startsWith('i/') ? [key.slice(2)] : [])),

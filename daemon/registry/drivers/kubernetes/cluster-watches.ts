@@ -14,6 +14,7 @@ import {
 } from './resource-watch.ts';
 import { findMultiCluster } from './services/service-import.ts';
 import type { Settings } from './settings.ts';
+import { SliceHistory } from './slice-history.ts';
 import { View } from './view.ts';
 import {
   ingressShape,
@@ -38,6 +39,7 @@ export class ClusterWatches {
   readonly groupChanged = new Emitter<[key: string]>();
   /** A new list has none of the objects of the last one. */
   readonly replaced = new Emitter();
+  readonly history = new SliceHistory();
   readonly #client: Client;
   readonly #settings: Settings;
   readonly #environment: DriverEnvironment;
@@ -126,7 +128,10 @@ export class ClusterWatches {
     );
     this.#slices.set(
       scope,
-      this.#watch(slices, (key, slice) => this.groupChanged.emit(this.view.setSlice(key, slice))),
+      this.#watch(slices, (key, slice) => {
+        if (slice !== undefined) this.history.saw(slice);
+        this.groupChanged.emit(this.view.setSlice(key, slice));
+      }),
     );
   }
 

@@ -58,8 +58,6 @@ export interface WatchState {
   readonly synced: boolean;
   /** How often everything was read. Until the next time, the server reports every change. */
   readonly lists: number;
-  /** The version of the last list or change. */
-  readonly position: number;
   /** Why the objects may be outdated. `undefined` if they are current. */
   readonly error: RegistryError | undefined;
 }
@@ -93,7 +91,6 @@ export function createResourceWatch<T extends Named>(
   const retries = backoff({ initialMs: 200, maxMs: 5_000, factor: 1.6 }, options.random);
   /** The version from which the watch continues. `undefined` if everything has to be listed. */
   let version: string | undefined;
-  let position = 0;
   let lists = 0;
   let lastError: RegistryError | undefined;
   let running: Promise<void> | undefined;
@@ -138,7 +135,6 @@ export function createResourceWatch<T extends Named>(
     if (!listed.ok) return listed.error;
     const { found } = listed.value;
     version = listed.value.version;
-    position = Number(version);
     const hasSurvivor = [...objects].some(
       ([key, { metadata }]) => found.get(key)?.metadata.uid === metadata.uid,
     );
@@ -182,7 +178,6 @@ export function createResourceWatch<T extends Named>(
         const mark = bookmarkShape.safeParse(object);
         if (mark.success) version = mark.data.metadata.resourceVersion;
         if (type === 'BOOKMARK') return;
-        position = Number(version);
         const data = known(object);
         const read = data ? ({ success: true, data } as const) : shape.safeParse(object);
         if (!read.success) {
@@ -237,9 +232,6 @@ export function createResourceWatch<T extends Named>(
     },
     get lists() {
       return lists;
-    },
-    get position() {
-      return position;
     },
     get path() {
       return path;

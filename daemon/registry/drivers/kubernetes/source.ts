@@ -27,6 +27,7 @@ import type { ClusterWatches } from './cluster-watches.ts';
 import { consulAliasEntry } from './codec.ts';
 import type { WatchState } from './resource-watch.ts';
 import type { Settings } from './settings.ts';
+import { confirmedHistory } from './slice-history.ts';
 import { groupKeyOf, type Problems } from './view.ts';
 
 /** A chart may give the same wrong annotation to hundreds of Services. */
@@ -52,6 +53,9 @@ export class KubernetesSource implements Source<Instance> {
   #exportedBefore: readonly string[] = [];
   /** How often the watches had listed their objects at the last complete read. */
   #lists = 0;
+  /** What the last run knew, until the server has been asked about it. */
+  #memory: RegistryMemory | undefined;
+  #confirmedHistory: ServerHistory | undefined;
   /** The ids of each group's services at the last complete read, and all of them. */
   readonly #idsByGroup = new Map<string, readonly string[]>();
   #serviceIds: ReadonlySet<string> = new Set();
@@ -82,6 +86,7 @@ export class KubernetesSource implements Source<Instance> {
   }
 
   start(memory: RegistryMemory | undefined): void {
+    this.#memory = memory;
     this.#exportedBefore = memory?.exported ?? [];
     this.#options.watches.start();
   }
@@ -93,6 +98,10 @@ export class KubernetesSource implements Source<Instance> {
   async list(_read: Read, output: PageOutput<Instance>): Promise<ListResult> {
     const { watches, informer, environment } = this.#options;
     const pingError = await this.#ping();
+    if (pingError === undefined && this.#memory !== undefined) {
+      this.#confirmedHistory = await confirmedHistory(this.#options.client, this.#memory);
+      this.#memory = undefined;
+    }
     const beganMs = environment.clock.monotonicMs();
     const error = pingError ?? this.#neededWatches().find((watch) => watch.error)?.error;
     if (error !== undefined) return this.#failure(error);
@@ -133,10 +142,9 @@ export class KubernetesSource implements Source<Instance> {
     return { address: this.#options.client.servers.current };
   }
 
-  /** The API shows no restart of its store, but a restore takes the versions back. */
   history(): ServerHistory | undefined {
-    const position = Math.max(...this.#options.watches.all.map((watch) => watch.position));
-    return position > 0 ? { run: '', position } : undefined;
+    const { informer, watches } = this.#options;
+    return informer.synced ? watches.history.latest : this.#confirmedHistory;
   }
 
   identity(): string {

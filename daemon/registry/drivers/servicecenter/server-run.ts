@@ -12,6 +12,8 @@ import { registeredIn } from './wire.ts';
 const home: Tenant = { domain: 'default', project: 'default' };
 /** Another server may start without our noticing. While no instance changes, nothing is asked. */
 const refreshMs = 30_000;
+/** A server rebuilds its cache about this often, and then shows no sign of a restored etcd any more. */
+const cacheRebuildMs = 120_000;
 const concurrency = 8;
 /** An instance id that a server has made: a UUID of version 1, whose second half is chosen at its start. */
 const generatedId = /\/[\da-f]{12}1[\da-f]{3}([89ab][\da-f]{15})$/;
@@ -52,7 +54,10 @@ export class ServerRun {
     if (!informer.afterGap && markers.every((each, at) => each === this.#markers[at])) return;
     this.#markers = markers;
     this.#run = await this.#readRun();
-    this.#isRestored = this.history !== undefined && (await this.#mayCacheHaveMissing());
+    const awayMs = clock.nowMs() - (this.memory?.endedByMs ?? Infinity);
+    this.#isRestored =
+      this.history !== undefined &&
+      (awayMs > cacheRebuildMs || (await this.#mayCacheHaveMissing()));
   }
 
   /** At a start, only an id from after the last run shows that its server has not ended in between. */
