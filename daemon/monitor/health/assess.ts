@@ -185,7 +185,10 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   for (const { cluster: subject, ...values } of sync.refusedWrites ?? []) {
     found.push(condition('writes-refused', { subject, values }));
   }
-  if (sync.contested !== undefined) {
+  // Servers that differ look like a program that undoes our writes.
+  const serversDiffer =
+    sync.condition.state === 'unknown' && sync.condition.reason === 'differing-nodes';
+  if (sync.contested !== undefined && !serversDiffer) {
     const { copies: count, times, service, sinceMs } = sync.contested;
     const values = { count, times, service };
     found.push(condition('copies-contested', { subject: service, sinceMs, values }));

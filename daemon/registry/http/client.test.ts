@@ -3,6 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { createHttpClient, type HttpClientOptions, type HttpRequest } from './client.ts';
 import { listOf } from './json.ts';
 
@@ -73,4 +74,25 @@ it.each([
 ] as const)('%s at the next server after a gateway timeout', async (_what, request, kind) => {
   const client = await clientOf([answering(504, ''), answering(200, '')]);
   expect((await client.call(request)).kind).toBe(kind);
+});
+
+it('reads over another connection after a while, which a load balancer may lead elsewhere', async () => {
+  const server = createServer(({ socket }, reply) => reply.end(String(socket.remotePort))).listen(
+    0,
+    '127.0.0.1',
+  );
+  await once(server, 'listening');
+  const clock = new VirtualClock();
+  const client = createHttpClient({
+    settings: { addresses: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] },
+    events: { interrupted: () => undefined, answered: () => undefined },
+    connections: { read: 1 },
+    clock,
+  });
+  onTestFinished(() => client.close().then(() => void server.close()));
+  const connection = () => client.json({ method: 'GET', path: '/' }, Number);
+  const first = await connection();
+  expect(await connection()).toEqual(first);
+  clock.advance(20_000);
+  expect(await connection()).not.toEqual(first);
 });

@@ -1,7 +1,7 @@
 // The JSON-over-HTTP client for the servers of one registry, with connection pools, timeouts, TLS and failover.
 
 import { setImmediate as endOfTurn } from 'node:timers/promises';
-import type { Clock } from '../../support/clock.ts';
+import { systemClock, type Clock } from '../../support/clock.ts';
 import type { Result } from '../result.ts';
 import type { ServerSet } from '../servers/server-set.ts';
 import { originOf, type HttpAddress } from './addresses.ts';
@@ -77,25 +77,34 @@ export interface HttpClient<Address = string, Request = HttpRequest<Address>> {
 
 const defaultTimeoutMs = 5_000;
 const defaultConnections = { read: readConnections, write: 8, watch: 1, probe: 1, check: 1 };
+/**
+ * Reads change between two pools this often, and the idle one closes its connections. Otherwise, a load balancer that
+ * chooses for each connection would show us one server for ever.
+ */
+const readTurnMs = 20_000;
 
 /** Connects at the first call. */
 export function createHttpClient<
   Address extends HttpAddress = string,
   Request extends HttpRequest<Address> = HttpRequest<Address>,
 >(options: HttpClientOptions<Address, Request>): HttpClient<Address, Request> {
-  const { events, intercept } = options;
+  const { events, intercept, clock = systemClock } = options;
   const { addresses, requestTimeoutMs = defaultTimeoutMs, tls } = options.settings;
   const [first, ...others] = addresses;
   if (first === undefined) throw new TypeError('a client without an address');
   const failover = createFailover({
     addresses: [first, ...others],
     events,
-    clock: options.clock,
+    clock,
     disconnect: (address): void => pools.disconnect(originOf(address)),
   });
   const { servers } = failover;
-  const pools = createHttpPools<Use>({
-    connections: { ...defaultConnections, ...options.connections },
+  const connections = { ...defaultConnections, ...options.connections };
+  const createdMs = clock.monotonicMs();
+  const isSecondTurn = (): boolean =>
+    (clock.monotonicMs() - createdMs) % (2 * readTurnMs) >= readTurnMs;
+  const pools = createHttpPools<Use | 'second-read'>({
+    connections: { ...connections, 'second-read': connections.read },
     aside: ['probe', 'check'],
     connectTimeoutMs: requestTimeoutMs,
     tls,
@@ -116,7 +125,11 @@ export function createHttpClient<
     const headers = { ...options.headers, ...request.headers };
     if (body !== undefined) headers['content-type'] ??= 'application/json';
     try {
-      const pool = pools.to(origin, use, servers.lookupOf(address));
+      const pool = pools.to(
+        origin,
+        use === 'read' && isSecondTurn() ? 'second-read' : use,
+        servers.lookupOf(address),
+      );
       const timeoutMs = requestTimeoutMs + waitMs;
       const response = await exchange(
         pool,
@@ -124,7 +137,7 @@ export function createHttpClient<
         timeoutMs,
         signal,
         silence,
-        options.clock,
+        clock,
       );
       // Not for reads: their order relative to cut connections shows whether the registry was away.
       if (use === 'write') await nextBatch();

@@ -150,7 +150,7 @@ describe('two addresses of one registry', () => {
     },
   );
 
-  it.each([500, 502, 503, 504])(
+  it.each([403, 405, 429, 500, 502, 503, 504])(
     'repeats no write that got HTTP %i, and sends later ones elsewhere',
     async (status) => {
       const bad = await serve((_request, response) => response.writeHead(status).end());

@@ -37,6 +37,8 @@ export interface FailoverOptions<A> {
   readonly clock?: Clock | undefined;
 }
 
+/** A firewall or a rate limit before one server answers with these. */
+const refusals = [403, 405, 429];
 const silentHost: Fault = { kind: 'unreachable', detail: 'the host does not answer' };
 const hanging: RegistryError = {
   kind: 'failed',
@@ -86,6 +88,14 @@ export function createFailover<A extends HttpAddress>(options: FailoverOptions<A
     } else if (isAway(error)) events.interrupted('a proxy has no server behind it');
   };
 
+  /** The servers that have refused a write, by status. What all of them refuse is not the fault of one. */
+  const refusedAt = new Map(refusals.map((status) => [status, new Set<A>()]));
+  const refusalIn = (answer: Outcome, address: A): Fault | undefined => {
+    if (answer.kind !== 'refused') return undefined;
+    const refusing = refusedAt.get(answer.status)?.add(address).size ?? Infinity;
+    return refusing < addresses.length ? faultOf(answer) : undefined;
+  };
+
   /** Where there is no server, any other is better. One that answers badly is only left for a sound one. */
   const candidatesAfter = (error: RegistryError): readonly (A | undefined)[] => [
     servers.current,
@@ -106,7 +116,7 @@ export function createFailover<A extends HttpAddress>(options: FailoverOptions<A
         if (!isServerError(answer)) {
           const atCurrent = failures?.get(servers.current);
           if (atCurrent !== undefined) servers.move(servers.current, address, faultOf(atCurrent));
-          if (purpose === 'write') servers.wrote(address, undefined);
+          if (purpose === 'write') servers.wrote(address, refusalIn(answer, address));
           else if (purpose === 'read') events.answered();
           return answer;
         }

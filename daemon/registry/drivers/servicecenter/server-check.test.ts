@@ -93,7 +93,7 @@ it('takes two addresses for one registry while services are created between two 
 
 it('reports that two addresses differ in the same service twice', async () => {
   const listed = (_answer: number, address?: string) => (address === 'http://b' ? ['x'] : ['s0']);
-  expect(await difference(listed)).toBe('http://b and http://a differ in 2 services');
+  expect(await difference(listed)).toBe('http://b and http://a differ in 2 of their services');
 });
 
 it('names tenants that have services and are not read', async () => {

@@ -194,7 +194,10 @@ export class ServerCheck {
     if (!here || !there) return undefined;
     const subjects = [...here, ...there].filter((id) => here.has(id) !== there.has(id));
     if (subjects.length > 0) {
-      return { subjects, detail: `${other} and ${address} differ in ${subjects.length} services` };
+      return {
+        subjects,
+        detail: `${other} and ${address} differ in ${subjects.length} of their services`,
+      };
     }
     const ours = await api.statistics(tenant, address);
     const theirs = await api.statistics(tenant, other);
