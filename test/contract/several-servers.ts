@@ -99,6 +99,10 @@ export function describeSeveralServers(
     const beganMs = performance.now();
     const written = isStale ? undefined : writeCopy(observed);
     const facts = () => observed.driver.facts();
+    // A stale server shows by a change after its first health check, which a busy machine delays.
+    const isLeft = async () =>
+      facts().address === sound.url || void (await register(cluster.native));
+    if (isStale && cluster.readsAll !== true) await poll(isLeft, 90_000, 3_000);
     await observed.until(() => observed.instance(ref));
     await written;
     if (isStale && cluster.readsAll === true) return;

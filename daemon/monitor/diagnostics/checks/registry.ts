@@ -33,7 +33,10 @@ export const registry: Check = {
     // A driver's reads show the state of a single server. A ServiceCenter tells its version even without its database.
     const isRead = askDriver !== undefined || condition?.state === 'answering';
     if (registryAddresses.length < 2 && (isRead || finding.status !== 'ok')) return finding;
-    const failing = (await context.checkServers?.()) ?? [];
+    const failing = ((await context.checkServers?.()) ?? []).filter(
+      ({ kind, detail }) =>
+        registryAddresses.length > 1 || kind === 'silent' || detail.startsWith('HTTP 5'),
+    );
     const areAllBad = failing.length >= registryAddresses.length;
     if (areAllBad && finding.status === 'fail') return finding;
     // Only the daemon knows of failed writes and stale data.
