@@ -101,7 +101,7 @@ export function describeSeveralServers(
     const facts = () => observed.driver.facts();
     // A stale server shows by a change after its first health check, which a busy machine delays.
     const isLeft = async () =>
-      facts().address === sound.url || void (await register(cluster.native));
+      facts().address === sound.url || register(cluster.native).then(() => undefined);
     if (isStale && cluster.readsAll !== true) await poll(isLeft, 90_000, 3_000);
     await observed.until(() => observed.instance(ref));
     await written;
