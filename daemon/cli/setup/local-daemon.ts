@@ -10,8 +10,7 @@ import type { CliIo } from '../io.ts';
 import type { Session } from '../session.ts';
 
 /** A small board may need minutes to start. */
-const startTimeoutMs = 300_000;
-const pollIntervalMs = 250;
+const whileAway = { forMs: 300_000, everyMs: 250, on: ['control.not-running'] } as const;
 
 export class LocalDaemon {
   readonly dataDir: string;
@@ -27,24 +26,22 @@ export class LocalDaemon {
 
   /** Waits for the daemon. The request is sent again if the daemon stops before it answers. */
   readonly call: ControlClient['call'] = (name, request) =>
-    retry(
-      this.#session.io,
-      { forMs: startTimeoutMs, everyMs: pollIntervalMs, on: ['control.not-running'] },
-      async () => {
-        const client = await this.#connect();
-        return client.call(name, request).finally(() => client.close());
-      },
-    );
+    retry(this.#session.io, whileAway, async () => {
+      const client = await this.#connect();
+      return client.call(name, request).finally(() => client.close());
+    });
 
-  async isRunning(): Promise<boolean> {
-    try {
-      (await this.#connect()).close();
-      return true;
-    } catch (error) {
-      // A daemon that is starting holds its directory before it answers.
-      if (hasCode(error, 'control.not-running')) return isHeld(this.dataDir);
-      throw error;
-    }
+  /** A daemon that starts or stops holds its directory without answering, so this waits until it does one or the other. */
+  isRunning(): Promise<boolean> {
+    return retry(this.#session.io, whileAway, async () => {
+      try {
+        (await this.#connect()).close();
+        return true;
+      } catch (error) {
+        if (hasCode(error, 'control.not-running') && !isHeld(this.dataDir)) return false;
+        throw error;
+      }
+    });
   }
 
   /** Makes the next request wait for the restart that the last one has caused. */

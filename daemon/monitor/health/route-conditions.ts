@@ -83,6 +83,7 @@ function chooseRemedy(
   if (!isPresent(peer))
     return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
   if (isCutOff) return cutOffRemedy(routes);
+  if (hasStalled([route])) return 'health.route-remedy.stalled';
   if (
     route?.isLinked !== true &&
     refusingRelays(routes).length > 0 &&

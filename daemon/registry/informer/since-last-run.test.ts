@@ -19,6 +19,8 @@ it.each<[string, keyof typeof verdicts, string[], ServerHistory | undefined, ('i
   ['the same servers, with an earlier snapshot', 'has left', ['a/1', 'a/2'], { ...later, unbrokenSince: 10 }],
   ['the same servers, with all replaced', 'has left', ['a/4', 'a/5', 'a/6'], later],
   ['the same servers, without markers', 'has left', ['a/1'], later, 'no markers'],
+  ['servers without leases, with other services', 'has left', ['b/1'], { ...later, lossless: true }],
+  ['servers without leases, emptied', 'may be lost', [], { ...later, lossless: true }],
   ['a registry without backups', 'has left', ['a/1', 'a/2'], undefined, 'in memory'],
   ['restarted servers', 'may be restored', ['a/1', 'a/2'], { ...later, run: 'another' }],
   ['servers with a later snapshot', 'may be restored', ['a/1', 'a/2'], { ...later, unbrokenSince: 11 }],

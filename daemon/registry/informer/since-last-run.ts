@@ -36,9 +36,11 @@ export function judgeSinceLastRun<Data>(
     witnesses.filter((each) => !historyPattern.test(each)),
     (marker) => caches.some((cache) => cache.hasKept(marker)),
   );
+  const isInUse =
+    server.history?.lossless === true && caches.some((cache) => cache.listedNatives > 0);
   const isUnbroken =
     doubted === undefined
-      ? course === 'continued' && isStillFilled(exported, caches)
+      ? course === 'continued' && (isInUse || isStillFilled(exported, caches))
       : course === 'continued' || server.isInMemory;
   if (isUnbroken) return { kept: true, doubted: [], unbroken: true };
   return doubted === undefined ? {} : { kept: true, doubted };

@@ -51,6 +51,8 @@ export interface ServerHistory {
   readonly position?: number;
   /** Up to this position, a backup may have been restored without a restart. */
   readonly unbrokenSince?: number;
+  /** Nothing expires there, so within one history even the departure of all earlier instances is real. */
+  readonly lossless?: boolean;
 }
 
 /** Facts about a kind of registry that the proof of a removal depends on. */

@@ -7,7 +7,7 @@ import { because, causeOf } from '../../model/reason.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { AuditEntry, Store } from '../../store/ports.ts';
 import { stateKeys } from '../../store/state-keys.ts';
-import { ClockSteps, type Clock } from '../../support/clock.ts';
+import { ClockSteps, toleranceMs, type Clock } from '../../support/clock.ts';
 import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
@@ -76,8 +76,16 @@ export class DecisionLog {
       const past = await this.#store.audit.read({ limit: longestPast });
       for (const entry of [...past].reverse()) this.#take(entry);
     } else {
-      const time = { durationMs: Math.max(0, this.#clock.nowMs() - Number(alive[0])) };
-      this.#note('started', '', because('ran-again', { time, how: alive[1] ?? 'ended' }));
+      const awayMs = this.#clock.nowMs() - Number(alive[0]);
+      const time = { durationMs: Math.max(0, awayMs) };
+      this.#note(
+        'started',
+        '',
+        because(awayMs < -toleranceMs ? 'ran-again-clock' : 'ran-again', {
+          time,
+          how: alive[1] ?? 'ended',
+        }),
+      );
     }
     this.save();
   }

@@ -38,6 +38,7 @@ export class ContinuityCheck {
       run: [raft.term, ...[...this.#servers].sort()].join(),
       position: Math.max(this.#index, raft.snapshotIndex),
       unbrokenSince: raft.snapshotIndex,
+      lossless: true,
     };
   }
 

@@ -144,7 +144,8 @@ export class KubernetesSource implements Source<Instance> {
 
   history(): ServerHistory | undefined {
     const { informer, watches } = this.#options;
-    return informer.synced ? watches.history.latest : this.#confirmedHistory;
+    const history = informer.synced ? watches.history.latest : this.#confirmedHistory;
+    return history && { ...history, lossless: true };
   }
 
   identity(): string {
