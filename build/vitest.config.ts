@@ -56,7 +56,7 @@ const usingSqlite = [
   'daemon/support/sqlite/open.test.ts',
   'daemon/store/{sqlite,go-syncer}/*.test.ts',
   'daemon/config/data-dir.test.ts',
-  'daemon/app/move/carry-history.test.ts',
+  'daemon/move/carry-history.test.ts',
 ];
 const alone = [
   'test/gossip/flood.test.ts',

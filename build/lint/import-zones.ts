@@ -12,6 +12,7 @@ const forbiddenTo: Readonly<Record<string, readonly string[]>> = {
 /** All folders of the daemon, from the top. A folder may import only those after it. A subfolder that is not listed belongs to its parent. */
 export const layers = [
   'cli',
+  'import',
   'lab',
   'app',
   ...['api/web', 'api/control'],
@@ -35,6 +36,9 @@ export const layers = [
   'model',
   'support',
 ];
+
+/** Folders of one feature that belong to a layer elsewhere, because they and that layer import each other. */
+const partOf: Readonly<Record<string, string>> = { move: 'app', 'move/report': 'api/control' };
 
 /** Folders that may import even less: `support`, and these layers, files, or folders (with a slash). */
 const narrower: Readonly<Record<string, readonly string[]>> = {
@@ -74,7 +78,10 @@ const isWithin = (file: string, folder: string): boolean =>
 
 /** Returns the entry of `layers` that a path below daemon/ belongs to. */
 export function layerOf(file: string): string | undefined {
-  return layers.filter((layer) => isWithin(file, layer)).sort((a, b) => b.length - a.length)[0];
+  const [folder] = [...layers, ...Object.keys(partOf)]
+    .filter((each) => isWithin(file, each))
+    .sort((a, b) => b.length - a.length);
+  return folder && (partOf[folder] ?? folder);
 }
 
 /** Returns why a file must not import another one, or `undefined` if it may. Paths are below the root, with slashes. */

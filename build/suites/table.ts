@@ -54,8 +54,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   move: {
     tests: ['test/interop/{move,import}/**'],
     paths: [
-      'daemon/{app,api/control,cli}/move',
-      'daemon/cli/import',
+      'daemon/{,cli/}{move,import}',
       'daemon/{model,sync}/move*',
       'daemon/sync/rules/former-names.ts',
     ],

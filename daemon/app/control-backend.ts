@@ -16,7 +16,7 @@ import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
 import { followKinds } from './last-kinds.ts';
-import { startMoves } from './move/moves.ts';
+import { startMoves } from '../move/moves.ts';
 import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
 import { formerView } from '../api/control/former-view.ts';

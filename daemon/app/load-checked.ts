@@ -20,7 +20,7 @@ import { isOwnAddress } from '../support/host-addresses.ts';
 import { readPem } from '../support/pem-file.ts';
 import { findPage } from '../api/web/page-files.ts';
 import { configErrorOf, errorOf } from '../config/live/errors.ts';
-import { withoutRetiredFlags } from './move/retired-flags.ts';
+import { withoutRetiredFlags } from '../move/retired-flags.ts';
 import { certificateNotices } from './certificates.ts';
 import { registryAccess } from '../config/registry-access.ts';
 import { withEffectiveAddresses } from '../mesh/loopback-only.ts';

@@ -7,8 +7,8 @@ import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
 import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
-import { readMoveRecord, updateMoveRecord } from './move/record.ts';
-import { siteFlagsOf } from './move/retired-flags.ts';
+import { readMoveRecord, updateMoveRecord } from '../move/record.ts';
+import { siteFlagsOf } from '../move/retired-flags.ts';
 import type { StartContext } from './start-context.ts';
 import { isBefore040 } from '../../proto/compatibility.ts';
 

@@ -20,7 +20,7 @@ import { createConfigAccess } from '../config/live/access.ts';
 import { dataDirGone } from './data-dir-watch.ts';
 import { followConfig } from '../config/live/watcher.ts';
 import { configOf, loadChecked } from './load-checked.ts';
-import { switchSiteIfDue } from './move/switch-site.ts';
+import { switchSiteIfDue } from '../move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
 import { countOf } from '../api/control/rules-change.ts';
 import { openRules, type ActiveRules } from '../config/live/active-rules.ts';

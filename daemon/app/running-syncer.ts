@@ -5,7 +5,7 @@ import { clientUrlOf } from '../ha/etcd-member/client-url.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { readAddress } from '../support/address.ts';
 import type { RunningSyncer } from './dial-scope.ts';
-import { secondInput } from './move/second-settings.ts';
+import { secondInput } from '../move/second-settings.ts';
 import {
   firstPortsVariable,
   portsAt,

@@ -2,7 +2,7 @@
 
 import type { GossipAddress } from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { answerLookup, lookupQuery } from '../api/control/lookup.ts';
-import { createMoveFacts } from '../api/control/move/facts.ts';
+import { createMoveFacts } from '../move/report/facts.ts';
 import { lookupSource } from '../api/control/peer-lookup.ts';
 import { consumerNames } from '../api/control/services/service-use.ts';
 import type { Coordinator } from '../ha/coordinator.ts';

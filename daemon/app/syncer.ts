@@ -11,7 +11,7 @@ import { hostPort } from '../support/address.ts';
 import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { exportedTools } from '../sync/views/tool-subjects.ts';
-import { shareWithFirst } from './move/shared-decisions.ts';
+import { shareWithFirst } from '../move/shared-decisions.ts';
 import { runningSyncer } from './running-syncer.ts';
 import { Shutdown } from './shutdown.ts';
 import { startApi } from './start-api.ts';

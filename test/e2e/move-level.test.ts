@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { secondDirectory } from '../../daemon/app/move/record.ts';
+import { secondDirectory } from '../../daemon/move/record.ts';
 import { isHeld } from '../../daemon/config/data-dir-lock.ts';
 import { generatedLevel } from '../../proto/compatibility.ts';
 import { startDaemon } from '../support/daemon.ts';

@@ -11,7 +11,7 @@ import type { PoolEvent } from '../../daemon/mesh/gossip/pool.ts';
 import {
   idealConditions,
   MemoryNetwork,
-} from '../../daemon/mesh/gossip/transport/memory-transport.ts';
+} from '../../daemon/mesh/gossip/transport/memory-transport.fixture.ts';
 import { Serf } from '../../daemon/mesh/gossip/serf/serf.ts';
 
 const seeds = Number(process.env.TEST_SEEDS);

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { thirdSiteCopies } from '../../daemon/api/control/move/content.ts';
+import { thirdSiteCopies } from '../../daemon/move/report/content.ts';
 import { callTarget } from '../../daemon/model/calls.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';

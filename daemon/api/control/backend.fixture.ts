@@ -11,7 +11,7 @@ import { silentLogger } from '../../support/logger.ts';
 import { systemClock } from '../../support/clock.ts';
 import { createAuth } from '../auth/auth.ts';
 import type { LogEntry } from '../../../proto/log/log-ring.ts';
-import { registered } from './move/report.fixture.ts';
+import { registered } from '../../move/report/report.fixture.ts';
 import { inventoryOf } from '../../sync/views/rule-inventory.fixture.ts';
 import type { ConfigView } from '../../config/live/types.ts';
 import type { ControlBackend, PoolAccess } from './ports.ts';

@@ -21,7 +21,7 @@ import type { ImportReport } from '../../model/import-report.ts';
 import type { LogSource } from '../../../proto/log/log-ring.ts';
 import type { Auth } from '../auth/auth.ts';
 import type { AcceptResponse, Person } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { MoveSteps } from './move/ports.ts';
+import type { MoveSteps } from '../../move/report/ports.ts';
 import type { SiteViews } from './site-views.ts';
 import type { BuiltInFeatures } from '../../registry/driver.ts';
 import type { AuditLog } from '../../store/ports.ts';

@@ -6,7 +6,7 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import { listOf } from '../../../proto/control/held-facts.ts';
 import { exitCodes, wrongArgument } from '../../../proto/errors.ts';
 import type { CloseSiteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { isAway } from '../../app/move/withdraw.ts';
+import { isAway } from '../../move/withdraw.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { dryRunOption, type CommandSpec, type OptionSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';

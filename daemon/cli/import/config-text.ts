@@ -7,8 +7,8 @@ import { kinds } from '../../registry/catalog/kinds.ts';
 import { describeOption } from '../../registry/plugin/definition.ts';
 import type { Session } from '../session.ts';
 import { wrap } from '../width.ts';
-import { keyOfNote, type Setup, type Site } from './setup.ts';
-import { exportRulesOf, buildImportRules, inactiveRulesOf } from './site-rules.ts';
+import { keyOfNote, type Setup, type Site } from '../../import/setup.ts';
+import { exportRulesOf, buildImportRules, inactiveRulesOf } from '../../import/site-rules.ts';
 
 /** Apart from the default ports, which a syncer that already runs on this machine may use. */
 const firstPort = 30_290;

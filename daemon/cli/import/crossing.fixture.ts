@@ -8,8 +8,8 @@ import { sampleInstance, sampleService } from '../../driver-kit/conformance/nati
 import type { Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
 import { choiceFor, compileRules, isOfferedTo, nameUnder } from '../../sync/rules/rules.ts';
-import { setupIn } from './read-setup.ts';
-import type { ImportOptions } from './setup.ts';
+import { setupIn } from '../../import/read-setup.ts';
+import type { ImportOptions } from '../../import/setup.ts';
 import { loadSiteFile, siteFiles } from './site-files.ts';
 
 /** The tags of a service, and the properties of its instance. */

@@ -2,7 +2,7 @@
 
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { Session } from '../session.ts';
-import { keyOfNote, type Note, type Setup } from './setup.ts';
+import { keyOfNote, type Note, type Setup } from '../../import/setup.ts';
 import type { SiteFile } from './site-files.ts';
 
 export function printReport(

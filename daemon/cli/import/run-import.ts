@@ -4,9 +4,9 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { isConfirmed } from '../confirm.ts';
 import { printConfigProblems } from '../problem-list.ts';
 import type { Session } from '../session.ts';
-import { loadSource } from './read-setup.ts';
+import { loadSource } from '../../import/read-setup.ts';
 import { printReport } from './report.ts';
-import type { ImportOptions } from './setup.ts';
+import type { ImportOptions } from '../../import/setup.ts';
 import { isTaken, loadSiteFile, siteFiles, writeSiteFiles } from './site-files.ts';
 
 interface RunOptions extends ImportOptions {

@@ -9,7 +9,7 @@ import { loadConfig, type LoadedConfig } from '../../config/load.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
 import type { Session } from '../session.ts';
 import { configText } from './config-text.ts';
-import type { Setup, Site } from './setup.ts';
+import type { Setup, Site } from '../../import/setup.ts';
 import { withRightsFor } from '../../config/service-user.ts';
 
 export interface SiteFile {

@@ -9,7 +9,7 @@ import {
   usualPorts,
 } from '../../../proto/text/registry-address.ts';
 import { withDefaultPort } from '../../../proto/text/typed-text.ts';
-import type { NamedRegistry } from '../../app/move/check-registry.ts';
+import type { NamedRegistry } from '../../monitor/diagnostics/identify-registry.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions } from '../../config/fields.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';

@@ -18,7 +18,7 @@ import {
   placeObstacles,
 } from '../../../proto/text/move-text.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
-import { identifyRegistry } from '../../app/move/check-registry.ts';
+import { identifyRegistry } from '../../monitor/diagnostics/identify-registry.ts';
 import type { OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';
 import { warnOfUnusedParameters } from '../unused-parameters.ts';

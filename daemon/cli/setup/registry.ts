@@ -1,7 +1,6 @@
 // Recognises the registry of a site, and tries its login.
 
 import { setupLevel } from '../../../proto/compatibility.ts';
-import { SyncerError } from '../../../proto/errors.ts';
 import { isNewSite, siteSettings } from '../../../proto/setup/site-settings.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
 import {
@@ -11,7 +10,7 @@ import {
   passwordKey,
 } from '../../../proto/text/registry-address.ts';
 import { withPlainScheme, withScheme } from '../../../proto/text/typed-text.ts';
-import { identifyRegistry, readRegistry } from '../../app/move/check-registry.ts';
+import { identifyRegistry, readRegistry } from '../../monitor/diagnostics/identify-registry.ts';
 import { kindKey } from '../../config/address-settings.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import { warnOfUnusedParameters } from '../unused-parameters.ts';
@@ -55,10 +54,7 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
   let kind = given;
   const attempt = async (): Promise<readonly ConfigEdit[]> => {
     const others = editsOf(settings).filter(({ key }) => key !== addressesKey && key !== kindKey);
-    const found = await identifyRegistry(
-      { addresses, kind: given, edits: others },
-      'syncer setup',
-    ).catch(inOwnWords);
+    const found = await identifyRegistry({ addresses, kind: given, edits: others }, 'syncer setup');
     ({ kind } = found);
     const isNew = isNewSite(file.entries, file.wasInPool);
     // A site that has run keeps the options that it has had.
@@ -107,19 +103,10 @@ async function tryRegistry(
   const config = file.withEdits(edits);
   if (config === undefined) return;
   try {
-    await readRegistry(config, dialogue.session.io.clock).catch(inOwnWords);
+    await readRegistry(config, dialogue.session.io.clock, 'syncer setup');
   } catch (error) {
     if (!hasCode(error, 'setup.no-registry')) throw error;
     // A large registry may take longer than this check.
     if (!mayBeDown && error.parameters.detail !== 'ETIMEDOUT') throw error;
   }
-}
-
-/** The remedies of a move name the flags of `syncer move start`. */
-function inOwnWords(error: unknown): never {
-  if (!hasCode(error, 'move.no-registry', 'move.needs-login', 'move.registry-unusable'))
-    throw error;
-  const { code, parameters } = error;
-  const isLogin = code === 'move.needs-login' || parameters.cause === 'login';
-  throw new SyncerError(isLogin ? 'setup.needs-login' : 'setup.no-registry', parameters, error);
 }

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { levelKey } from '../../../proto/compatibility.ts';
 import { isPreset } from '../../../proto/setup/presets.ts';
-import { withoutSettings } from '../../app/move/second-settings.ts';
+import { withoutSettings } from '../../move/second-settings.ts';
 import { applyEdits } from '../../config/live/edit.ts';
 import { errorOf } from '../../config/live/errors.ts';
 import type { ConfigEdit, ConfigError, ConfigView } from '../../config/live/types.ts';

@@ -8,7 +8,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
 import type { SystemService } from '../../../proto/service/service.ts';
 import { makeDirectory } from '../../../proto/system/make-directory.ts';
-import { withoutSettings } from '../../app/move/second-settings.ts';
+import { withoutSettings } from '../../move/second-settings.ts';
 import { findHolders, isHeld } from '../../config/data-dir-lock.ts';
 import { loadConfig, namedFileOf } from '../../config/load.ts';
 import { startInBackground } from '../background-daemon.ts';

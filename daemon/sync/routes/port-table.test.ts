@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mergeHistory } from '../../app/move/merge-history.ts';
+import { mergeHistory } from '../../move/merge-history.ts';
 import { openLocalValues } from '../../store/leader-values.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { PortTable, type PortEntry } from './port-table.ts';

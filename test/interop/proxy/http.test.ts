@@ -12,7 +12,7 @@ import { fetch, request } from 'undici';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { failure } from '../../../daemon/api/auth/provider-errors.ts';
 import { discover } from '../../../daemon/api/auth/provider.ts';
-import { download } from '../../../daemon/cli/import/download.ts';
+import { download } from '../../../daemon/import/download.ts';
 import { dispatcherOf } from '../../../daemon/registry/drivers/kubernetes/dispatcher.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { internetAgent } from '../../../daemon/support/proxy/internet-agent.ts';

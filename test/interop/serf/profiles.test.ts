@@ -1,7 +1,7 @@
 // Pools with real agents that use the WAN profile or IPv6.
 
 import { describe, expect, it } from 'vitest';
-import { noLoopbackV6 } from '../../../daemon/mesh/gossip/transport/loopback-v6.ts';
+import { noLoopbackV6 } from '../../../daemon/mesh/gossip/transport/loopback-v6.fixture.ts';
 import { serfUnavailable } from '../../support/serf-agent.ts';
 import { agentSees, detectionMs, startAgent, startOurs, weSee } from './pool-of-six.ts';
 

@@ -1,6 +1,6 @@
 // What the sync engine would know in a scenario, and what the commands of people change of it.
 
-import { serviceOf } from '../../../daemon/api/control/move/report.fixture.ts';
+import { serviceOf } from '../../../daemon/move/report/report.fixture.ts';
 import { because } from '../../../daemon/model/reason.ts';
 import { serviceKeyText, withoutVersion } from '../../../daemon/model/service.ts';
 import { Incidents } from '../../../daemon/sync/history/incidents.ts';

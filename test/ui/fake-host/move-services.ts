@@ -1,6 +1,6 @@
 // What is registered at the two sites of each scenario's move.
 
-import { registered } from '../../../daemon/api/control/move/report.fixture.ts';
+import { registered } from '../../../daemon/move/report/report.fixture.ts';
 import type { SiteService } from '../../../daemon/model/move.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,7 +1,7 @@
 // A move from the registry of our own site to a Nacos: what both sites tell, and the steps that start and end it.
 
-import type { MoveSteps } from '../../../daemon/api/control/move/ports.ts';
-import { telling } from '../../../daemon/api/control/move/report.fixture.ts';
+import type { MoveSteps } from '../../../daemon/move/report/ports.ts';
+import { telling } from '../../../daemon/move/report/report.fixture.ts';
 import type { SiteService } from '../../../daemon/model/move.ts';
 import { SyncerError, type ErrorCode } from '../../../proto/errors.ts';
 import type { FinishedMove, MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';

@@ -1,7 +1,7 @@
 // Requests about a move from one registry to another.
 
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
-import { listMoves, moveReport } from '../move/report.ts';
+import { listMoves, moveReport } from '../../../move/report/report.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 import { requireRegistry } from './arguments.ts';

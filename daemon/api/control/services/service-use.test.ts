@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { SiteService } from '../../../model/move.ts';
 import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
 import type { OriginCounts } from '../../../model/service-presence.ts';
-import { serviceOf } from '../move/report.fixture.ts';
+import { serviceOf } from '../../../move/report/report.fixture.ts';
 import { ruleDecisions } from './service-rules.ts';
 import { consumerNames, serviceUse } from './service-use.ts';
 

@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
-import { MemoryNetwork } from '../transport/memory-transport.ts';
+import { MemoryNetwork } from '../transport/memory-transport.fixture.ts';
 import type { Transport } from '../transport/transport.ts';
 import { compressMessage } from '../wire/compress.ts';
 import { openDatagram, sealDatagram, type Envelope } from '../wire/datagram.ts';

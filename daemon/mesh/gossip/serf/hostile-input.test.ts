@@ -9,7 +9,7 @@ import { memberlistConfig } from '../memberlist/config.ts';
 import type { Delegate } from '../memberlist/delegate.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';
 import type { PoolEvent } from '../pool.ts';
-import { MemoryNetwork } from '../transport/memory-transport.ts';
+import { MemoryNetwork } from '../transport/memory-transport.fixture.ts';
 import {
   joinIntent,
   leaveIntent,

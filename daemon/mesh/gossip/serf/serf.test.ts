@@ -7,7 +7,7 @@ import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { memberlistConfig } from '../memberlist/config.ts';
 import { Memberlist } from '../memberlist/memberlist.ts';
 import type { PoolEvent, PoolMember } from '../pool.ts';
-import { MemoryNetwork } from '../transport/memory-transport.ts';
+import { MemoryNetwork } from '../transport/memory-transport.fixture.ts';
 import type { Address } from '../transport/transport.ts';
 import { encodeKey } from './keyring-file.ts';
 import { Serf } from './serf.ts';

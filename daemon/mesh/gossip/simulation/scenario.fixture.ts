@@ -2,7 +2,7 @@
 // partitions and lossy, slow networks. Then everything heals, and the invariants are checked.
 
 import { randomInt } from '../../../support/random.ts';
-import { idealConditions } from '../transport/memory-transport.ts';
+import { idealConditions } from '../transport/memory-transport.fixture.ts';
 import type { SimulatedMember } from './simulated-member.fixture.ts';
 import { World, type WorldOptions } from './world.fixture.ts';
 

@@ -6,7 +6,7 @@ import type { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import type { MemberlistConfig } from '../memberlist/config.ts';
 import { Memberlist, type MemberlistStats } from '../memberlist/memberlist.ts';
 import { hostOf, type Node } from '../memberlist/node.ts';
-import type { MemoryNetwork } from '../transport/memory-transport.ts';
+import type { MemoryNetwork } from '../transport/memory-transport.fixture.ts';
 import { ProcessClock } from './process-clock.fixture.ts';
 
 /** What a member needs of the simulated world. */

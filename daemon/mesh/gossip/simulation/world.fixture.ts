@@ -4,7 +4,7 @@
 import { seededRandom, type Random } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
 import { memberlistConfig, type MemberlistConfig } from '../memberlist/config.ts';
-import { MemoryNetwork } from '../transport/memory-transport.ts';
+import { MemoryNetwork } from '../transport/memory-transport.fixture.ts';
 import { SimulatedMember } from './simulated-member.fixture.ts';
 
 export interface WorldOptions {

@@ -2,7 +2,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../support/clock.ts';
-import { noLoopbackV6 } from './loopback-v6.ts';
+import { noLoopbackV6 } from './loopback-v6.fixture.ts';
 import { netTransport } from './net-transport.ts';
 import type { Address, Stream, Transport } from './transport.ts';
 

@@ -1,5 +1,5 @@
 // The interface of a network for memberlist: datagrams, streams with deadlines, and names.
-// `net-transport.ts` is the real one, and `memory-transport.ts` the one for simulations.
+// `net-transport.ts` is the real one, and `memory-transport.fixture.ts` the one for simulations.
 
 /** A socket address. `host` is a literal IPv4 or IPv6 address. */
 export interface Address {
