@@ -87,7 +87,7 @@ describe('the configuration file', () => {
     writeFileSync(file, own);
     const first = await start();
     writeFileSync(file, `${own}rules: { import: [{ match: { app: lab }, action: exclude }] }\n`);
-    expect((await first.config.take()).waiting).toBe(5);
+    expect((await first.config.reload()).waiting).toBe(5);
     const second = await start();
     expect([second.rules, second.config.status().waiting]).toEqual([[], 5]);
     await second.config.apply(second.config.view().version, []);
@@ -97,20 +97,20 @@ describe('the configuration file', () => {
     // Taken back, nothing waits any more, even if the same rules return later.
     const changed = text();
     writeFileSync(file, own);
-    expect((await third.config.take()).waiting).toBe(5);
-    expect((await (await start(() => 0)).config.take()).waiting).toBe(0);
+    expect((await third.config.reload()).waiting).toBe(5);
+    expect((await (await start(() => 0)).config.reload()).waiting).toBe(0);
     // Changed while no daemon runs, they are judged after the start.
     writeFileSync(file, changed);
     const last = await start();
     expect([last.rules, last.isUnjudged, last.config.status().waiting]).toEqual([[], true, 0]);
-    expect((await last.config.take()).waiting).toBe(5);
+    expect((await last.config.reload()).waiting).toBe(5);
     expect(await start()).toMatchObject({ rules: [], isUnjudged: false });
     // What an export rule hides stays hidden from the start on, and while the others wait.
     const hiding = 'export: [{ match: { app: lab }, action: exclude }]';
     writeFileSync(file, `${own}rules: { ${hiding}, unreachable: mark }\n`);
     const hidden = await start();
     expect(hidden).toMatchObject({ isUnjudged: true, exporting: [{ action: 'exclude' }] });
-    await hidden.config.take();
+    await hidden.config.reload();
     expect(await start()).toMatchObject({ isUnjudged: false, exporting: [{ action: 'exclude' }] });
   });
 
@@ -279,7 +279,7 @@ describe('the file, read again while the daemon runs', () => {
     written(
       `${own}rpc: { bind: 127.0.0.1:1 }\nguard: { count: 80 }\nlog: { level: debug }\nrules: { unreachable: mark }\n`,
     );
-    expect(await config.take()).toMatchObject({
+    expect(await config.reload()).toMatchObject({
       problems: [],
       restartKeys: ['rpc.bind'],
       waiting: 0,
@@ -290,13 +290,13 @@ describe('the file, read again while the daemon runs', () => {
       rules: { unreachable: 'mark' },
     });
     written(own);
-    expect((await config.take()).restartKeys).toEqual([]);
+    expect((await config.reload()).restartKeys).toEqual([]);
   });
 
   it('changes nothing while it is wrong', async () => {
     const config = access(`${own}rules: { absence: keep }`);
     written('guard: { count: many }');
-    const [configError] = (await config.take()).problems;
+    const [configError] = (await config.reload()).problems;
     expect(describeProblem(configError!, createTranslator('en')).text).toContain(
       'guard.count cannot be many',
     );
@@ -309,7 +309,7 @@ describe('the file, read again while the daemon runs', () => {
   it('waits for a person if many copies would be removed', async () => {
     const config = access(own, () => 120);
     const text = written(`${own}rules: { absence: drop }\n`);
-    expect(await config.take()).toMatchObject({ problems: [], restartKeys: [], waiting: 120 });
+    expect(await config.reload()).toMatchObject({ problems: [], restartKeys: [], waiting: 120 });
     expect(applied).toEqual([]);
     await config.apply(config.view().version, []);
     expect(applied.map(({ rules }) => rules.absence)).toEqual([{ kind: 'drop' }]);
@@ -343,16 +343,16 @@ describe('the file, read again while the daemon runs', () => {
 
   it('is taken after the start if it was changed before', async () => {
     const clock = new VirtualClock();
-    const take = vi.fn(access(own).take);
+    const reload = vi.fn(access(own).reload);
     const config = {
       file,
-      take,
-      isUntaken: () => take.mock.calls.length === 0,
-      mayTake: () => true,
+      reload,
+      hasPendingRules: () => reload.mock.calls.length === 0,
+      canReload: () => true,
     };
     const stop = followConfig(config, { clock, logger: silentLogger });
     await clock.advanceAsync(10_000);
-    expect(take).toHaveBeenCalledTimes(1);
+    expect(reload).toHaveBeenCalledTimes(1);
     stop();
   });
 

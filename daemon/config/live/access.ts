@@ -2,7 +2,6 @@
 // whole before anything is written, and the version before it is kept beside the file, so that any process can go back
 // to it.
 
-import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { ConfigInput } from '../input.ts';
 import { areSettingsNamed, type LoadedConfig } from '../load.ts';
@@ -14,14 +13,12 @@ import {
   exportKey,
   isOfRules,
   pickValues,
-  ruleKeys,
   ruleValuesOf,
   withRules,
   type RuleConfig,
 } from '../rule-values.ts';
 import type { Config } from '../schema.ts';
 import type {
-  ApplyOptions,
   ConfigAccess,
   ConfigEdit,
   ConfigObserver,
@@ -33,18 +30,17 @@ import type {
   RuleStep,
 } from './types.ts';
 import type { LocalText } from '../../registry/plugin/definition.ts';
-import { isManager, type Person } from '../../model/person.ts';
+import type { Person } from '../../model/person.ts';
 import { readAuthors, writeAuthors } from './authors.ts';
-import { changedKeys, isLive, isLocked } from './diff.ts';
+import { changedKeys, isLive, isLocked, restartKeysOf } from './diff.ts';
 import { ConfigFile } from './file.ts';
 import { stampOf, type FollowedFile } from './watcher.ts';
-import { lockedKeyError, configErrorOf, memberNameErrors, noFile } from './errors.ts';
 import { versionOf } from './edit.ts';
 import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 import { ruleChanges, settingChanges, snapshotOf } from './value-changes.ts';
-import { remoteProblems } from './remote-change.ts';
-import { needsTrial, trialSeconds, type Trial } from './trial.ts';
+import { managerProblems, planChange, type ChangeRequest, type PlannedChange } from './plan.ts';
+import type { Trial } from './trial.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -56,7 +52,7 @@ export interface ConfigAccessOptions {
   readonly onApplied: (config: Config) => void;
   /** Returns how many copies these rules would remove, or 0 if they are too few to ask a person. */
   readonly copiesAtStake?: (rules: RuleConfig) => number;
-  /** Whether enough is known to tell. If not, changed rules have no effect yet. */
+  /** Whether enough is loaded to count removals. If not, changed rules have no effect yet. */
   readonly knowsLosses?: () => boolean;
   /** Default: those of `loaded`. */
   readonly rules?: ActiveRules;
@@ -75,18 +71,9 @@ export interface ConfigAccessOptions {
 /** The configuration of a daemon. Others may change its file, too. */
 export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 
-/** A change that a person has requested. */
-interface ChangeRequest extends ApplyOptions {
-  readonly expectedVersion: string;
-  readonly edits: readonly ConfigEdit[];
-  readonly isRollback?: true;
-  readonly candidateOf: (text: string) => string;
-  readonly remoteValidation: ConfigValidation | undefined;
-}
-
 /** Returns access to the configuration of a daemon, whether it is running or not. */
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
-  const { input, loaded: atStart, trial } = options;
+  const { input, loaded: atStart, trial, author } = options;
   const file = new ConfigFile(input, options.load);
   const stampAtStart = stampOf(file.path);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
@@ -101,10 +88,8 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   let observer: ConfigObserver | undefined;
   let section: { key: string; text: string } | undefined;
 
-  const restartKeysOf = (after: LoadedConfig): readonly string[] =>
-    changedKeys(atStart, after).filter((key) => !isLive(key));
   // The change that made the start fail is still in the file.
-  let restartKeys = options.failure === undefined ? [] : restartKeysOf(file.load(file.read()));
+  let restartKeys = options.failure ? restartKeysOf(atStart, file.load(file.read())) : [];
 
   const announce = (): void => {
     if (atStart.config && log)
@@ -131,60 +116,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     return `${file.versionOf(text)}-${versionOf(JSON.stringify(overridden))}`;
   };
 
-  /** Returns the keys that a person wants exactly as they are in `after`. Without edits, that confirms what waits. */
-  const orderedKeys = (after: LoadedConfig, edits: readonly ConfigEdit[]): readonly string[] => {
-    if (edits.length === 0) return rules.editedKeys(settingsOf(after));
-    return ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
-  };
-
-  /** Returns the verdict on a change that its requester must not make. */
-  const refusalOf = (
-    { requester }: ApplyOptions,
-    candidate: string | undefined,
-    edits?: readonly ConfigEdit[],
-  ): ConfigValidation | undefined => {
-    if (!isManager(requester?.by) || candidate === undefined) return undefined;
-    const running = atStart.config;
-    const problems = running
-      ? remoteProblems({ file, text: file.read() ?? '', candidate, edits, running })
-      : atStart.problems;
-    return problems.length === 0
-      ? undefined
-      : { problems: problems.map(configErrorOf), restartKeys: [] };
-  };
-
-  const triedKeys = (
-    { requester }: ApplyOptions,
-    former: string | undefined,
-    after: LoadedConfig,
-  ) => (isManager(requester?.by) ? changedKeys(file.load(former), after).filter(needsTrial) : []);
-
-  const verdictOf = (
-    after: LoadedConfig,
-    text: string | undefined,
-    edits: readonly ConfigEdit[],
-    how: ApplyOptions,
-  ): ConfigValidation => {
-    const renames = how.changesMembership === true ? [] : memberNameErrors(after, edits);
-    if (renames.length > 0) return { problems: renames, restartKeys: [], losses: [] };
-    const locked = after.entries.filter(
-      ({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key),
-    );
-    const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
-    const change = rules.changeOf(settingsOf(after, text), orderedKeys(after, edits));
-    const areOthers =
-      after.config &&
-      Object.keys(change.values).some((key) => key === levelKey || key.startsWith('rules.'));
-    return {
-      problems: [
-        ...locked.map(({ key, source }) => lockedKeyError(key, sourceName(source))),
-        ...problems,
-      ],
-      restartKeys: restartKeysOf(after),
-      ...(triedKeys(how, file.read(), after).length > 0 && { trialSeconds }),
-      losses: areOthers === true ? (options.losses?.(rules.configAfter(change)) ?? []) : [],
-    };
-  };
+  const planInput = () => ({ file, text: file.read(), atStart, rules, losses: options.losses });
 
   /** The edits that lead to another version. Hidden values are left out. */
   const editsTo = (after: LoadedConfig): readonly ConfigEdit[] => {
@@ -199,7 +131,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   /** Applies everything but the rules. */
   const accept = (after: LoadedConfig): void => {
     fileProblems = [];
-    restartKeys = restartKeysOf(after);
+    restartKeys = restartKeysOf(atStart, after);
     if (log === undefined || after.config === undefined) return;
     if (after.config.log.level === log.level) return;
     log = { ...log, level: after.config.log.level };
@@ -232,66 +164,32 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     }
   };
 
-  const write = (text: string, previous: string, after: LoadedConfig): void => {
-    const { author } = options;
-    const authors = author && {
-      ...readAuthors(file.path),
-      ...Object.fromEntries(changedKeys(file.load(previous), after).map((key) => [key, author])),
-    };
-    file.write(text, previous);
-    if (authors !== undefined) writeAuthors(file.path, authors);
-  };
-
-  const carryOut = async (requested: ChangeRequest): Promise<ConfigResult> => {
-    const { expectedVersion, edits, remoteValidation, requester } = requested;
-    // Before anything is written, so that a change that cannot be shared leaves nothing behind.
-    if (edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
-    const text = file.read();
-    const version = versionWith(text);
-    // Another process does not know the rules of the site.
-    const expected = options.rules === undefined ? expectedVersion.split('-')[0] : expectedVersion;
-    if (expected !== version) {
-      const parameters = { expected: expectedVersion, found: version };
-      throw new SyncerError('config.changed-meanwhile', parameters);
-    }
-    const plain = text === undefined ? undefined : requested.candidateOf(text);
-    const refusal = refusalOf(requested, plain, requested.isRollback ? undefined : edits);
-    if (refusal !== undefined) return { ...refusal, version };
-    const candidate = plain === undefined ? undefined : file.sealed(plain);
-    const after = file.load(candidate);
-    const verdict = remoteValidation ?? verdictOf(after, candidate, edits, requested);
-    if (text === undefined || candidate === undefined || verdict.problems.length > 0) {
-      return { ...verdict, version };
-    }
-    const ordered = new Set(requested.overwrites === true ? ruleKeys : orderedKeys(after, edits));
-    if (
-      candidate !== text ||
-      (edits.length > 0 && rules.overridden.some((key) => ordered.has(key)))
-    ) {
-      // Going back restores the rules that were in force, which may not be those that the file had.
-      const overridden = rules.overridden.filter((key) => ordered.has(key));
-      const inForce = overridden.map((key) => ({
-        key,
-        value: rules.values[key] ?? defaultRuleValues[key],
-      }));
-      const former = file.edited(text, inForce);
-      const keys = triedKeys(requested, former, after);
+  /** Writes a planned change, and puts its live keys into force. */
+  const commit = async (change: PlannedChange, request: ChangeRequest): Promise<void> => {
+    const { candidate, former, after, requestedKeys, triedKeys: keys } = change;
+    const { requester } = request;
+    if (former !== undefined) {
       if (keys.length > 0) trial?.begin({ by: requester?.by.name ?? '', keys, former, candidate });
-      write(candidate, former, after);
+      const authors = author && {
+        ...readAuthors(file.path),
+        ...Object.fromEntries(changedKeys(file.load(former), after).map((key) => [key, author])),
+      };
+      file.write(candidate, former);
+      if (authors !== undefined) writeAuthors(file.path, authors);
     }
     if (requester !== undefined) trial?.dismiss();
     accept(after);
     const settings = settingsOf(after, candidate);
-    const isRelease = edits.length === 0 && rules.status().withheld !== undefined;
+    const isRelease = request.edits.length === 0 && rules.status().withheld !== undefined;
     const changeOf = (): RuleChange => {
-      const change = rules.changeOf(settings, [...ordered]);
+      const requested = rules.changeOf(settings, requestedKeys);
       const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
-      return { ...change, values: { ...released, ...change.values } };
+      return { ...requested, values: { ...released, ...requested.values } };
     };
-    const step = await acceptRules(changeOf, requested.isUnconfirmed !== true).catch(
+    const step = await acceptRules(changeOf, request.isUnconfirmed !== true).catch(
       (error: unknown) => {
-        // Otherwise the order was about other keys, and the status reports the rules.
-        if (ordered.size > 0 || isRelease) throw error;
+        // Otherwise the request was about other keys, and the status reports the rules.
+        if (requestedKeys.length > 0 || isRelease) throw error;
         return undefined;
       },
     );
@@ -300,15 +198,24 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       file: file.path,
       loaded: after,
       requester,
-      version: candidate === text ? undefined : versionWith(candidate),
+      version: change.isEdited ? versionWith(candidate) : undefined,
       rules: step,
     });
-    return { ...verdict, version: versionWith(candidate) };
   };
 
-  const textAfter = (edits: readonly ConfigEdit[]): string | undefined => {
-    const text = file.read();
-    return text === undefined ? undefined : file.edited(text, edits);
+  const apply = async (expected: string, request: ChangeRequest): Promise<ConfigResult> => {
+    const remoteValidation = await options.validateRemotely?.(request.edits);
+    // Before anything is written, so that a change that cannot be shared leaves nothing behind.
+    if (request.edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
+    const present = planInput();
+    const version = versionWith(present.text);
+    // Another process does not know the rules of the site.
+    if (version !== (options.rules === undefined ? expected.split('-')[0] : expected))
+      throw new SyncerError('config.changed-meanwhile', { expected, found: version });
+    const { verdict, change } = planChange(present, { ...request, remoteValidation });
+    if (change === undefined) return { ...verdict, version };
+    await commit(change, request);
+    return { ...verdict, version: versionWith(change.candidate) };
   };
 
   const view = (): ConfigView => {
@@ -347,7 +254,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
 
   return {
     file: file.path,
-    isUntaken: () => rules.isUnjudged,
+    hasPendingRules: () => rules.isUnjudged,
     status,
     view,
     observe(given) {
@@ -375,12 +282,12 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       const inForce = rules.configAfter(rules.changeOf(settingsOf(after, text)));
       return after.config && { ...withRules(after.config, inForce), compatibility: levelInForce };
     },
-    mayTake() {
+    canReload() {
       if (options.knowsLosses?.() !== false) return true;
       const after = file.load(file.read());
       return after.config === undefined || rules.editedKeys(settingsOf(after)).length === 0;
     },
-    async take() {
+    async reload() {
       const text = file.read();
       // A named file that is gone is an error, not an empty one.
       const after = file.load(text === '' && areSettingsNamed(input) ? undefined : text);
@@ -396,43 +303,28 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       observer?.changed({ source, file: file.path, loaded: after, rules: step });
       return status();
     },
-    withEdits: (edits) => file.load(textAfter(edits)).config,
+    withEdits(edits) {
+      const text = file.read();
+      return file.load(text === undefined ? undefined : file.edited(text, edits)).config;
+    },
     validate(edits, how = {}) {
-      const candidate = textAfter(edits);
-      const refusal = refusalOf(how, candidate, edits);
-      if (refusal !== undefined) return refusal;
-      const after = file.load(candidate);
-      const verdict = verdictOf(after, candidate, edits, how);
-      if (how.withValues !== true || verdict.problems.length > 0) return verdict;
-      const { values } = rules.changeOf(settingsOf(after, candidate), orderedKeys(after, edits));
-      const ofSite = ruleChanges({ before: rules.values, after: { ...rules.values, ...values } });
+      const { verdict, change } = planChange(planInput(), { ...how, edits });
+      if (how.withValues !== true || change === undefined) return verdict;
+      const after = { ...rules.values, ...change.ruleChange.values };
       const before = snapshotOf(file.load(file.read()));
-      const own = settingChanges(before, snapshotOf(after, before.salt));
-      return { ...verdict, values: [...ofSite, ...own] };
+      const own = settingChanges(before, snapshotOf(change.after, before.salt));
+      return { ...verdict, values: [...ruleChanges({ before: rules.values, after }), ...own] };
     },
-    async apply(expectedVersion, edits, how = {}) {
-      const remoteValidation = await options.validateRemotely?.(edits);
-      const candidateOf = (text: string): string => file.edited(text, edits);
-      return carryOut({ ...how, expectedVersion, edits, candidateOf, remoteValidation });
-    },
-    async rollBack(expectedVersion, requester) {
+    apply: (expected, edits, how) => apply(expected, { ...how, edits }),
+    async rollBack(expected, requester) {
       const previous = file.previous();
-      if (previous === undefined) {
-        const parameters = { expected: expectedVersion, found: 'none' };
-        throw new SyncerError('config.changed-meanwhile', parameters);
-      }
-      const refusal = refusalOf({ requester }, previous);
-      if (refusal !== undefined) return { ...refusal, version: versionWith(file.read()) };
-      const edits = editsTo(file.load(previous));
-      const remoteValidation = await options.validateRemotely?.(edits);
-      return carryOut({
-        expectedVersion,
-        edits,
-        isRollback: true,
-        candidateOf: () => previous,
-        remoteValidation,
-        requester,
-      });
+      if (previous === undefined)
+        throw new SyncerError('config.changed-meanwhile', { expected, found: 'none' });
+      const request = { previous, requester, edits: [] };
+      const problems = managerProblems(planInput(), previous, request);
+      if (problems.length > 0)
+        return { problems, restartKeys: [], version: versionWith(file.read()) };
+      return apply(expected, { ...request, edits: editsTo(file.load(previous)) });
     },
   };
 }

@@ -64,7 +64,7 @@ function machine() {
     rules.started();
     const requester = { by: person('li'), reason: because('configured-back') };
     return {
-      take: access.take,
+      reload: access.reload,
       request: (...edits: ConfigEdit[]) =>
         access.apply(access.view().version, edits, { requester }),
       undo: (index: number, node?: string) =>
@@ -89,9 +89,9 @@ function machine() {
 
 it('records a rule once with its effect, and takes it back after a later one', async () => {
   const { start, said, entries } = machine();
-  const { request, take, undo } = await start();
+  const { request, reload, undo } = await start();
   await request(withhold('payments'));
-  await take();
+  await reload();
   await request(withhold('ledger', 'payments'));
   await request(...editsOf(undo(0, 'bj-2').changes));
   await start();
@@ -109,12 +109,12 @@ it('names those who used the command while no daemon ran, and nobody for an edit
   await start();
   await command('wang', { key: 'log.level', value: 'debug' });
   await command('zhao', withhold('payments'));
-  const { take } = await start();
+  const { reload } = await start();
   await clock.advanceAsync(1_000);
   await command('wang', { key: 'guard.count', value: 7 });
-  await take();
+  await reload();
   appendFileSync(file, 'log.filesKept: 9\n');
-  await take();
+  await reload();
   expect(said()).toEqual([
     'wang: log.level: info → debug.',
     'zhao: payments is no longer shared with wuxi (2 copies).',
@@ -125,9 +125,9 @@ it('names those who used the command while no daemon ran, and nobody for an edit
 
 it('records rules that wait only once somebody applies them', async () => {
   const { start, command, said } = machine();
-  const { take, request } = await start(() => 2);
+  const { reload, request } = await start(() => 2);
   await command('wang', withhold('payments'));
-  await take();
+  await reload();
   expect(said()).toEqual([]);
   await request();
   expect(said()).toEqual(['li: payments is no longer shared with wuxi (2 copies).']);

@@ -23,6 +23,10 @@ export function changedKeys(before: LoadedConfig, after: LoadedConfig): readonly
     .map(({ key }) => key);
 }
 
+export function restartKeysOf(running: LoadedConfig, after: LoadedConfig): readonly string[] {
+  return changedKeys(running, after).filter((key) => !isLive(key));
+}
+
 /** A secret is displayed as hidden, but compared by its value. */
 export function comparable(
   { config }: LoadedConfig,

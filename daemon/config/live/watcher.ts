@@ -17,32 +17,32 @@ const english = createTranslator('en', 'verbatim');
 export interface FollowedFile {
   readonly file: string;
   /** Whether it has changed rules that are still to be judged: from before the start, or because etcd was away. */
-  readonly isUntaken: () => boolean;
+  readonly hasPendingRules: () => boolean;
   /** Whether the changes can be judged now. */
-  readonly mayTake: () => boolean;
+  readonly canReload: () => boolean;
   /** Applies the file as it is now, and returns the result. */
-  readonly take: () => Promise<ConfigStatus>;
+  readonly reload: () => Promise<ConfigStatus>;
 }
 
 /** Follows the file. Returns a function that ends this. */
 export function followConfig(
-  { file, isUntaken, mayTake, take }: FollowedFile,
+  { file, hasPendingRules, canReload, reload }: FollowedFile,
   parts: { readonly clock: Clock; readonly logger: Logger },
 ): () => void {
   // Without a file, flags and variables may have changed before the start.
-  if (file === '' && !isUntaken()) return () => undefined;
-  let taken = stampOf(file);
-  let seen = taken;
+  if (file === '' && !hasPendingRules()) return () => undefined;
+  let loaded = stampOf(file);
+  let seen = loaded;
   let last: ConfigStatus | undefined;
   let timer: Timer | undefined;
   const check = async (): Promise<void> => {
     const stamp = stampOf(file);
-    const isChanged = stamp !== taken;
-    const isDue = isChanged || (isUntaken() && (last?.problems ?? []).length === 0);
+    const isChanged = stamp !== loaded;
+    const isDue = isChanged || (hasPendingRules() && (last?.problems ?? []).length === 0);
     // Only a file that has stopped changing is read: an editor may still be writing.
-    if (isDue && stamp === seen && mayTake()) {
-      taken = stamp;
-      const status = await take();
+    if (isDue && stamp === seen && canReload()) {
+      loaded = stamp;
+      const status = await reload();
       if (isChanged || !isDeepStrictEqual(status, last)) report(status, parts.logger, file);
       last = status;
     }
