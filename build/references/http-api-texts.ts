@@ -210,6 +210,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Rolls back the last change of the configuration.',
     'zh-CN': '回滚上一次配置修改。',
   },
+  dismissTrial: {
+    en: 'Ends the warning about a change that was undone, or has left sites missing.',
+    'zh-CN': '消除关于更改已还原或站点未恢复连接的警告。',
+  },
   whoAmI: { en: "The caller's name and role.", 'zh-CN': '调用者的名称和角色。' },
   tokens: { en: 'All tokens, without their secrets.', 'zh-CN': '全部令牌，不含令牌值。' },
   createToken: {

@@ -43,7 +43,7 @@ function startWithoutAddress({ isService = true, isOnTrial = false } = {}) {
   };
   const loaded = loadChecked(input);
   const change = { by: 'alice@hub', keys: ['rpc.bind'], former: working, candidate: late };
-  if (isOnTrial) openTrial(input, loaded, clock).begin(change);
+  if (isOnTrial) openTrial(input, loaded, clock).change.begin(change);
   const interrupt = new AbortController();
   const ended = runDaemon({
     config: configOf(loaded),

@@ -27,8 +27,7 @@ import { openRules, type ActiveRules } from '../config/live/active-rules.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { changedKeys } from '../config/live/diff.ts';
-import type { Trial } from '../config/live/trial.ts';
-import { because } from '../model/reason.ts';
+import type { Trials } from '../config/live/trials.ts';
 import { openTrial, watchTrial } from './watch-trial.ts';
 import type { SystemdNotifier } from './systemd-notifier.ts';
 import { readAddress } from '../support/address.ts';
@@ -51,9 +50,7 @@ export interface DaemonRun {
 }
 
 interface OneRun extends DaemonRun {
-  readonly trial: Trial;
-  /** Why the previous start failed. */
-  readonly failure?: SyncerError;
+  readonly trials: Trials;
 }
 
 export const retryMs = 10_000;
@@ -66,37 +63,35 @@ export const retryMs = 10_000;
 export async function runDaemon(run: DaemonRun): Promise<number> {
   const { input, clock, interrupt, systemd } = run;
   let { loaded, config } = run;
-  let trial = openTrial(input, loaded, clock);
+  let trials = openTrial(input, loaded, clock);
   let isRestart = false;
-  /** The last configuration that has run. */
-  let working: LoadedConfig | undefined;
-  let failure: SyncerError | undefined;
   while (!interrupt.aborted) {
     systemd?.enter('starting');
     try {
       if (await switchSiteIfDue(input, config.dataDir)) {
         loaded = loadChecked(input);
         // The previous configuration is that of the old site.
-        working = failure = undefined;
+        trials.working = trials.failure = undefined;
       }
-      if (failure === undefined) loaded = trial.start(loaded);
-      if (failure !== undefined || loaded.config === undefined) loaded = working ?? loaded;
-      if (configOf(loaded).dataDir !== config.dataDir) trial = openTrial(input, loaded, clock);
+      loaded = trials.start(loaded);
+      if (configOf(loaded).dataDir !== config.dataDir) {
+        const { working, failure } = trials;
+        trials = Object.assign(openTrial(input, loaded, clock), { working, failure });
+      }
       config = configOf(loaded);
-      const ended = await runOnce({ ...run, loaded, config, trial, ...(failure && { failure }) });
+      const ended = await runOnce({ ...run, loaded, config, trials });
       if (ended !== 'restart') return ended;
-      [isRestart, working, failure] = [true, loaded, undefined];
+      [isRestart, trials.working, trials.failure] = [true, loaded, undefined];
     } catch (thrown) {
       const error = asSyncerError(thrown);
-      const isChanged = working !== undefined && changedKeys(working, loaded).length > 0;
       const isReplaced =
         error.code === 'data-dir.held' && error.parameters.pid !== String(process.pid);
-      if (isReplaced && !isChanged) throw thrown;
-      const isUndone = trial.failStart(error);
-      const mayWait = isRestart || (systemd !== undefined && error.code === 'listen.not-ours');
-      if (!isUndone && !mayWait) throw thrown;
-      failure = !isUndone && isChanged ? error : undefined;
-      if (!isUndone && !isChanged) await waitToRetry({ ...run, config }, error);
+      if (isReplaced && !trials.isChanged(loaded)) throw thrown;
+      if (!trials.failStart(error, loaded)) {
+        if (!isRestart && !(systemd !== undefined && error.code === 'listen.not-ours'))
+          throw thrown;
+        await waitToRetry({ ...run, config }, error);
+      }
     }
     loaded = loadChecked(input);
   }
@@ -136,25 +131,22 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
   const run = atLevel(given, inForce.config.compatibility);
-  const { clock, interrupt, failure, trial } = run;
+  const { clock, interrupt, trials } = run;
   const config = withRules(run.config, inForce.config);
   const ring = new LogRing();
   const logger = loggerOf(run, ring);
-  if (failure !== undefined) {
-    logger.error(
-      { failure: failure.message },
-      `the daemon cannot start with the changed configuration, and uses the previous one: ${failure.message}`,
-    );
+  if (trials.failure !== undefined) {
+    const { message: failure } = trials.failure;
+    const text =
+      'the daemon cannot start with the changed configuration, and uses the previous one';
+    logger.error({ failure }, `${text}: ${failure}`);
   }
-  if (trial.report)
-    logger.warn({}, renderText(trial.report, createTranslator('en'), clock.nowMs()));
   const configAccess = createConfigAccess({
     load: loadChecked,
     input: run.input,
     loaded: run.loaded,
     rules: inForce,
-    trial,
-    ...(failure === undefined ? {} : { failure }),
+    trials,
     onApplied(applied) {
       logger.setLevel(applied.log.level);
       syncer.setRules(rulesOf(applied), applied.guard);
@@ -173,17 +165,21 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
       return syncer.isMassLoss(losses, other.guard) ? copies : 0;
     },
   });
+  const { undone } = configAccess.status();
+  if (undone) logger.warn({}, renderText(undone, createTranslator('en'), clock.nowMs()));
   const syncer = createSyncer(config, {
     version: run.version,
     clock,
     logger,
     logs: ring,
     configAccess,
+    trials,
     input: run.input,
     rules: inForce,
     demo: run.demo,
   });
-  const watch = watchTrial(trial, config, (witness) => syncer.reaches(witness), clock);
+  trials.runningSites = () => syncer.reach()?.running() ?? [];
+  const watch = watchTrial(trials.change, () => syncer.reach(), clock);
   void watch.failed.then(() => syncer.requestRestart());
   const starting = syncer.start();
   starting.catch(() => watch.stop());
@@ -218,7 +214,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   restartAtOtherLevel(syncer, inForce, config, logger);
   const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   const isRefused = reason === 'evicted' || reason === 'refused';
-  const isUndone = isRefused && trial.keys.length > 0 && trial.fail(because('trial-refused'));
+  const isUndone = isRefused && trials.change.failRefused();
   watch.stop();
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
@@ -244,7 +240,7 @@ function atLevel(run: OneRun, levelInForce: Level): OneRun {
   if (levelInForce === run.config.compatibility) return { ...run, input };
   const loaded = loadChecked(input);
   // After a failed start, the file is the one that failed.
-  const config = run.failure === undefined ? loaded.config : undefined;
+  const config = run.trials.failure === undefined ? loaded.config : undefined;
   return config === undefined ? { ...run, input } : { ...run, input, loaded, config };
 }
 

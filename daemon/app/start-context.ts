@@ -4,6 +4,7 @@ import type { LogSource } from '../../proto/log/log-ring.ts';
 import type { DemoAccess } from '../api/control/demo.ts';
 import type { ConfigInput } from '../config/input.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
+import type { Trials } from '../config/live/trials.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
@@ -17,6 +18,7 @@ export interface SyncerDependencies {
   readonly logger: Logger;
   readonly logs: LogSource;
   readonly configAccess: ConfigAccess;
+  readonly trials: Trials;
   /** What the configuration was loaded from. A move needs it for the settings of the second daemon. */
   readonly input?: ConfigInput;
   /** A replica shares them with the others. */

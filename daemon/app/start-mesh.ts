@@ -326,11 +326,12 @@ export function startPoolAdmin(context: StartContext, parts: MeshParts) {
 /** Starts the guided way from one syncer to three. */
 export function startGuide(
   context: StartContext,
-  parts: MeshParts & Pick<GuideParts, 'poolAdmin' | 'modeSwitch' | 'cluster'>,
+  parts: MeshParts & Pick<GuideParts, 'poolAdmin' | 'cluster'>,
 ) {
   const guide = startReplicaGuide({
     ...context,
     ...parts,
+    modeSwitch: context.trials.modeSwitch,
     registry: parts.site.registry,
     closedPool: parts.site.security.pool,
     directory: parts.site.directory,

@@ -11,7 +11,7 @@ import type { Config } from '../config/schema.ts';
 import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createSingleCoordinator } from '../ha/coordinator-single.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
-import { ModeSwitch } from '../ha/guide/switch.ts';
+import { because } from '../model/reason.ts';
 import { storedSuccessions } from '../mesh/directory/address-book.ts';
 import { Directory } from '../mesh/directory/directory.ts';
 import { awaitingReplicas } from '../ha/single-syncer-start.ts';
@@ -128,13 +128,7 @@ export async function openStores(context: StartContext, site: Site) {
     { directory: config.dataDir },
     { clock, random, logger: loggerOf('store') },
   );
-  const modeSwitch = new ModeSwitch({
-    dataDir: config.dataDir,
-    configAccess: context.configAccess,
-    clock,
-    logger: loggerOf('cluster'),
-  });
-  const coordinator = await createCoordinator(context, site, sqlite, modeSwitch);
+  const coordinator = await createCoordinator(context, site, sqlite);
   onStop('store', () => coordinator.store.close());
   const { pool, markers } = site.security;
   const storage = watchStorage({
@@ -147,14 +141,13 @@ export async function openStores(context: StartContext, site: Site) {
     files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
   });
   onStop('storage', () => storage.stop());
-  return { coordinator, storage, modeSwitch, localStore: sqlite };
+  return { coordinator, storage, localStore: sqlite };
 }
 
 async function createCoordinator(
-  { config, clock, random, loggerOf, requestExit }: StartContext,
+  { config, clock, random, loggerOf, requestExit, trials }: StartContext,
   { cluster, node, registry, security, goSyncer }: Site,
   sqlite: Store,
-  modeSwitch: ModeSwitch,
 ): Promise<Coordinator> {
   if (isWorkstation(config)) return createSingleCoordinator(auditOnly(sqlite));
   if (config.mode === 'single') {
@@ -177,10 +170,10 @@ async function createCoordinator(
     listenHost: config.gossip.bind.host,
     closedPool: security.pool,
     goRevision: goSyncer?.revision,
-    refused: (reason) =>
-      void modeSwitch
-        .abandon('etcd', reason)
-        .then((isUndone) => requestExit(isUndone ? 'restart' : 'refused')),
+    refused(detail) {
+      const cause = because('trial-no-replica', { reason: 'etcd', detail });
+      requestExit(trials.modeSwitch.fail(cause) ? 'restart' : 'refused');
+    },
     clock,
     random,
     logger: loggerOf('cluster'),

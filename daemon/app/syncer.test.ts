@@ -12,6 +12,7 @@ import { systemClock } from '../support/clock.ts';
 import { silentLogger } from '../support/logger.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { createSyncer } from './syncer.ts';
+import { openTrial } from './watch-trial.ts';
 
 it.each(['pool', 'store'])(
   'begins no further step after a stop while the %s opens',
@@ -35,6 +36,7 @@ it.each(['pool', 'store'])(
       version: '0.0.0',
       clock: systemClock,
       logs: new LogRing(),
+      trials: openTrial(input, loaded, systemClock),
       configAccess: createConfigAccess({
         load: loadChecked,
         input,

@@ -1,10 +1,11 @@
 // One syncer: starts its parts in order, and stops them in reverse.
 
 import { asSyncerError } from '../../proto/errors.ts';
-import type { Fleet } from '../api/control/fleet/fleet.ts';
+import { reachOf, type Reach } from '../api/control/fleet/reach.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
+import { importedSites } from '../ha/guide/parts.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
@@ -25,7 +26,6 @@ import {
   startReplication,
 } from './start-mesh.ts';
 import { createSync, openSite, openStores } from './start-site.ts';
-import { reachesWitness, type Witness } from './watch-trial.ts';
 
 export interface Syncer {
   /**
@@ -44,8 +44,8 @@ export interface Syncer {
   knowsLosses(): boolean;
   /** Whether these are too many to go without approval. */
   isMassLoss(losses: readonly RuleLoss[], limits: GuardLimits): boolean;
-  /** Whether it can connect to such a member now. False before the start. */
-  reaches(witness: Witness): Promise<boolean>;
+  /** `undefined` before the start, and outside a closed pool. */
+  reach(): Reach | undefined;
   /** Resolves `exitRequested`, as the request `restart` does. */
   requestRestart(): void;
   /** Resolves when the syncer is to end by itself. */
@@ -82,7 +82,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     },
   };
   let engine: ReplicaEngine | undefined;
-  let fleet: Fleet | undefined;
+  let reach: Reach | undefined;
 
   const start = async (signal: AbortSignal): Promise<SyncerAddresses> => {
     const startedMs = context.clock.nowMs();
@@ -128,7 +128,8 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     });
     signal.throwIfAborted();
     const { control, metrics, web } = api;
-    fleet = api.fleet;
+    const own = { site: site.cluster, node: site.node };
+    reach = api.fleet && reachOf(api.fleet, own, () => importedSites(sync));
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
     sync.dialScope.started(runningSyncer(context, mesh, ports));
     context.onStop('calls', stopCalls);
@@ -152,8 +153,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       }
     },
     stop: () => shutdown.stop(),
-    reaches: async (witness) =>
-      fleet !== undefined && reachesWitness(fleet, config.clusterName, witness),
+    reach: () => reach,
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),

@@ -1,100 +1,257 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { SyncerError } from '../../proto/errors.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { holdDataDir } from '../config/data-dir.ts';
-import { managedMachine } from '../config/live/remote.fixture.ts';
+import { applyEdits, editedText } from '../config/live/edit.ts';
+import { editsOf, managedMachine, manager } from '../config/live/remote.fixture.ts';
+import { takeUndo } from '../config/live/trial-report.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { watchTrial, type Witness } from './watch-trial.ts';
+import { watchTrial } from './watch-trial.ts';
 
-type Machine = ReturnType<typeof managedMachine>;
 const former = '# ours\nnotify:\n  secret: hunter22\n';
 const change = { 'gossip.profile': 'wan' };
 
-async function changed(values: object = change): Promise<Machine> {
+/** A managed syncer that has restarted after a change. Like the daemon, it restarts when its trial asks for that. */
+async function restarted(values: object = change, sites: string[] = []) {
   const machine = managedMachine(former);
+  machine.trials.runningSites = () => sites;
   expect(await machine.set(values)).toEqual([]);
-  return machine;
+  const reached = { pool: false, manager: false, sites: [] as string[] };
+  const reach = {
+    pool: async () => reached.pool,
+    manager: async () => reached.manager,
+    running: () => sites,
+    missing: async (all: readonly string[]) => all.filter((one) => !reached.sites.includes(one)),
+  };
+  let watch: ReturnType<typeof watchTrial> | undefined;
+  const daemon = {
+    ...machine,
+    reached,
+    undos: 0,
+    /** A new process, which is also what follows `kill -9`. */
+    restart() {
+      watch?.stop();
+      daemon.watch(Object.assign(daemon, machine.start()).trials.change);
+    },
+    watch(trial: typeof machine.trials.change) {
+      watch = watchTrial(trial, () => reach, machine.clock);
+      void watch.failed.then(() => ++daemon.undos && daemon.restart());
+    },
+    wait: (seconds: number) => machine.clock.advanceAsync(seconds * 1_000),
+    edit: (edits: object) =>
+      writeFileSync(machine.file, editedText(machine.text(), editsOf(edits))),
+    warning(locale: 'en' | 'zh-CN' = 'en') {
+      const { undone } = daemon.access.status();
+      return undone && renderText(undone, createTranslator(locale), 0);
+    },
+  };
+  daemon.restart();
+  return daemon;
+}
+type Daemon = Awaited<ReturnType<typeof restarted>>;
+
+/** Makes writes of a file fail for five minutes. */
+async function block(daemon: Daemon, file: string): Promise<void> {
+  renameSync(file, `${file}.aside`);
+  mkdirSync(file);
+  await daemon.wait(300);
+  rmSync(file, { recursive: true });
+  renameSync(`${file}.aside`, file);
 }
 
-/** Starts, and has a power cut after some time. Returns whether the trial has failed by then. */
-async function run({ start, clock }: Machine, seconds: number, reached?: Witness) {
-  const { trial, config } = start();
-  const watch = watchTrial(trial, config!, (one) => Promise.resolve(one === reached), clock);
-  await clock.advanceAsync(seconds * 1_000);
-  watch.stop();
-  return (await Promise.race([watch.failed, Promise.resolve('runs')])) === 'restart';
-}
+const fromAfar = (values: object) => async (daemon: Daemon) =>
+  expect(await daemon.set(values)).toEqual([]);
 
-it('undoes all changes before a restart after two minutes, and reports that for a day', async () => {
-  const machine = await changed();
-  await machine.set({ 'gossip.join': 'hub.test' });
-  expect(await run(machine, 119)).toBe(false);
-  expect(await run(machine, 120)).toBe(true);
-  const { trial, config } = machine.start();
-  expect([config?.gossip.profile, machine.text()]).toEqual(['lan', former]);
-  expect(renderText(trial.takeReport()!, createTranslator('en'), 0)).toBe(
-    'the change of gossip.profile, gossip.join by alice@ops was undone. The site did not reach its pool within 120 s.',
+/** Each operation, and what it leaves in the settings even if the change is undone. */
+const operations: Record<string, [(daemon: Daemon) => unknown, object?]> = {
+  'no operation': [() => undefined],
+  'another address from afar': [fromAfar({ 'rpc.bind': '0.0.0.0:31191' })],
+  'a password from afar': [fromAfar({ 'notify.secret': 'hunter23' })],
+  'a level from afar': [fromAfar({ compatibility: '0.4.0' })],
+  'rules from afar': [fromAfar({ 'guard.count': 7 }), { guard: { count: 7 } }],
+  'config apply': [fromAfar({})],
+  'a dismissal': [({ access }) => access.dismissTrial()],
+  'a restart': [(daemon) => daemon.restart()],
+  'a rename': [
+    ({ access }) => applyEdits(access, editsOf({ clusterName: 'new' })),
+    { clusterName: 'new' },
+  ],
+  'the end of a move': [
+    ({ edit }) => edit({ clusterName: 'new', 'registry.addresses': ['http://new.test'] }),
+    { clusterName: 'new', registry: { addresses: ['http://new.test'] } },
+  ],
+  'a switch to cluster mode': [
+    ({ access }) => applyEdits(access, editsOf({ mode: 'cluster' })),
+    { mode: 'cluster' },
+  ],
+  'rules at the machine': [({ edit }) => edit({ 'guard.count': 7 }), { guard: { count: 7 } }],
+};
+
+/** In each of them a neighbour answers, and the manager does not. */
+const faults: Record<string, (daemon: Daemon) => unknown> = {
+  'no fault': () => undefined,
+  'kill -9': (daemon) => daemon.restart(),
+  async 'a full disk'(daemon) {
+    await block(daemon, dataPath(daemon.dataDir, 'trial.json'));
+    expect(daemon.undos).toBe(0);
+  },
+  async 'a damaged file'(daemon) {
+    const text = daemon.text();
+    writeFileSync(daemon.file, 'rules: [');
+    await daemon.wait(300);
+    writeFileSync(daemon.file, text);
+    expect(daemon.undos).toBe(0);
+  },
+  'a second daemon'({ dataDir, start }) {
+    const held = holdDataDir(dataDir, 0);
+    for (let starts = 0; starts < 5; starts++) start();
+    held.release();
+  },
+};
+
+describe.each(Object.entries(faults))(
+  'with %s',
+  (_fault, suffer) => {
+    const met = async (operate: (daemon: Daemon) => unknown): Promise<Daemon> => {
+      const daemon = await restarted();
+      daemon.reached.pool = true;
+      await daemon.wait(5);
+      await operate(daemon);
+      await suffer(daemon);
+      return daemon;
+    };
+
+    it.each(Object.entries(operations))('%s ends no trial', async (_name, [operate, kept = {}]) => {
+      const [lockedOut, reached] = [await met(operate), await met(operate)];
+      await lockedOut.wait(125);
+      expect([lockedOut.undos, lockedOut.config?.gossip.profile]).toEqual([1, 'lan']);
+      expect(lockedOut.config).toMatchObject({ ...kept, notify: { secret: 'hunter22' } });
+      expect(lockedOut.warning()).toContain('No manager reached the syncer');
+
+      reached.reached.manager = true;
+      await reached.wait(125);
+      reached.reached.manager = false;
+      reached.restart();
+      await reached.wait(125);
+      expect(reached.config).toMatchObject({ ...kept, gossip: { profile: 'wan' } });
+    });
+
+    it('a rollback from afar comes into force without the manager', async () => {
+      const daemon = await met(({ access }) => access.rollBack(access.view().version, manager));
+      await daemon.wait(125);
+      expect([daemon.config?.gossip.profile, daemon.text()]).toEqual(['lan', former]);
+    });
+
+    it('a person at the machine ends the trial', async () => {
+      const daemon = await met(({ edit }) => edit({ 'log.file': true }));
+      await daemon.wait(125);
+      expect([daemon.undos, daemon.trials.change.record]).toEqual([0, undefined]);
+      expect(daemon.start().config?.gossip.profile).toBe('wan');
+    });
+  },
+  60_000,
+);
+
+it.each([
+  [{ 'rpc.bind': '0.0.0.0:31191' }, 1],
+  [{ 'rpc.advertise': '10.0.0.1:31191' }, 1],
+  [{ 'gossip.advertise': '10.0.0.1:31190', node: 'host' }, 1],
+  [{ 'gossip.join': 'hub.test' }, 1],
+  [{ 'peers.relayThrough': ['hub'] }, 1],
+  [{ compatibility: '0.4.0' }, 1],
+  [{ 'registry.kind': 'none' }, 1],
+  [{ 'notify.secret': 'hunter23' }, 0],
+  [{ 'peers.relayCalls': true }, 0],
+])('while the manager sleeps, %j is undone %i times', async (values, undos) => {
+  const daemon = await restarted(values);
+  daemon.reached.pool = true;
+  await daemon.wait(300);
+  expect(daemon.undos).toBe(undos);
+});
+
+it('undoes a change after two minutes, and reports its fields without secrets for a day', async () => {
+  const daemon = await restarted({ 'peers.relayThrough': ['a', 'b'], 'notify.secret': 'hunter23' });
+  await daemon.wait(119);
+  expect(daemon.undos).toBe(0);
+  await daemon.wait(1);
+  expect(daemon.text()).toBe(former);
+  expect(daemon.warning()).toBe(
+    'the change of “Relays” to a, b, “Signing secret” by alice@ops was undone. No manager reached the syncer within 120 s.',
   );
-  expect(machine.start().trial.takeReport()).toBeUndefined();
-  expect(readFileSync(dataPath(machine.dataDir, 'trial.json'), 'utf8')).not.toContain('hunter22');
-  await machine.clock.advanceAsync(86_400_000);
-  expect(trial.report).toBeUndefined();
+  expect(daemon.warning('zh-CN')).toMatch(/^alice@ops 对“[^.]+”（改为 a, b）、“[^.]+”的更改已还原/);
+  expect(takeUndo(daemon.trials.change)).toBe(true);
+  expect(takeUndo(daemon.start().trials.change)).toBe(false);
+  expect(readFileSync(dataPath(daemon.dataDir, 'trial.json'), 'utf8')).not.toContain('hunter2');
+  await daemon.wait(86_400);
+  expect(daemon.warning()).toBeUndefined();
 });
 
-it('keeps a change for good once the pool was reached', async () => {
-  const machine = await changed();
-  expect([await run(machine, 2, 'pool'), await run(machine, 200)]).toEqual([false, false]);
-  expect(machine.start().config?.gossip.profile).toBe('wan');
+it('undoes another change if nobody is reached, and ends the warning when it is dismissed', async () => {
+  const daemon = await restarted({ 'log.file': true });
+  await daemon.wait(120);
+  expect(daemon.warning()).toContain('did not reach its pool');
+  daemon.access.dismissTrial();
+  daemon.restart();
+  expect(daemon.warning()).toBeUndefined();
 });
 
-it('demands a manager after a change of the relays', async () => {
-  const relays = { 'peers.relayThrough': ['hub'] };
-  expect(await run(await changed(relays), 120, 'pool')).toBe(true);
-  expect(await run(await changed(relays), 120, 'manager')).toBe(false);
-});
-
-it('tries another level, too', async () => {
-  const machine = await changed({ compatibility: '0.4.0' });
-  expect(await run(machine, 120)).toBe(true);
-  expect(machine.start().config?.compatibility).toBe(machine.config?.compatibility);
+it('names the sites that have not come back, until they have', async () => {
+  const daemon = await restarted(change, ['lab-1', 'lab-2']);
+  Object.assign(daemon.reached, { manager: true, sites: ['lab-1'] });
+  await daemon.wait(20);
+  daemon.restart();
+  expect(daemon.access.status().missing).toMatchObject({ by: 'alice@ops', sites: 'lab-2' });
+  daemon.reached.sites.push('lab-2');
+  await daemon.wait(5);
+  expect([daemon.undos, daemon.access.status().missing]).toEqual([0, undefined]);
 });
 
 it('undoes a change with which the daemon keeps crashing', async () => {
-  const { start } = await changed();
-  const profiles = Array.from({ length: 4 }, () => start().config?.gossip.profile);
-  expect(profiles).toEqual(['wan', 'wan', 'wan', 'lan']);
+  const { start } = await restarted();
+  expect([1, 2, 3].map(() => start().config?.gossip.profile)).toEqual(['wan', 'wan', 'lan']);
 });
 
-it('keeps rules that were changed meanwhile', async () => {
-  const machine = await changed();
-  await machine.set({ 'guard.count': 7 });
-  await run(machine, 120);
-  expect(machine.start().config).toMatchObject({ gossip: { profile: 'lan' }, guard: { count: 7 } });
-});
-
-it('ends when somebody at the machine changes its settings', async () => {
-  const machine = await changed();
-  await machine.set({ 'pool.closed': true }, 'local');
-  expect(await run(machine, 120)).toBe(false);
-});
-
-it('is not affected by a second daemon in the same directory', async () => {
-  const machine = await changed();
-  const held = holdDataDir(machine.dataDir, 0);
-  onTestFinished(() => held.release());
-  expect(await run(machine, 120)).toBe(false);
-});
+it.each([
+  [10, true],
+  [130, false],
+])(
+  'a refusal %i s after the start undoes a change that has passed: %s',
+  async (seconds, isUndone) => {
+    const daemon = await restarted();
+    daemon.reached.manager = true;
+    await daemon.wait(seconds);
+    expect(daemon.trials.change.failRefused()).toBe(isUndone);
+  },
+);
 
 it('starts with the former settings even if it cannot write them', async () => {
-  const machine = await changed();
-  await run(machine, 120);
-  const obstacle = `${machine.file}.previous`;
-  rmSync(obstacle);
-  mkdirSync(obstacle);
-  expect(machine.start().config?.gossip.profile).toBe('lan');
-  expect(machine.text()).toContain('wan');
-  rmSync(obstacle, { recursive: true });
-  machine.start();
-  expect(machine.text()).toBe(former);
+  const daemon = await restarted();
+  await block(daemon, `${daemon.file}.previous`);
+  expect([daemon.config?.gossip.profile, daemon.text().includes('wan')]).toEqual(['lan', true]);
+  daemon.access.dismissTrial();
+  daemon.restart();
+  expect([daemon.text(), daemon.warning()]).toEqual([former, undefined]);
+});
+
+it('runs with the tried settings while the former do not start, and then undoes them again', async () => {
+  const daemon = await restarted();
+  const { trials, load } = daemon;
+  const tried = (trials.working = load());
+  await daemon.wait(120);
+  const restored = trials.start(load());
+  expect(trials.failStart(new SyncerError('replicas.switched'), restored)).toBe(true);
+  expect(trials.start(load())).toBe(tried);
+  daemon.watch(trials.change);
+  await daemon.wait(120);
+  expect([daemon.undos, daemon.config?.gossip.profile]).toEqual([2, 'lan']);
+});
+
+it('goes on with a trial of version 0.4.0', () => {
+  const { dataDir, start } = managedMachine('gossip: { profile: wan }\n');
+  const texts = { former, tried: ['gossip: { profile: wan }\n'] };
+  const record = { by: 'alice@ops', keys: ['gossip.profile'], starts: 2, texts };
+  writeFileSync(dataPath(dataDir, 'trial.json'), JSON.stringify(record));
+  expect([1, 2].map(() => start().config?.gossip.profile)).toEqual(['wan', 'lan']);
 });

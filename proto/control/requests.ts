@@ -391,6 +391,7 @@ export const requests = {
     ...managed('administrator'),
     routes: { rollBackConfig: body({ expectedVersion: name }) },
   },
+  dismissTrial: { ...managed('administrator'), routes: { dismissTrial: body({}) } },
 
   whoAmI: { ...managed('viewer'), routes: { whoAmI: empty } },
   listTokens: { ...local('administrator'), routes: { tokens: empty } },

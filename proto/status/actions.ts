@@ -106,6 +106,7 @@ export function routeOfAction(action: Action): string {
         ? action.do
         : `${action.do}?${new URLSearchParams(action.query).toString()}`;
     case 'dismiss':
+    case 'dismiss-trial':
     case 'retire':
     case 'expel':
     case 'accept':

@@ -224,11 +224,12 @@ export const conditionTable = {
 
   // The configuration file.
   ...area('config', { listing: 'pinned' }, {
-    //                 severity   view   effect siteState incident clause actions
-    'config-mistake': ['warning', 'all', _,     _,        _,       _,     ['settings']],
-    'config-waits':   ['warning', 'all', _,     _,        _,       _,     ['settings']],
-    'config-undone':  ['warning', 'all', _,     _,        _,       _,     ['settings']],
-    'config-restart': ['info',    'all', _,     _,        _,       _,     []],
+    //                       severity   view   effect siteState incident clause actions
+    'config-mistake':       ['warning', 'all', _,     _,        _,       _,     ['settings']],
+    'config-waits':         ['warning', 'all', _,     _,        _,       _,     ['settings']],
+    'config-undone':        ['warning', 'all', _,     _,        _,       _,     ['settings', 'dismiss-trial']],
+    'config-sites-missing': ['warning', 'all', _,     _,        _,       _,     ['settings', 'dismiss-trial']],
+    'config-restart':       ['info',    'all', _,     _,        _,       _,     []],
   }),
 
   // The rules that the replicas of this site share.

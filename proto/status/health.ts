@@ -49,6 +49,7 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
 /** What a daemon of an earlier version does not send, by the key of the text. */
 export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.remedy.queue-backlog': { refused: 'no' },
+  'reason.trial-undone': { fields: 'none' },
   'reason.view-fields-missing': { later: 'none' },
   'health.remedy.peer-foreign-version': { why: 'other' },
   'health.remedy.pool-waiting': { mode: 'other' },

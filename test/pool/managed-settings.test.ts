@@ -1,7 +1,7 @@
 // A manager changes the settings of a real daemon that was started with flags only.
 
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -172,7 +172,22 @@ it(
     ops.signal('SIGCONT');
     expect(await lastUndo()).toContain('did not reach its pool');
     expect((await entry('canary.everySeconds'))?.source).toBe('default');
+    await remote.call('dismissTrial', {});
+    await expect.poll(conditions).not.toContain('config-undone');
   },
+);
+
+it(
+  'keeps a new address once the manager has called back',
+  async () => {
+    const address = `127.0.0.1:${await freePort()}`;
+    await set({ 'rpc.bind': address });
+    await restart();
+    const isOnTrial = () => existsSync(join(lab.dataDir, 'trial.json'));
+    await expect.poll(isOnTrial, { timeout: limitMs }).toBe(false);
+    expect((await entry('rpc.bind'))?.valueJson).toBe(JSON.stringify(address));
+  },
+  3 * limitMs,
 );
 
 it(

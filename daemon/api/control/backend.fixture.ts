@@ -152,6 +152,7 @@ export function fixtureBackend(
       atLevel: () => undefined,
       withEdits: () => undefined,
       observe: () => undefined,
+      dismissTrial: () => undefined,
       validate: () => ({ problems: [], restartKeys: [] }),
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),

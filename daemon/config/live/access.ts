@@ -32,7 +32,7 @@ import type {
 import type { LocalText } from '../../registry/plugin/definition.ts';
 import type { Person } from '../../model/person.ts';
 import { readAuthors, writeAuthors } from './authors.ts';
-import { changedKeys, isLive, isLocked, restartKeysOf } from './diff.ts';
+import { affectsReach, changedKeys, isLive, isLocked, restartKeysOf } from './diff.ts';
 import { ConfigFile } from './file.ts';
 import { stampOf, type FollowedFile } from './watcher.ts';
 import { versionOf } from './edit.ts';
@@ -40,7 +40,8 @@ import { rulesSection } from './rules-section.ts';
 import { ActiveRules, ruleSettingsOf, type RuleChange } from './active-rules.ts';
 import { ruleChanges, settingChanges, snapshotOf } from './value-changes.ts';
 import { managerProblems, planChange, type ChangeRequest, type PlannedChange } from './plan.ts';
-import type { Trial } from './trial.ts';
+import { dismissReport, reportOf, shownValues, takeUndo } from './trial-report.ts';
+import type { Trials } from './trials.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -60,12 +61,10 @@ export interface ConfigAccessOptions {
   readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
   /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
   readonly validateRemotely?: (edits: readonly ConfigEdit[]) => Promise<ConfigValidation>;
-  /** Why the start with the present file failed; `loaded` is then the configuration before it. */
-  readonly failure?: ConfigProblem;
   /** Who writes the file, if this process is not its daemon. */
   readonly author?: Person;
-  /** Only a daemon has it. */
-  readonly trial?: Trial;
+  /** Only a daemon has them. With their `failure`, `loaded` is the configuration that ran before. */
+  readonly trials?: Trials;
 }
 
 /** The configuration of a daemon. Others may change its file, too. */
@@ -73,14 +72,14 @@ export interface FollowedConfig extends ConfigAccess, FollowedFile {}
 
 /** Returns access to the configuration of a daemon, whether it is running or not. */
 export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig {
-  const { input, loaded: atStart, trial, author } = options;
+  const { input, loaded: atStart, trials, author } = options;
+  const failure = trials?.failure;
   const file = new ConfigFile(input, options.load);
   const stampAtStart = stampOf(file.path);
   const settingsOf = (loaded: LoadedConfig, text = '') => ruleSettingsOf(loaded, file.path, text);
   const rules = options.rules ?? new ActiveRules({ node: '', settings: settingsOf(atStart) });
   let log = atStart.config?.log;
-  let fileProblems: readonly ConfigProblem[] =
-    options.failure === undefined ? [] : [options.failure];
+  let fileProblems: readonly ConfigProblem[] = failure === undefined ? [] : [failure];
   /** Why the last change of rules is not in etcd. */
   let unshared: string | undefined;
   /** Viewers ask often, and loading many rules takes long. */
@@ -89,13 +88,18 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   let section: { key: string; text: string } | undefined;
 
   // The change that made the start fail is still in the file.
-  let restartKeys = options.failure ? restartKeysOf(atStart, file.load(file.read())) : [];
+  let restartKeys = failure ? restartKeysOf(atStart, file.load(file.read())) : [];
 
   const announce = (): void => {
     if (atStart.config && log)
       options.onApplied({ ...withRules(atStart.config, rules.config), log });
   };
   rules.onChange(announce);
+
+  // After a failed start, the former settings do not apply although the file has them.
+  const report = () =>
+    trials && !failure ? reportOf(trials.change.record, trials.clock.nowMs()) : {};
+  const dismissTrial = (): void => trials?.change.record && dismissReport(trials.change);
 
   const status = (): ConfigStatus => {
     const { waiting, ...rest } = rules.status();
@@ -104,7 +108,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       problems: fileProblems,
       restartKeys,
       waiting,
-      undone: trial?.report,
+      ...report(),
       rules: { ...rest, ...(isUnshared && { unshared }) },
     };
   };
@@ -169,7 +173,11 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     const { candidate, former, after, requestedKeys, triedKeys: keys } = change;
     const { requester } = request;
     if (former !== undefined) {
-      if (keys.length > 0) trial?.begin({ by: requester?.by.name ?? '', keys, former, candidate });
+      if (trials !== undefined && keys.length > 0) {
+        const sites = keys.some(affectsReach) ? trials.runningSites() : [];
+        const [by, values] = [requester?.by.name ?? '', shownValues(after, keys)];
+        trials.change.begin({ by, keys: [...keys], values, sites, former, candidate });
+      }
       const authors = author && {
         ...readAuthors(file.path),
         ...Object.fromEntries(changedKeys(file.load(former), after).map((key) => [key, author])),
@@ -177,7 +185,7 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       file.write(candidate, former);
       if (authors !== undefined) writeAuthors(file.path, authors);
     }
-    if (requester !== undefined) trial?.dismiss();
+    if (requester !== undefined) dismissTrial();
     accept(after);
     const settings = settingsOf(after, candidate);
     const isRelease = request.edits.length === 0 && rules.status().withheld !== undefined;
@@ -257,15 +265,17 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     hasPendingRules: () => rules.isUnjudged,
     status,
     view,
+    dismissTrial,
     observe(given) {
       observer = given;
       const event = { source: 'start', file: file.path } as const;
       // After a failed start, the file still has the change that was recorded last.
-      if (options.failure === undefined) {
-        const reason = trial?.takeReport();
+      if (failure === undefined) {
+        const reason = trials && takeUndo(trials.change) ? report().undone : undefined;
+        const isOwn = (trials && takeUndo(trials.modeSwitch)) === true || reason !== undefined;
         // In an entry of its own, because the history shows the values of a change in place of its reason.
         if (reason !== undefined) given.changed({ ...event, reason });
-        given.changed({ ...event, loaded: atStart, ...(reason && { source: 'syncer' }) });
+        given.changed({ ...event, loaded: atStart, ...(isOwn && { source: 'syncer' }) });
       }
       rules.onExportTaken((step) => given.changed({ ...event, rules: step }));
     },

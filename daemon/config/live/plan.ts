@@ -6,11 +6,11 @@ import type { LoadedConfig } from '../load.ts';
 import { sourceName } from '../problems.ts';
 import { defaultRuleValues, ruleKeys, type RuleConfig } from '../rule-values.ts';
 import { ruleSettingsOf, type ActiveRules } from './active-rules.ts';
-import { changedKeys, isLocked, restartKeysOf } from './diff.ts';
+import { changedKeys, isLocked, needsTrial, restartKeysOf } from './diff.ts';
 import { configErrorOf, lockedKeyError, memberNameErrors, noFile } from './errors.ts';
 import type { ConfigFile } from './file.ts';
 import { remoteProblems } from './remote-change.ts';
-import { needsTrial, trialSeconds } from './trial.ts';
+import { trialSeconds } from './trial.ts';
 import type { ApplyOptions, ConfigEdit, ConfigValidation, RuleLoss } from './types.ts';
 
 interface PlanInput {

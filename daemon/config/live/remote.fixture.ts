@@ -10,7 +10,7 @@ import { loadConfig } from '../load.ts';
 import { readConfigText } from '../machine.ts';
 import { createConfigAccess } from './access.ts';
 import { ConfigFile } from './file.ts';
-import { Trial } from './trial.ts';
+import { Trials } from './trials.ts';
 
 export const manager = {
   by: { name: 'alice@ops', via: 'manager', role: 'administrator' },
@@ -32,13 +32,13 @@ export function managedMachine(text: string, environment: Record<string, string>
 
   /** Each start is that of a new process. */
   const start = () => {
-    const trial = new Trial(new ConfigFile(input), dataDir, clock);
-    const loaded = trial.start(loadConfig(input));
+    const trials = new Trials(new ConfigFile(input), dataDir, clock);
+    const loaded = trials.start(loadConfig(input));
     const access = createConfigAccess({
       load: loadConfig,
       input,
       loaded,
-      trial,
+      trials,
       onApplied: () => undefined,
     });
     /** Returns the problems. */
@@ -49,11 +49,12 @@ export function managedMachine(text: string, environment: Record<string, string>
       });
       return problems.map(({ code, parameters }) => `${code} ${String(parameters.key)}`);
     };
-    return { trial, access, set, config: loaded.config };
+    return { trials, access, set, config: loaded.config };
   };
   return {
     ...start(),
     start,
+    load: () => loadConfig(input),
     folder,
     file,
     dataDir,

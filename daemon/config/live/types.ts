@@ -98,6 +98,8 @@ export interface ConfigStatus {
   readonly rules?: RulesStatus;
   /** Which change of a manager has failed its trial, and why. */
   readonly undone?: Reason | undefined;
+  /** Which sites have not come back after a change that has passed. */
+  readonly missing?: Readonly<Record<'by' | 'fields' | 'sites', string | Reason>> | undefined;
 }
 
 /** How the rules in force relate to the settings of this syncer and of the other replicas. */
@@ -186,6 +188,8 @@ export interface ConfigAccess {
   ): Promise<ConfigResult>;
   /** Restores the previous version. Rejects like `apply`. */
   rollBack(expectedVersion: string, requester?: Requester): Promise<ConfigResult>;
+  /** Ends `undone` and `missing` of the status. */
+  dismissTrial(): void;
   /** Reports the configuration of the start, and every later change that is made at this syncer. */
   observe(observer: ConfigObserver): void;
 }

@@ -16,6 +16,7 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { checkText } from '../../../proto/status/replica-checks.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
+import { applyEdits } from '../../config/live/edit.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
@@ -28,6 +29,7 @@ import {
   withoutSecrets,
   withRulesInForce,
 } from './site-settings.ts';
+import { replicaCheck, switchFailure } from './switch.ts';
 
 export interface ReplicaGuide {
   setup(): Promise<ReplicaSetup>;
@@ -70,19 +72,18 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       standby: standbyService(parts),
     };
 
-  if (isSingle && modeSwitch.isUnderWay) {
-    // The start in cluster mode has failed, and the daemon runs with its previous configuration.
-    const [problem] = configAccess.status().problems;
-    const detail = problem && new SyncerError(problem.code, problem.parameters).message;
-    void modeSwitch.abandon('start', detail ?? '');
-  }
-  const watch =
-    !isSingle && modeSwitch.isUnderWay
-      ? modeSwitch.watch(
-          () => parts.cluster?.view(),
-          (hasSucceeded) => (hasSucceeded ? withdraw('all') : parts.restart()),
-        )
-      : undefined;
+  const failure =
+    modeSwitch.record?.undone?.isRecorded === false && switchFailure(modeSwitch.record);
+  if (failure)
+    logger.error({ ...failure }, `the switch to cluster mode was undone: ${failure.detail}`);
+  const check = replicaCheck(() => parts.cluster?.view(), parts.clock);
+  const watch = modeSwitch.watch(check, (hasPassed) => {
+    if (hasPassed) {
+      logger.info({}, 'the switch to cluster mode is complete');
+      withdraw('all');
+    } else parts.restart();
+  });
+  const setMode = (value: string) => applyEdits(configAccess, [{ key: 'mode', value }]);
 
   function withdraw(which: 'open' | 'all'): void {
     closedPool?.inviter.withdrawReplicaInvitations(which);
@@ -109,10 +110,10 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       machines: findMachines(parts),
       openInvitations: closedPool?.inviter.replicaInvitations.open ?? [],
       checks: [],
-      failure: modeSwitch.failure,
+      failure: switchFailure(modeSwitch.record),
       obstacle: obstacle(),
     };
-    if (isSwitching || (!isSingle && modeSwitch.isUnderWay))
+    if (isSwitching || (!isSingle && modeSwitch.record?.texts !== undefined))
       return { ...facts, phase: 'switching' };
     if (!isSingle)
       return { ...facts, failure: undefined, phase: 'replica', stranded: isStranded() };
@@ -152,7 +153,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
 
   /** A waiting machine leads as soon as this syncer has left the pool, at the switch as at any other stop. */
   const stop = async (): Promise<void> => {
-    watch?.cancel();
+    watch.cancel();
     const machines = isSingle ? findMachines(parts) : [];
     if (machines.length === 0) return;
     const waiting = machines.filter(({ state }) => state === 'arrived');
@@ -214,8 +215,15 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
         for (const machine of machines) await handOver(machine);
         // It is from an earlier cluster or attempt. The two others admit a new member in its place.
         rmSync(dataPath(config.dataDir, 'etcd'), { recursive: true, force: true });
-        await modeSwitch.begin();
+        modeSwitch.begin({
+          by: '',
+          keys: ['mode'],
+          former: 'mode: single',
+          candidate: 'mode: cluster',
+        });
+        await setMode('cluster');
       } catch (error) {
+        if (modeSwitch.record?.undone === undefined) modeSwitch.store(undefined);
         isSwitching = false;
         throw error;
       }
@@ -230,12 +238,12 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
         const isOpen = (closedPool?.inviter.replicaInvitations.open.length ?? 0) > 0;
         if (!isStuck && !isOpen) throw new SyncerError('replicas.switched');
         withdraw('open');
-        if (isStuck) await modeSwitch.goBack();
+        if (isStuck) await setMode('single');
         if (isStuck) restartSoon(parts);
         return { dismissed: [], unreached: [], restarts: isStuck };
       }
       withdraw('all');
-      modeSwitch.forget();
+      modeSwitch.store(undefined);
       const outcomes = await Promise.all(machines.map(dismiss));
       const named = (isDismissed: boolean): string[] =>
         machines.filter((_, at) => outcomes[at] === isDismissed).map(({ node }) => node);

@@ -1,6 +1,7 @@
 // What the guided way needs of the running daemon.
 
 import type { ActiveRules } from '../../config/live/active-rules.ts';
+import type { Trial } from '../../config/live/trial.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
 import type { Directory } from '../../mesh/directory/directory.ts';
@@ -13,7 +14,6 @@ import type { Logger } from '../../support/logger.ts';
 import type { ReplicaEngine } from '../../sync/engine.ts';
 import type { Coordinator } from '../coordinator.ts';
 import type { ClusterOperations } from '../operations.ts';
-import type { ModeSwitch } from './switch.ts';
 
 export interface GuideParts {
   readonly config: Config;
@@ -35,7 +35,7 @@ export interface GuideParts {
   readonly coordinator: Pick<Coordinator, 'store' | 'inherit' | 'preferredHost'>;
   /** `undefined` unless this syncer takes part in an election. */
   readonly cluster: ClusterOperations | undefined;
-  readonly modeSwitch: ModeSwitch;
+  readonly modeSwitch: Trial;
   readonly restart: () => void;
   readonly clock: Clock;
   readonly logger: Logger;

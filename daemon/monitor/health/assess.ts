@@ -211,6 +211,7 @@ function configConditions({
   restartKeys,
   waiting,
   undone,
+  missing,
 }: ConfigStatus): readonly Condition[] {
   const subject = '';
   // The others are often a consequence of the first.
@@ -221,6 +222,7 @@ function configConditions({
       : [condition('config-mistake', { subject, values: { detail: textOfProblem(configError) } })]),
     ...(waiting === 0 ? [] : [condition('config-waits', { subject, values: { count: waiting } })]),
     ...(undone ? [condition('config-undone', { subject, values: { detail: undone } })] : []),
+    ...(missing ? [condition('config-sites-missing', { subject, values: missing })] : []),
     ...(restartKeys.length === 0
       ? []
       : [condition('config-restart', { subject, values: { keys: restartKeys.join(', ') } })]),

@@ -2,6 +2,7 @@
 // They are lazy, because a command reads few of them.
 
 import * as z from 'zod';
+import { because, writeReason } from '../../model/reason.ts';
 import { levels } from '../../../proto/compatibility.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { rulesFileSchema } from './rules-schema.ts';
@@ -9,6 +10,34 @@ import type { DataFileName } from './table.ts';
 
 const strings = () => z.array(z.string()).readonly();
 const person = () => z.object({ name: z.string(), via: z.string(), role: z.string() });
+
+const trialRecord = () =>
+  z.object({
+    by: z.string(),
+    keys: strings(),
+    /** The new values, as they may be shown. */
+    values: z.record(z.string(), z.string()).optional(),
+    /** How often the syncer has started with it. */
+    starts: z.number(),
+    /** The configuration file before and after it. Missing once it has passed, or the former is restored. */
+    texts: z.object({ former: z.string(), tried: strings() }).optional(),
+    undone: z.object({ atMs: z.number(), cause: z.string(), isRecorded: z.boolean() }).optional(),
+    /** The sites that ran before it, and have not come back yet. */
+    sites: strings().optional(),
+    passedMs: z.number().optional(),
+  });
+
+function switchRecord(failure?: {
+  atMs: number;
+  reason: string;
+  detail: string;
+}): z.output<ReturnType<typeof trialRecord>> {
+  const record = { by: '', keys: ['mode'], starts: 0 };
+  if (!failure) return { ...record, texts: { former: 'mode: single', tried: ['mode: cluster'] } };
+  const { atMs, ...why } = failure;
+  const cause = writeReason(because('trial-no-replica', why));
+  return { ...record, undone: { atMs, cause, isRecorded: true } };
+}
 
 export const schemas = {
   'site.json': z.lazy(() =>
@@ -260,23 +289,13 @@ export const schemas = {
     });
   }),
 
-  /** A switch to cluster mode, which is under way unless it has failed. */
-  'switch.json': z.lazy(() =>
-    z.object({
-      failure: z.object({ atMs: z.number(), reason: z.string(), detail: z.string() }).optional(),
-    }),
-  ),
+  /** The trial of a switch to cluster mode. Until 0.4.0, it was empty while under way, and then had the `failure`. */
+  'switch.json': z.lazy(() => {
+    const failure = z.object({ atMs: z.number(), reason: z.string(), detail: z.string() });
+    const former = z.object({ failure: failure.optional() });
+    return z.union([trialRecord(), former.transform((old) => switchRecord(old.failure))]);
+  }),
 
-  /** A manager's change of the settings that is on trial, or was undone. */
-  'trial.json': z.lazy(() =>
-    z.object({
-      by: z.string(),
-      keys: strings(),
-      /** How often the syncer has started with it. */
-      starts: z.number(),
-      /** The configuration file before and after it. Missing once the former is restored. */
-      texts: z.object({ former: z.string(), tried: strings() }).optional(),
-      undone: z.object({ atMs: z.number(), cause: z.string(), isRecorded: z.boolean() }).optional(),
-    }),
-  ),
+  /** A manager's change of the settings that is on trial, was undone, or has left sites missing. */
+  'trial.json': z.lazy(trialRecord),
 } satisfies Partial<Record<DataFileName, z.ZodType>>;

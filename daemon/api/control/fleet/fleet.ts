@@ -75,7 +75,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       };
       const listeners = [channels.onChange(update), auth.tokens.onChange(update)];
       const timer = every(clock, reviewMs, review);
-      serveReports(channels, sites, clock, closing.signal);
+      serveReports(channels, sites, forwarder, clock, closing.signal);
       update();
       return () => {
         closing.abort();

@@ -18,6 +18,8 @@ import type { Grant, Tokens } from '../../auth/tokens.ts';
 const maxNameLength = 128;
 
 export class Managers {
+  /** A request by a person of such a name removes the name, which proves that it has arrived here (reach.ts). */
+  readonly awaitedCallers = new Set<string>();
   readonly #site: string;
   readonly #tokens: Tokens;
   readonly #pool: Pick<MemberChannels, 'roster'>;
@@ -82,6 +84,7 @@ export class Managers {
     const granted = this.#roleOf(root);
     const claimed = caller !== undefined && 'person' in caller ? caller.person : undefined;
     if (granted === undefined || claimed === undefined || !isRole(claimed.role)) throw refusal();
+    this.awaitedCallers.delete(claimed.name);
     const name = `${harmless(claimed.name.slice(0, maxNameLength))}@${manager}`;
     return {
       person: { name, via: 'manager', role: lowerRole(claimed.role, granted) },

@@ -9,7 +9,9 @@ import {
 } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
 import type { MemberChannels } from '../../../mesh/member-channels.ts';
 import { sleep, type Clock } from '../../../support/clock.ts';
+import type { Forwarder } from './forwarder.ts';
 import type { ManagedSites } from './managed-sites.ts';
+import { callBackHandler } from './reach.ts';
 import { decodeUntrusted } from './untrusted.ts';
 
 /** Enough for 1,000 peers and 20 long conditions. */
@@ -18,6 +20,7 @@ const largestReportBytes = 128 * 1024;
 const minIntervalMs = 250;
 
 const definition = {
+  ...ManagerServiceService,
   report: {
     ...ManagerServiceService.report,
     requestDeserialize(bytes: Buffer): ReportRequest {
@@ -30,9 +33,11 @@ const definition = {
 export function serveReports(
   channels: MemberChannels,
   sites: ManagedSites,
+  forwarder: Forwarder,
   clock: Clock,
   closing: AbortSignal,
 ): void {
+  const callBack = callBackHandler(channels, sites, forwarder, closing);
   async function* paced(messages: AsyncIterable<ReportRequest>): AsyncIterable<ReportRequest> {
     for await (const message of messages) {
       yield message;
@@ -51,5 +56,5 @@ export function serveReports(
       .receive({ site, root }, paced(call), () => callback(null, {}))
       .catch((error: unknown) => callback({ code: status.ABORTED, details: errorMessage(error) }));
   };
-  channels.serve({ members: (server) => server.addService(definition, { report }) });
+  channels.serve({ members: (server) => server.addService(definition, { report, callBack }) });
 }

@@ -67,6 +67,10 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       const requester = { by, reason: because('configured-back') };
       return viewApplyResult(await config.rollBack(expectedVersion, requester));
     }),
+    dismissTrial: serve.unary(() => {
+      config.dismissTrial();
+      return {};
+    }),
     probeAddress: serve.unary(async ({ kind, address }, _signal, by) => {
       if (isManager(by)) refuse(reservedProblem('address', address));
       const { detail, ...found } = await probeOf(kind)(address);

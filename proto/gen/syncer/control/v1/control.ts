@@ -1631,6 +1631,12 @@ export interface ApplyConfigRequest {
   overwrite?: boolean | undefined;
 }
 
+export interface DismissTrialRequest {
+}
+
+export interface DismissTrialResponse {
+}
+
 export interface RollBackConfigRequest {
   expectedVersion: string;
 }
@@ -16372,6 +16378,92 @@ export const ApplyConfigRequest: MessageFns<ApplyConfigRequest> = {
   },
 };
 
+function createBaseDismissTrialRequest(): DismissTrialRequest {
+  return {};
+}
+
+export const DismissTrialRequest: MessageFns<DismissTrialRequest> = {
+  encode(_: DismissTrialRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissTrialRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissTrialRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissTrialRequest>): DismissTrialRequest {
+    return DismissTrialRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<DismissTrialRequest>): DismissTrialRequest {
+    const message = createBaseDismissTrialRequest();
+    return message;
+  },
+};
+
+function createBaseDismissTrialResponse(): DismissTrialResponse {
+  return {};
+}
+
+export const DismissTrialResponse: MessageFns<DismissTrialResponse> = {
+  encode(_: DismissTrialResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DismissTrialResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDismissTrialResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DismissTrialResponse>): DismissTrialResponse {
+    return DismissTrialResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<DismissTrialResponse>): DismissTrialResponse {
+    const message = createBaseDismissTrialResponse();
+    return message;
+  },
+};
+
 function createBaseRollBackConfigRequest(): RollBackConfigRequest {
   return { expectedVersion: "" };
 }
@@ -20412,6 +20504,17 @@ export const ControlServiceService = {
     responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
+  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  dismissTrial: {
+    path: "/syncer.control.v1.ControlService/DismissTrial" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DismissTrialRequest): Buffer => Buffer.from(DismissTrialRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DismissTrialRequest => DismissTrialRequest.decode(value),
+    responseSerialize: (value: DismissTrialResponse): Buffer =>
+      Buffer.from(DismissTrialResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DismissTrialResponse => DismissTrialResponse.decode(value),
+  },
   /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
   planCompatibility: {
     path: "/syncer.control.v1.ControlService/PlanCompatibility" as const,
@@ -20707,6 +20810,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Refused with ABORTED when `expected_version` is not the present one. */
   applyConfig: handleUnaryCall<ApplyConfigRequest, ApplyConfigResponse>;
   rollBackConfig: handleUnaryCall<RollBackConfigRequest, ApplyConfigResponse>;
+  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  dismissTrial: handleUnaryCall<DismissTrialRequest, DismissTrialResponse>;
   /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
   planCompatibility: handleUnaryCall<CompatibilityRequest, CompatibilityPlan>;
   /** As whom the daemon knows the caller. */
@@ -21743,6 +21848,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
+  ): ClientUnaryCall;
+  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  dismissTrial(
+    request: DismissTrialRequest,
+    callback: (error: ServiceError | null, response: DismissTrialResponse) => void,
+  ): ClientUnaryCall;
+  dismissTrial(
+    request: DismissTrialRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DismissTrialResponse) => void,
+  ): ClientUnaryCall;
+  dismissTrial(
+    request: DismissTrialRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DismissTrialResponse) => void,
   ): ClientUnaryCall;
   /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
   planCompatibility(

@@ -11,8 +11,10 @@ import {
   type ChannelCredentials,
   Client,
   type ClientOptions,
+  type ClientUnaryCall,
   type ClientWritableStream,
   type handleClientStreamingCall,
+  type handleUnaryCall,
   makeGenericClientConstructor,
   type Metadata,
   type ServiceError,
@@ -39,6 +41,17 @@ export interface ReportRequest {
 }
 
 export interface ReportResponse {
+}
+
+export interface CallBackRequest {
+  node: string;
+  /** The RPC address that the syncer announces. A manager that still has another one refuses. */
+  address: string;
+  /** The request names it as its person. */
+  nonce: string;
+}
+
+export interface CallBackResponse {
 }
 
 function createBaseReportRequest(): ReportRequest {
@@ -189,6 +202,128 @@ export const ReportResponse: MessageFns<ReportResponse> = {
   },
 };
 
+function createBaseCallBackRequest(): CallBackRequest {
+  return { node: "", address: "", nonce: "" };
+}
+
+export const CallBackRequest: MessageFns<CallBackRequest> = {
+  encode(message: CallBackRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.nonce !== "") {
+      writer.uint32(26).string(message.nonce);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CallBackRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCallBackRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.nonce = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<CallBackRequest>): CallBackRequest {
+    return CallBackRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CallBackRequest>): CallBackRequest {
+    const message = createBaseCallBackRequest();
+    message.node = object.node ?? "";
+    message.address = object.address ?? "";
+    message.nonce = object.nonce ?? "";
+    return message;
+  },
+};
+
+function createBaseCallBackResponse(): CallBackResponse {
+  return {};
+}
+
+export const CallBackResponse: MessageFns<CallBackResponse> = {
+  encode(_: CallBackResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CallBackResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCallBackResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<CallBackResponse>): CallBackResponse {
+    return CallBackResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<CallBackResponse>): CallBackResponse {
+    const message = createBaseCallBackResponse();
+    return message;
+  },
+};
+
 export type ManagerServiceService = typeof ManagerServiceService;
 export const ManagerServiceService = {
   /** Stays open for as long as the grant lasts. */
@@ -201,11 +336,23 @@ export const ManagerServiceService = {
     responseSerialize: (value: ReportResponse): Buffer => Buffer.from(ReportResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReportResponse => ReportResponse.decode(value),
   },
+  /** Asks the manager to send a request to the calling syncer, whose changed settings are on trial. */
+  callBack: {
+    path: "/syncer.manager.v1.ManagerService/CallBack" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CallBackRequest): Buffer => Buffer.from(CallBackRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CallBackRequest => CallBackRequest.decode(value),
+    responseSerialize: (value: CallBackResponse): Buffer => Buffer.from(CallBackResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CallBackResponse => CallBackResponse.decode(value),
+  },
 } as const;
 
 export interface ManagerServiceServer extends UntypedServiceImplementation {
   /** Stays open for as long as the grant lasts. */
   report: handleClientStreamingCall<ReportRequest, ReportResponse>;
+  /** Asks the manager to send a request to the calling syncer, whose changed settings are on trial. */
+  callBack: handleUnaryCall<CallBackRequest, CallBackResponse>;
 }
 
 export interface ManagerServiceClient extends Client {
@@ -224,6 +371,22 @@ export interface ManagerServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ReportResponse) => void,
   ): ClientWritableStream<ReportRequest>;
+  /** Asks the manager to send a request to the calling syncer, whose changed settings are on trial. */
+  callBack(
+    request: CallBackRequest,
+    callback: (error: ServiceError | null, response: CallBackResponse) => void,
+  ): ClientUnaryCall;
+  callBack(
+    request: CallBackRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CallBackResponse) => void,
+  ): ClientUnaryCall;
+  callBack(
+    request: CallBackRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CallBackResponse) => void,
+  ): ClientUnaryCall;
 }
 
 export const ManagerServiceClient = makeGenericClientConstructor(

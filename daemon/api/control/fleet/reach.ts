@@ -1,0 +1,126 @@
+// Who reaches this syncer after a change of its settings. Only connections count: gossip may be from before the restart.
+
+import { credentials, status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { randomUUID } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
+import {
+  ManagerServiceClient,
+  type CallBackRequest,
+  type CallBackResponse,
+} from '../../../../proto/gen/syncer/manager/v1/manager.ts';
+import { compareVersions } from '../../../../proto/versions.ts';
+import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
+import type { Forwarder } from './forwarder.ts';
+import type { ManagedSites } from './managed-sites.ts';
+import type { Managers } from './managers.ts';
+
+export interface Reach {
+  /** Whether a member of another site can be connected to. */
+  pool(): Promise<boolean>;
+  /** Whether a manager that may change settings gets a request through to this very syncer. */
+  manager(): Promise<boolean>;
+  /** The other sites that run, without managers. */
+  running(): string[];
+  /** Returns those that are in the pool, and cannot be connected to. */
+  missing(sites: readonly string[]): Promise<string[]>;
+}
+
+const maxAsked = 8;
+const callBackMs = 10_000;
+/** A site that does not answer must not delay the news that others are back. */
+const roundMs = 3_000;
+
+export function reachOf(
+  {
+    channels,
+    managers,
+  }: { channels: MemberChannels; managers: Pick<Managers, 'roles' | 'awaitedCallers'> },
+  own: { readonly site: string; readonly node: string },
+  importedSites: () => readonly string[],
+): Reach {
+  let round = 0;
+  const others = () => channels.syncers().filter(({ site }) => site !== own.site);
+  const alive = () => others().filter(({ isAlive }) => isAlive);
+  const connects = async (to: SyncerEndpoint) => (await channels.connect(to)).close();
+  /** Each round asks other members, because the first ones of the list may be gone. */
+  const any = (all: readonly SyncerEndpoint[], ask: typeof connects): Promise<boolean> => {
+    const first = (round++ * maxAsked) % all.length;
+    const asked = [...all.slice(first), ...all.slice(0, first)].slice(0, maxAsked);
+    return Promise.any(asked.map(ask)).then(
+      () => true,
+      () => false,
+    );
+  };
+
+  const callsBack = async (to: SyncerEndpoint): Promise<void> => {
+    const connection = await channels.connect(to);
+    const options = { channelOverride: connection.channel };
+    const client = new ManagerServiceClient(to.address, credentials.createInsecure(), options);
+    const { address = '' } = channels.syncers().find(({ node }) => node === own.node) ?? {};
+    const nonce = randomUUID();
+    managers.awaitedCallers.add(nonce);
+    const error = await new Promise<ServiceError | null>((resolve) => {
+      const call = client.callBack({ node: own.node, address, nonce }, resolve);
+      AbortSignal.timeout(2 * callBackMs).addEventListener('abort', () => call.cancel());
+    });
+    connection.close();
+    // A manager before 0.5.0 cannot call back, so the connection to it has to do.
+    const isOld =
+      error?.code === status.UNIMPLEMENTED && compareVersions(to.version ?? '0', '0.5.0') < 0;
+    if (managers.awaitedCallers.delete(nonce) && !isOld) throw new Error('it has not called');
+  };
+
+  return {
+    pool: () => any(alive(), connects),
+    manager() {
+      const roles = managers.roles();
+      const admins = alive().filter(({ site }) => roles.get(site) === 'administrator');
+      return any(admins, callsBack);
+    },
+    running() {
+      const roles = managers.roles();
+      return [...new Set(alive().flatMap(({ site }) => (roles.has(site) ? [] : site)))];
+    },
+    async missing(sites) {
+      const [imported, syncers] = [importedSites(), alive()];
+      const found = sites.map(async (former) => {
+        const name = channels.presentName(former);
+        if (!channels.roster.has(name) || imported.includes(name)) return [];
+        const ofSite = syncers.filter(({ site }) => site === name);
+        const isBack = await Promise.race([any(ofSite, connects), setTimeout(roundMs, false)]);
+        return isBack ? [] : [former];
+      });
+      return (await Promise.all(found)).flat();
+    },
+  };
+}
+
+/** The side of the manager: sends a request to the calling syncer, in the way that a person's request would take. */
+export function callBackHandler(
+  channels: MemberChannels,
+  sites: Pick<ManagedSites, 'reporters'>,
+  forwarder: Pick<Forwarder, 'send'>,
+  closing: AbortSignal,
+): handleUnaryCall<CallBackRequest, CallBackResponse> {
+  return (call, callback) => {
+    const { node, address, nonce } = call.request;
+    const site = channels.roster.siteOf(channels.rootAt(call.getPeer())) ?? '';
+    // A former address may work until gossip replaces it with a wrong one.
+    const isKnown =
+      sites.reporters(site).some((one) => one.node === node) &&
+      channels
+        .syncers()
+        .some((to) => to.site === site && to.node === node && to.address === address);
+    if (!isKnown) {
+      callback({ code: status.FAILED_PRECONDITION });
+      return;
+    }
+    const request = { site, node, request: Buffer.alloc(0), timeoutMs: callBackMs };
+    const person = { name: nonce, via: 'local', role: 'viewer' };
+    buffer(forwarder.send('whoAmI', request, person, closing)).then(
+      () => callback(null, {}),
+      () => callback({ code: status.UNAVAILABLE }),
+    );
+  };
+}
