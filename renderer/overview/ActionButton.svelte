@@ -58,6 +58,9 @@
       t('cli.say.dismissed', { count: dismissed.length, service: dismissed[0] ?? '' }),
     );
   }
+  function dismissTrial(): void {
+    void carryOut(daemon.dismissTrial({}), t, () => t('ui.overview.trial-dismissed'));
+  }
   function reopen(): void {
     void carryOut(daemon.undoWithdraw({}), t, () => t('ui.overview.reopened'));
   }
@@ -76,6 +79,8 @@
   </Button>
 {:else if action.do === 'reopen'}
   <Button {...look} does="closeSite" onclick={reopen} children={label} />
+{:else if action.do === 'dismiss-trial'}
+  <Button {...look} does="dismissTrial" onclick={dismissTrial} children={label} />
 {:else if action.do === 'allow-calls'}
   <Button
     {...look}

@@ -60,7 +60,9 @@
   {@const { code, subject, sinceMs, remedy, incident } = condition}
   {@const advice = remedy === undefined ? '' : renderText(remedy, t, clock.todayMs)}
   {@const others = remedyActions(condition, site)}
-  {@const dismissal = others.find((one) => one.do === 'dismiss' || one.do === 'exclude')}
+  {@const dismissal = others.find((one) =>
+    ['dismiss', 'dismiss-trial', 'exclude'].includes(one.do),
+  )}
   <li>
     <span class="first">
       {#if !isOfGroup}<StateBadge chip {tone} word={renderText(word, t, 0)} />{/if}

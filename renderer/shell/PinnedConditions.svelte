@@ -11,6 +11,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { resume } from '../lib/pause.ts';
   import { stateLabel, toneOf } from '../lib/labels.ts';
+  import ActionButton from '../overview/ActionButton.svelte';
   import PauseEnd from './PauseEnd.svelte';
   import RestartDue from './RestartDue.svelte';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
@@ -66,6 +67,8 @@
         <RestartDue />
       {:else if code === 'config-waits'}
         <RulesDue />
+      {:else if code === 'config-undone' || code === 'config-sites-missing'}
+        <ActionButton action={{ do: 'dismiss-trial', site: '' }} />
       {/if}
     </div>
   {/each}

@@ -170,7 +170,7 @@ async function cutOff({ page }: ManagedPool): Promise<void> {
 async function seeUndone({ page, edges: [, lab, other] }: ManagedPool): Promise<void> {
   await navigate(page, 'All sites');
   await page
-    .getByText(/peers\.relayThrough by .*@ops was undone/)
+    .getByText(/“Relays” to lab-3 by .*@ops was undone/)
     .first()
     .waitFor({ timeout: undoTimeoutMs });
   await switchSite(page, 'lab-2');
