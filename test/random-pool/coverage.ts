@@ -27,6 +27,7 @@ const situations: Readonly<Record<string, (place: Place) => boolean>> = {
   'after a renaming': ({ site }) => Object.keys(site.renamed).length > 0,
   'after a restore': ({ site }) => site.wasRestored,
   'after a change of rules': ({ site }) => site.undo !== undefined,
+  'during a trial': ({ site }) => site.recent.trial === true,
   'during a pause': ({ site }) => site.decisions.some(({ paused }) => paused.length > 0),
   'with calls': ({ site }) =>
     site.decisions.some(({ requested, allowed }) => requested.length + allowed.length > 0),

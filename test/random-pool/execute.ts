@@ -18,6 +18,7 @@ import {
   type Site,
 } from './model/model.ts';
 import { operations, recovery, targetOf } from './operations/index.ts';
+import { awaitTrials } from './operations/lockouts.ts';
 import type { Operation, Target } from './operations/operation.ts';
 import type { Pool } from './pool/pool.ts';
 import { Inconclusive, setUp } from './pool/set-up.ts';
@@ -168,6 +169,7 @@ export class Execution {
     }
     this.stopwatch.begin('recoveries');
     await Promise.all(sites.map((site) => pool.repair(site)));
+    await awaitTrials(pool);
     await this.#replaceInstances();
     const isRecovered = await settler.recover();
     if (isRecovered) this.#recovered();

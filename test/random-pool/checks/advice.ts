@@ -10,6 +10,7 @@ import {
   registriesOf,
   type Decisions,
 } from '../model/model.ts';
+import { correctSettings } from '../operations/lockouts.ts';
 import type { Console } from '../pool/console.ts';
 import type { Pool } from '../pool/pool.ts';
 import { admit } from '../pool/set-up.ts';
@@ -65,6 +66,12 @@ const table: readonly Advice[] = [
     remedy: /^List their network in calls\.from/,
     // The networks of the applications, and of the consumer's container.
     follow: (given) => setAndRestart(given, 'calls.from=["203.0.113.0/24","172.17.0.0/24"]'),
+  },
+  {
+    remedy: /^If the change has cut them off, change it back and restart/,
+    async follow(given) {
+      if (await correctSettings(given.machine)) await restart(given);
+    },
   },
   { remedy: /“syncer (stop-waiting|config apply|accept [\w-]+)”/ },
   {

@@ -1,4 +1,5 @@
-// Checks 5 and 6 at the workstation: it shows no site better than that site does, and after a recovery exactly those that it manages.
+// Checks 5 and 6 at the workstation: it shows no site better than that site does, and after a recovery
+// exactly those that it manages. It then also reaches each of their syncers.
 
 import { judgeStatus } from '../../../proto/status/verdict.ts';
 import type { Finding } from '../history.ts';
@@ -26,6 +27,12 @@ export async function wrongReports(pool: Pool, isRecovered: boolean): Promise<Fi
     if (!isRecovered || !isMember(site)) continue;
     const grants = site.decisions.map(({ isManaged = false }) => isManaged);
     if (report?.connected === false || !grants.includes(report !== undefined)) fail('stuck:report');
+    for (const { cluster, node } of states.flatMap((state) => state?.identity ?? [])) {
+      if (cluster !== site.name || report === undefined) continue;
+      const reply = await pool.workstation!.syncer.ask(`managers list --at ${cluster}/${node}`);
+      if (!reply.isOk)
+        findings.push({ kind: 'stuck:locked-out', sites: [site.id], detail: reply.error });
+    }
     const former = site.names
       .filter((name) => name !== site.name)
       .map(reportOf)

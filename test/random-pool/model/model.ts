@@ -118,6 +118,8 @@ export interface Site {
     /** The last release has started before all applications had registered again. */
     releasedReboot?: boolean;
     newAddress?: boolean;
+    /** A wrong setting is on trial, and its undo may replace the previous file at any time. */
+    trial?: boolean;
     retired?: string[];
   };
 }
@@ -289,6 +291,7 @@ export function relaysBetween({ isClosed, sites }: Model, one: Site, other: Site
 export function recover({ sites }: Model): void {
   for (const site of sites) {
     endFaults(site);
+    if (site.recent.trial === true) site.undo = undefined;
     site.recent = {};
     for (const machine of site.machines.filter(({ hasLostKey }) => hasLostKey)) {
       Object.assign(machine, createMachine(machine.name));

@@ -14,6 +14,7 @@ import {
   type Site,
 } from '../model/model.ts';
 import { stopped } from './maintenance.ts';
+import { correctSettings } from './lockouts.ts';
 import {
   others,
   outcomeOf,
@@ -102,7 +103,9 @@ export const calls: Operations = {
       return when(knowsCalls(place) && isHub && isHealthy(site), values([value]));
     },
     async run({ pool, site, value }) {
-      for (const { syncer } of site.machines.map((one) => pool.machine(one))) {
+      for (const real of site.machines.map((one) => pool.machine(one))) {
+        const { syncer } = real;
+        await correctSettings(real);
         const { isOk } = await syncer.run(`config set --yes peers.relayCalls=${value}`);
         if (!isOk || !(await syncer.restart())) return 'unknown';
       }

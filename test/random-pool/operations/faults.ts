@@ -19,6 +19,7 @@ import {
   type Site,
 } from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
+import { correctSettings } from './lockouts.ts';
 import { stopped } from './maintenance.ts';
 import { abandonMove } from './moves.ts';
 import {
@@ -217,6 +218,7 @@ export const faults: Operations = {
       await real.kill();
       real.shell('rm -rf data');
       await real.start();
+      if (await correctSettings(real)) await real.syncer.restart();
       // The data directory was all that there was of the new site, but the settings still name the move.
       if (site.movingTo !== undefined) await syncer.run('move cancel --yes');
     },

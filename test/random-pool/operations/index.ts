@@ -7,6 +7,7 @@ import { applications } from './applications.ts';
 import { calls } from './calls.ts';
 import { decisions } from './decisions.ts';
 import { faults } from './faults.ts';
+import { lockouts } from './lockouts.ts';
 import { maintenance } from './maintenance.ts';
 import { management } from './management.ts';
 import { membership } from './membership.ts';
@@ -24,6 +25,7 @@ export const groups = [
   calls,
   membership,
   management,
+  lockouts,
   maintenance,
   replicas,
   moves,

@@ -83,7 +83,8 @@ export const rules: Operations = {
   'config-back': {
     requests: ['rollBackConfig'],
     weight: 2,
-    choices: ({ site, machine }) => when(site.undo?.machine === machine.name),
+    choices: ({ site, machine }) =>
+      when(site.undo?.machine === machine.name && site.recent.trial !== true),
     async run({ syncer }) {
       const shown = await syncer.read('getConfig', {});
       if (shown === undefined) return 'refused';

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { testAuthority } from '../../support/certificates.ts';
 import { policies } from '../history.ts';
 import { hasReplicas, isHealthy, isMember } from '../model/model.ts';
+import { correctSettings } from './lockouts.ts';
 import {
   others,
   outage,
@@ -46,11 +47,12 @@ const set = ({ syncer }: RealTarget, assignments: string): Promise<Outcome> =>
   outcomeOf(syncer.run(`config set --yes ${assignments}`));
 
 async function setAndRestart(target: RealTarget, assignments: string): Promise<void> {
-  const { pool, site } = target;
+  const { pool, site, real, syncer } = target;
+  if (syncer === real.syncer) await correctSettings(real);
   // Replicas need their etcd for some keys.
   if ((await set(target, assignments)) !== 'done' && isHealthy(site) && !hasReplicas(site))
     pool.recorder.fail({ kind: 'refused:setting', sites: [site.id], detail: assignments });
-  await target.syncer.restart();
+  await syncer.restart();
 }
 
 function changed(place: Place): void {

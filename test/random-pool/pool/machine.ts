@@ -38,6 +38,8 @@ export class RealMachine {
   consumer: Host | undefined;
   /** Whether it has ever got a new address. */
   hasMoved = false;
+  /** The keys that a manager may have set wrongly. */
+  readonly wrongKeys = new Set<string>();
   program = syncerProgram;
   /** The last release ignores it, but serves framed streams to the others. */
   isFramed = false;
