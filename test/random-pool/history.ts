@@ -41,6 +41,8 @@ export interface Layout {
   readonly isFramed?: boolean;
   /** A workstation behind NAT manages all members, and sends the operations that it may. */
   readonly hasManager?: boolean;
+  /** The workstation can connect to the first site only. No random history has this. */
+  readonly hasOneWayIn?: boolean;
   /** The first one can be dialled, invites the others, and is never expelled. */
   readonly sites: readonly SiteLayout[];
 }

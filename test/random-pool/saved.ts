@@ -33,6 +33,7 @@ const schema = z.strictObject({
   hasFastClock: flag,
   isFramed: flag,
   hasManager: flag,
+  hasOneWayIn: flag,
   sites: z.array(
     z.strictObject({
       id: z.string(),
@@ -85,7 +86,7 @@ export function savedHistories(): readonly Saved[] {
 export function save(
   name: string,
   about: string,
-  { isClosed, hasFastClock, isFramed, hasManager, sites, steps }: History,
+  { isClosed, hasFastClock, isFramed, hasManager, hasOneWayIn, sites, steps }: History,
 ): string {
   const document = new Document({
     about,
@@ -93,6 +94,7 @@ export function save(
     hasFastClock,
     isFramed,
     hasManager,
+    hasOneWayIn,
     sites,
     steps,
   });

@@ -2,6 +2,7 @@ about: A hub undoes a port at which its manager behind NAT cannot reach it, alth
 isClosed: true
 hasFastClock: true
 hasManager: true
+hasOneWayIn: true
 sites:
   - { id: oslo }
   - { id: lima }

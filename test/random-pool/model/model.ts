@@ -7,6 +7,7 @@ export interface Model {
   readonly hasFastClock: boolean;
   readonly isFramed: boolean;
   readonly hasManager: boolean;
+  readonly hasOneWayIn: boolean;
   readonly sites: Site[];
   readonly instances: Instance[];
 }
@@ -133,6 +134,7 @@ export function createModel({
   hasFastClock = false,
   isFramed = false,
   hasManager = false,
+  hasOneWayIn = false,
   sites,
 }: Layout): Model {
   const model: Model = {
@@ -140,6 +142,7 @@ export function createModel({
     hasFastClock,
     isFramed,
     hasManager,
+    hasOneWayIn,
     sites: sites.map((site) => createSite(site, sites)),
     instances: [],
   };

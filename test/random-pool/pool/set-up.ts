@@ -60,6 +60,8 @@ async function addWorkstation(pool: Pool, members: readonly Site[]): Promise<voi
   pool.workstation = machine;
   pool.machines.set(workstation, machine);
   machine.onCrash = (detail) => recorder.fail({ kind: 'crash:workstation', sites: [], detail });
+  for (const site of pool.model.hasOneWayIn ? members.slice(1) : [])
+    machine.shell(`iptables -A OUTPUT -d ${pool.machine(site).host.address} -j REJECT`);
   machine.configure({ clusterName: workstation, registry: { kind: 'none' } });
   await machine.start();
   if (!(await admit(pool.machine(members[0]!).syncer, machine.syncer)))
