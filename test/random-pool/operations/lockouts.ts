@@ -17,6 +17,8 @@ const wrong = [
 ];
 /** A trial, and the restart that undoes it. */
 const trialMs = 150_000;
+/** Sites that are missing are named this long after a trial has passed. */
+const namedMs = 20_000;
 const stepMs = 5_000;
 
 export const lockouts: Operations = {
@@ -69,4 +71,5 @@ export async function awaitTrials(pool: Pool): Promise<void> {
   };
   for (let ms = 0; ms < trialMs && [...pool.machines.values()].some(isOnTrial); ms += stepMs)
     await pool.clock.pass(stepMs);
+  if (pool.model.sites.some(({ recent }) => recent.trial)) await pool.clock.pass(namedMs);
 }

@@ -27,7 +27,10 @@ async function managedHub(given: typeof usual, gone: readonly SyncerEndpoint[] =
   } as unknown as MemberChannels;
   const callBack = callBackHandler(
     atManager,
-    { reporters: () => [{ node: hub.node } as never] },
+    {
+      reporters: () => [{ node: hub.node } as never],
+      list: () => [{ name: 'edge', connected: false } as never],
+    },
     {
       async *send(_method, _request, { name }) {
         if (given.arrivesAt === 'nowhere') throw new Error('away');
@@ -54,7 +57,7 @@ async function managedHub(given: typeof usual, gone: readonly SyncerEndpoint[] =
     },
   } as unknown as MemberChannels;
   const managers = { roles: () => new Map([['ops', given.role]]), awaitedCallers };
-  return reachOf({ channels, managers }, hub, () => ['lab']);
+  return reachOf({ channels, managers }, hub, () => ['lab', 'edge']);
 }
 
 it.each([
@@ -74,4 +77,8 @@ it('believes no gossip about sites that are gone', async () => {
   const reach = await managedHub(usual, gone);
   expect([await reach.pool(), await reach.pool()]).toEqual([false, true]);
   expect(await reach.missing(['s0', 'lab', 'renamed', 'expelled', 'ops'])).toEqual(['s0']);
+});
+
+it('misses a site that the hub reaches, and its manager does not', async () => {
+  expect(await (await managedHub(usual)).missing(['lab', 'edge'])).toEqual(['edge']);
 });

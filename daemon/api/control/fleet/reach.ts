@@ -22,7 +22,7 @@ export interface Reach {
   manager(): Promise<boolean>;
   /** The other sites that run, without managers. */
   running(): string[];
-  /** Returns those that are in the pool, and cannot be connected to. */
+  /** Returns those that are in the pool, and that this syncer or a manager does not reach. */
   missing(sites: readonly string[]): Promise<string[]>;
 }
 
@@ -40,6 +40,8 @@ export function reachOf(
   importedSites: () => readonly string[],
 ): Reach {
   let round = 0;
+  /** The last answer of a manager. A hub that has stopped relaying still reaches its edges itself. */
+  let awayForManager: readonly string[] = [];
   const others = () => channels.syncers().filter(({ site }) => site !== own.site);
   const alive = () => others().filter(({ isAlive }) => isAlive);
   const connects = async (to: SyncerEndpoint) => (await channels.connect(to)).close();
@@ -53,7 +55,7 @@ export function reachOf(
     );
   };
 
-  const callsBack = async (to: SyncerEndpoint): Promise<void> => {
+  const callsBack = async (to: SyncerEndpoint, sites: string[]): Promise<void> => {
     const connection = await channels.connect(to);
     const options = { channelOverride: connection.channel };
     const client = new ManagerServiceClient(to.address, credentials.createInsecure(), options);
@@ -61,7 +63,10 @@ export function reachOf(
     const nonce = randomUUID();
     managers.awaitedCallers.add(nonce);
     const error = await new Promise<ServiceError | null>((resolve) => {
-      const call = client.callBack({ node: own.node, address, nonce }, resolve);
+      const call = client.callBack({ node: own.node, address, nonce, sites }, (failure, answer) => {
+        if (failure === null) awayForManager = answer.away;
+        resolve(failure);
+      });
       AbortSignal.timeout(2 * callBackMs).addEventListener('abort', () => call.cancel());
     });
     connection.close();
@@ -71,27 +76,35 @@ export function reachOf(
     if (managers.awaitedCallers.delete(nonce) && !isOld) throw new Error('it has not called');
   };
 
+  const manager = (sites: string[] = []): Promise<boolean> => {
+    const roles = managers.roles();
+    const admins = alive().filter(({ site }) => roles.get(site) === 'administrator');
+    return any(admins, (to) => callsBack(to, sites));
+  };
+
   return {
     pool: () => any(alive(), connects),
-    manager() {
-      const roles = managers.roles();
-      const admins = alive().filter(({ site }) => roles.get(site) === 'administrator');
-      return any(admins, callsBack);
-    },
+    manager,
     running() {
       const roles = managers.roles();
       return [...new Set(alive().flatMap(({ site }) => (roles.has(site) ? [] : site)))];
     },
     async missing(sites) {
       const [imported, syncers] = [importedSites(), alive()];
-      const found = sites.map(async (former) => {
-        const name = channels.presentName(former);
-        if (!channels.roster.has(name) || imported.includes(name)) return [];
+      const isBack = async (name: string): Promise<boolean> => {
         const ofSite = syncers.filter(({ site }) => site === name);
-        const isBack = await Promise.race([any(ofSite, connects), setTimeout(roundMs, false)]);
-        return isBack ? [] : [former];
-      });
-      return (await Promise.all(found)).flat();
+        return (
+          imported.includes(name) ||
+          Promise.race([any(ofSite, connects), setTimeout(roundMs, false)])
+        );
+      };
+      const names = sites.map((site) => channels.presentName(site));
+      const found = await Promise.all(names.map(isBack));
+      const back = names.filter((_, at) => found[at]);
+      if (back.length > 0) await manager(back);
+      const isMissing = (name: string): boolean =>
+        channels.roster.has(name) && (!back.includes(name) || awayForManager.includes(name));
+      return sites.filter((site) => isMissing(channels.presentName(site)));
     },
   };
 }
@@ -99,7 +112,7 @@ export function reachOf(
 /** The side of the manager: sends a request to the calling syncer, in the way that a person's request would take. */
 export function callBackHandler(
   channels: MemberChannels,
-  sites: Pick<ManagedSites, 'reporters'>,
+  sites: Pick<ManagedSites, 'reporters' | 'list'>,
   forwarder: Pick<Forwarder, 'send'>,
   closing: AbortSignal,
 ): handleUnaryCall<CallBackRequest, CallBackResponse> {
@@ -118,8 +131,12 @@ export function callBackHandler(
     }
     const request = { site, node, request: Buffer.alloc(0), timeoutMs: callBackMs };
     const person = { name: nonce, via: 'local', role: 'viewer' };
+    const asked = new Set(call.request.sites);
+    const away = sites
+      .list()
+      .flatMap(({ name, connected }) => (!connected && asked.has(name) ? name : []));
     buffer(forwarder.send('whoAmI', request, person, closing)).then(
-      () => callback(null, {}),
+      () => callback(null, { away }),
       () => callback({ code: status.UNAVAILABLE }),
     );
   };

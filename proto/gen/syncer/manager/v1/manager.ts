@@ -49,9 +49,13 @@ export interface CallBackRequest {
   address: string;
   /** The request names it as its person. */
   nonce: string;
+  /** The sites that ran before the change. */
+  sites: string[];
 }
 
 export interface CallBackResponse {
+  /** Those of `sites` that the manager manages, and does not hear. */
+  away: string[];
 }
 
 function createBaseReportRequest(): ReportRequest {
@@ -203,7 +207,7 @@ export const ReportResponse: MessageFns<ReportResponse> = {
 };
 
 function createBaseCallBackRequest(): CallBackRequest {
-  return { node: "", address: "", nonce: "" };
+  return { node: "", address: "", nonce: "", sites: [] };
 }
 
 export const CallBackRequest: MessageFns<CallBackRequest> = {
@@ -216,6 +220,9 @@ export const CallBackRequest: MessageFns<CallBackRequest> = {
     }
     if (message.nonce !== "") {
       writer.uint32(26).string(message.nonce);
+    }
+    for (const v of message.sites) {
+      writer.uint32(34).string(v!);
     }
     return writer;
   },
@@ -257,6 +264,14 @@ export const CallBackRequest: MessageFns<CallBackRequest> = {
             message.nonce = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.sites.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -277,16 +292,20 @@ export const CallBackRequest: MessageFns<CallBackRequest> = {
     message.node = object.node ?? "";
     message.address = object.address ?? "";
     message.nonce = object.nonce ?? "";
+    message.sites = object.sites?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseCallBackResponse(): CallBackResponse {
-  return {};
+  return { away: [] };
 }
 
 export const CallBackResponse: MessageFns<CallBackResponse> = {
-  encode(_: CallBackResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CallBackResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.away) {
+      writer.uint32(10).string(v!);
+    }
     return writer;
   },
 
@@ -303,6 +322,14 @@ export const CallBackResponse: MessageFns<CallBackResponse> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.away.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -318,8 +345,9 @@ export const CallBackResponse: MessageFns<CallBackResponse> = {
   create(base?: DeepPartial<CallBackResponse>): CallBackResponse {
     return CallBackResponse.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<CallBackResponse>): CallBackResponse {
+  fromPartial(object: DeepPartial<CallBackResponse>): CallBackResponse {
     const message = createBaseCallBackResponse();
+    message.away = object.away?.map((e) => e) || [];
     return message;
   },
 };
