@@ -41,6 +41,17 @@ it('shows a manager what is locked, and what the machine finds at a new address'
   expect(review).toContain('120 s after the restart');
 });
 
+it.for(['logs', 'overview'])(
+  'names the field of an undone change on %s, and dismisses that',
+  async (address, { open }) => {
+    const { page } = await open('calm', address, { hasUndoneChange: true });
+    const warning = page.getByText('the change of “Relays” to lab-3 by alice@ops was undone');
+    await warning.first().waitFor();
+    await page.getByRole('button', { name: 'Dismiss' }).click();
+    await eventually(() => warning.count()).toBe(0);
+  },
+);
+
 it('checks a setting while it is typed, applies it, and undoes it', async ({ open }) => {
   const { page } = await open('calm', 'settings?key=guard.count');
   const field = page.getByLabel('Number of copies');

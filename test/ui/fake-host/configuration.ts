@@ -4,6 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createConfigAccess } from '../../../daemon/config/live/access.ts';
 import { editedText } from '../../../daemon/config/live/edit.ts';
+import { ConfigFile } from '../../../daemon/config/live/file.ts';
+import { Trials } from '../../../daemon/config/live/trials.ts';
 import type {
   ConfigAccess,
   ConfigEdit,
@@ -14,6 +16,9 @@ import { readConfigText } from '../../../daemon/config/machine.ts';
 import { configOf } from '../../../daemon/app/load-checked.ts';
 import { rulesOf } from '../../../daemon/config/rule-values.ts';
 import type { Rules } from '../../../daemon/model/rules.ts';
+import { because, writeReason } from '../../../daemon/model/reason.ts';
+import { writeJson } from '../../../daemon/store/data-dir/json.ts';
+import { systemClock } from '../../../daemon/support/clock.ts';
 
 const settings = `clusterName: beijing
 node: beijing-1
@@ -56,6 +61,7 @@ export function openConfiguration(
       load: loadConfig,
       input,
       loaded,
+      trials: new Trials(new ConfigFile(input), folder, systemClock),
       onApplied: (config) => (rules = rulesOf(config)),
       losses: (after) =>
         after.rules.absence.kind === 'drop'
@@ -74,4 +80,17 @@ export function openConfiguration(
       if (observer !== undefined) access.observe(observer);
     },
   };
+}
+
+export function recordUndoneChange(folder: string): void {
+  const values = { 'peers.relayThrough': 'lab-3' };
+  const cause = writeReason(because('trial-cut-off', { witness: 'manager', seconds: 120 }));
+  const undone = { atMs: Date.now(), cause, isRecorded: true };
+  writeJson(folder, 'trial.json', {
+    by: 'alice@ops',
+    keys: Object.keys(values),
+    values,
+    starts: 1,
+    undone,
+  });
 }

@@ -10,6 +10,7 @@ import { startWebServer, type WebServer } from '../../../daemon/api/web/web-serv
 import { controlAddress } from '../../../proto/control/address.ts';
 import type { Role } from '../../../proto/control/roles.ts';
 import { backendOf } from './backend.ts';
+import { recordUndoneChange } from './configuration.ts';
 import { fleetOf } from './fleet.ts';
 import type { Scenario } from './scenario.ts';
 import { situationOf } from './situation.ts';
@@ -29,6 +30,8 @@ export interface FakeHostOptions {
   readonly pageFolder: string;
   /** Who may take part in the pool. */
   readonly securityMode?: 'open' | 'closed' | undefined;
+  /** Whether a manager's change of the relays was undone. */
+  readonly hasUndoneChange?: boolean | undefined;
   /** Whether the site manages the other sites of the scenario. */
   readonly isManager?: boolean | undefined;
   /** The time of day, which then stands still: for pictures that are compared. */
@@ -44,6 +47,7 @@ export async function startFakeHost(options: FakeHostOptions): Promise<FakeHost>
   const folder = await mkdtemp(join(tmpdir(), 'syncer-host-'));
   stack.defer(() => rm(folder, { recursive: true, force: true }));
   const situation = situationOf(scenario, frozenMs);
+  if (options.hasUndoneChange === true) recordUndoneChange(folder);
   const ofBackend = { folder, securityMode, webPort: (): number => web.port };
   const backend = backendOf(situation, ofBackend);
   if (options.isManager === true) {

@@ -31,6 +31,7 @@ interface Wish extends Partial<FakeDesktopOptions> {
   /** Who may take part in the pool. */
   readonly securityMode?: 'open' | 'closed';
   readonly isManager?: boolean;
+  readonly hasUndoneChange?: boolean;
   /** In a browser, with the role Viewer. */
   readonly viewer?: boolean;
 }
@@ -62,9 +63,9 @@ export const it = itWithBrowser.extend<{ open: Open }>({
     const { browser, pageFolder } = shared;
     await using opened = new AsyncDisposableStack();
     await use(async (scenario, address, wish = {}) => {
-      const { securityMode, isManager, viewer = false, ...desktop } = wish;
+      const { securityMode, isManager, hasUndoneChange, viewer = false, ...desktop } = wish;
       const host = opened.use(
-        await startFakeHost({ scenario, securityMode, isManager, pageFolder }),
+        await startFakeHost({ scenario, securityMode, isManager, hasUndoneChange, pageFolder }),
       );
       const context = opened.use(
         await browser.newContext({
