@@ -51,7 +51,7 @@ const others = {
     'applyRules changeCalls pause resume quarantine keys forceLeave leave shutdown restart rollBackConfig',
   'concerns one registry': 'approve keep stopWaiting dismissServices accept',
   'concerns one daemon':
-    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo',
+    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo dismissTrial',
   'needs replicas': 'transferLeader removeReplica cancelReplicas',
   'checks the move itself': 'startMove finishMove cancelMove renameSite',
 };
