@@ -5,6 +5,11 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { app, autoUpdater, clipboard, nativeTheme, session, shell } from 'electron';
+import type { AnyAction } from '../proto/actions/action.ts';
+import { pause, resume } from '../proto/actions/pause.ts';
+import { restart } from '../proto/actions/restart.ts';
+import type { Target } from '../proto/control/transport.ts';
+import { runAction } from './tray/run-action.ts';
 import { errorMessage } from '../proto/error-message.ts';
 import { stateRoot } from '../proto/control/state-root.ts';
 import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
@@ -20,7 +25,7 @@ import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
 import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
 import { localeFor, translatorFor } from './desktop/language.ts';
-import { mayEndCalls, mayQuit, mayRestartSite } from './desktop/stop-questions.ts';
+import { mayEndCalls, mayQuit } from './desktop/stop-questions.ts';
 import { listenToSystem } from './desktop/system-events.ts';
 import { serveContract } from './ipc/serve-contract.ts';
 import { handlersOf } from './ipc/shown-handlers.ts';
@@ -232,20 +237,21 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       .catch(reportFailure);
   };
 
+  const runFromTray = (action: AnyAction, at: Target | undefined): void =>
+    void runAction(action, shown().link.handlers, at, t).catch(reportFailure);
+
   const act = (action: TrayAction): void => {
     switch (action.do) {
       case 'open':
         window.show(action.page);
         return;
       case 'pause': {
-        const request = { cluster: '', direction: action.direction, untilMs: action.untilMs() };
-        shown()
-          .link.handlers.pause({ ...request, at: action.at })
-          .catch(reportFailure);
+        const { direction, untilMs, at } = action;
+        runFromTray(pause({ name: '', direction, untilMs: untilMs() }), at);
         return;
       }
       case 'resume':
-        shown().link.handlers.resume({ cluster: action.site, at: action.at }).catch(reportFailure);
+        runFromTray(resume(action.site), action.at);
         return;
       case 'start':
         shown().command('start').catch(reportFailure);
@@ -256,13 +262,9 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       case 'restart':
         askFirst(t('desktop.tray.restart'), () => shown().command('restart'));
         return;
-      case 'restart-site': {
-        const { handlers } = shown().link;
-        mayRestartSite(action.at.site, t)
-          .then((may) => (may ? handlers.restart({ at: action.at }) : undefined))
-          .catch(reportFailure);
+      case 'restart-site':
+        runFromTray(restart(), action.at);
         return;
-      }
       case 'update':
         // The menu closes, so the result has to appear somewhere else.
         if (action.step !== 'install') window.show(desktopPage);

@@ -223,6 +223,14 @@ export const changes = {
       'zh-CN': '主节点频繁切换时会发出警告，Webhook、指标和 status --check 也会报告。',
     },
   },
+  'unattended-fails': {
+    since: '0.5.0',
+    about: {
+      en: 'Without a terminal and --yes, a command that would ask prints its plan, does nothing, and ends with 1. That includes expel, rename and config apply.',
+      'zh-CN':
+        '没有终端且未加 --yes 时，需要确认的命令只输出计划，不做任何更改，并以 1 退出。expel、rename 和 config apply 也是如此。',
+    },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

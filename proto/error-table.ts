@@ -227,6 +227,7 @@ export const errorTable = {
   'manage.one-site': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'manage.local-flag': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'manage.unconfirmed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
+  'manage.secret-withheld': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'manage.own-grant': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'token.exists': { grpc: 'ALREADY_EXISTS', exit: 'failure' },
   'token.unknown': { grpc: 'NOT_FOUND', exit: 'notFound' },

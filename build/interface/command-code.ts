@@ -18,12 +18,21 @@ export async function commandCodeFacts(
   commands: readonly RunnableCommand[],
 ): Promise<readonly string[]> {
   const { checker } = source;
-  const files = source.files('daemon/cli/');
+  // That file only prints what `planJson` and `resultJson` return.
+  const files = source
+    .files('daemon/cli/')
+    .filter(({ fileName }) => !fileName.endsWith('/run-action.ts'));
   const unreached = new Set(files.flatMap(nodesIn).filter(isPrintJson));
   const places = await placesOf(commands.map(({ run }) => run));
   const facts = commands.flatMap(({ name, flags }, at) => {
     const run = functionAt(source, places[at]);
     return [...reachedFrom(run, checker, new Set(files))].flatMap((node) => {
+      if (isJsonOfAction(node)) {
+        const signatures = checker.getTypeAtLocation(node).getCallSignatures();
+        return signatures.flatMap((one) => [
+          ...jsonFacts(checker, `json ${name} `, one.getReturnType()),
+        ]);
+      }
       if (!isPrintJson(node))
         return fallbackOf(node, checker, flags).map((fact) => `command ${name} ${fact}`);
       unreached.delete(node);
@@ -46,6 +55,11 @@ export async function commandCodeFacts(
 
 function isPrintJson(node: ts.Node): node is ts.CallExpression {
   return ts.isCallExpression(node) && /(?:^|\.)printJson$/.test(node.expression.getText());
+}
+
+function isJsonOfAction(node: ts.Node): boolean {
+  const isMember = ts.isPropertyAssignment(node) || ts.isMethodDeclaration(node);
+  return isMember && /^(?:plan|result)Json$/.test(node.name.getText());
 }
 
 /** Returns all nodes of a function, and of the functions in `files` that it calls, directly or not. */

@@ -15,24 +15,25 @@ import { protobufFacts } from './protobuf.ts';
 import { schemaFacts } from './schema.ts';
 import { openSource, type Source } from './source.ts';
 import { kitFacts, pathFacts, variableFacts, webhookFacts } from './source-facts.ts';
-import { runAtSites } from '../../daemon/cli/fleet/at-sites.ts';
-import { say } from '../../daemon/cli/fleet/plans.ts';
+import { runWithAt } from '../../daemon/cli/fleet/at-sites.ts';
 
 export async function describeCommands(
   source: Source,
   specs: readonly CommandSpec[],
 ): Promise<readonly string[]> {
   const commands = specs.flatMap((spec) => withSubcommands(spec, ''));
-  const runnable = commands.flatMap(([name, spec]): RunnableCommand[] =>
-    spec.run === undefined
-      ? []
-      : [{ name, run: spec.run, flags: optionsOf(spec).map(({ flags }) => flags) }],
-  );
-  // These two flags replace the code of several commands.
-  runnable.push(
-    { name: '--at all', run: runAtSites, flags: [] },
-    { name: '--dry-run', run: say, flags: [] },
-  );
+  const runnable = commands.flatMap(([name, spec]): RunnableCommand[] => {
+    const flags = optionsOf(spec).map((option) => option.flags);
+    const own = [spec.run, spec.actionOf].flatMap((run) => (run ? { name, run, flags } : []));
+    // The released list has the plans of these commands under one name.
+    const run =
+      spec.options?.some(({ about }) => about === 'cli.option.yes-at-sites') === true ||
+      name.startsWith('managers ')
+        ? spec.actionOf
+        : undefined;
+    return run ? [...own, { name: '--dry-run', run, flags: [] }] : own;
+  });
+  runnable.push({ name: '--at all', run: runWithAt, flags: [] });
   return [
     ...commands.flatMap(([name, spec]) => [...commandFacts(`command ${name}`, spec)]),
     ...(await commandCodeFacts(source, runnable)),

@@ -11,6 +11,7 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Versions of the daemon and of its control API.',
     'zh-CN': '守护进程及其控制 API 的版本。',
   },
+  state: { en: 'The complete state.', 'zh-CN': '完整状态。' },
   watchState: {
     en: 'The complete state, then each section that changes.',
     'zh-CN': '先返回完整状态，之后返回发生变化的部分。',

@@ -3,6 +3,7 @@
 
 import type { ExitCodeName } from '../../proto/errors.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import type { ActionOf } from './actions/command.ts';
 import type { Session } from './session.ts';
 
 export interface OptionSpec {
@@ -18,13 +19,12 @@ export interface OptionSpec {
 
 export const dryRunOption: OptionSpec = { flags: '--dry-run', about: 'cli.option.move-dry-run' };
 
-/** `--dry-run` for a command that has its plan in fleet/plans.ts, and so does not run at all. */
-export const planOnlyOption: OptionSpec = { ...dryRunOption };
+export const yesOption: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
 
 /** For a command that only asks if it runs at several sites. */
 export const planOptions: readonly OptionSpec[] = [
   { flags: '--yes', about: 'cli.option.yes-at-sites' },
-  planOnlyOption,
+  dryRunOption,
 ];
 
 /** Option values by commander's camel-case names. */
@@ -63,6 +63,9 @@ export interface CommandSpec {
     args: readonly string[],
     options: OptionValues,
   ) => Promise<number> | Promise<void>;
+  /** Set if it runs an action. */
+  readonly actionOf?: ActionOf;
+  readonly allowsSeveralSites?: boolean;
 }
 
 /** What `syncer --help` lists of a command, which is known without its code. A test compares it with the spec. */

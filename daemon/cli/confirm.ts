@@ -9,12 +9,11 @@ export function canAsk({ io, json }: Session): boolean {
 
 /**
  * Asks for confirmation. Returns `false` without a terminal.
- * @param question asks whether to remove what was listed, unless given
  * @param answers what counts as a yes
  */
 export async function isConfirmed(
   session: Session,
-  question = session.t('cli.say.closing-ask'),
+  question: string,
   answers: readonly string[] = ['yes', 'y', '是'],
 ): Promise<boolean> {
   const { target } = session;

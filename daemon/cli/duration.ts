@@ -1,8 +1,8 @@
 // Lengths of time on the command line.
 
 import { durationMs } from '../../proto/text/duration.ts';
-import type { ControlClient } from '../../proto/control/client.ts';
 import { wrongArgument } from '../../proto/errors.ts';
+import { textOption, type OptionValues } from './command.ts';
 
 /** Ten years. Much longer durations would end at an invalid date. */
 const longestMs = 3_650 * 86_400_000;
@@ -17,10 +17,7 @@ export function durationFrom(option: string, text: string): number {
   throw wrongArgument(option, text, '30m, 1h, 1d');
 }
 
-/** Returns when a time that begins now is over, by the daemon's clock: that of another machine may differ. */
-export async function fetchEndTime(
-  client: ControlClient,
-  forMs: number | undefined,
-): Promise<number | undefined> {
-  return forMs === undefined ? undefined : (await client.call('getState', {})).nowMs + forMs;
+export function durationOption(options: OptionValues, name: string): number | undefined {
+  const text = textOption(options, name);
+  return text === undefined ? undefined : durationFrom(`--${name}`, text);
 }

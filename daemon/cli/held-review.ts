@@ -1,5 +1,7 @@
 // Prints cause and consequence of held removals, and where else they wait.
 
+import { unlessUnsupported } from '../../proto/actions/action.ts';
+import { maxServices } from '../../proto/actions/held.ts';
 import {
   answerText,
   causeText,
@@ -18,21 +20,13 @@ import type {
 } from '../../proto/gen/syncer/control/v1/held.ts';
 import type { Session } from './session.ts';
 
-/** The most services of one answer. */
-export const maxServices = 10_000;
-
 /** Returns `undefined` if the daemon is too old for the request. */
 export async function fetchReview(
   session: Session,
   request: Pick<ReviewHeldRequest, 'cluster' | 'limit'>,
 ): Promise<ReviewHeldResponse | undefined> {
   const client = await session.connect();
-  try {
-    return await client.call('reviewHeld', { ...request, text: '', offset: 0 });
-  } catch (error) {
-    if (error instanceof SyncerError && error.code === 'control.unsupported') return undefined;
-    throw error;
-  }
+  return client.call('reviewHeld', { ...request, text: '', offset: 0 }).catch(unlessUnsupported);
 }
 
 export function printReview(session: Session, review: ReviewHeldResponse): void {

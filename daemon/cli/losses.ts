@@ -8,6 +8,7 @@ const shownServices = 20;
 
 export function printLosses(session: Session, losses: readonly RuleLoss[]): void {
   const { t, words } = session;
+  if (losses.length === 0) return;
   session.line(t('ui.settings.loses-title'));
   session.table(losses.slice(0, shownServices), [
     { title: t('cli.column.service'), cell: ({ service }) => service },

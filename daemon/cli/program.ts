@@ -7,7 +7,6 @@ import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
 import { commandIn, flagsOf, namesOf, pathOf, subcommand } from './command-tree.ts';
 import {
-  planOnlyOption,
   type CommandEntry,
   type CommandSpec,
   type OptionSpec,
@@ -186,12 +185,12 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
       parts.version,
     );
     try {
-      const isPlanOnly = options.dryRun === true && optionsOf(spec).includes(planOnlyOption);
-      if (options.at === undefined && !isPlanOnly) done((await run(session, own, options)) ?? 0);
+      if (options.at === undefined) done((await run(session, own, options)) ?? 0);
       else {
-        const { runAtSites } = await import('./fleet/at-sites.ts');
+        const { runWithAt } = await import('./fleet/at-sites.ts');
+        const actionOf = spec.allowsSeveralSites === true ? spec.actionOf : undefined;
         done(
-          await runAtSites(session, { path: pathOf(command), run, args: own, options }, isPlanOnly),
+          await runWithAt(session, { path: pathOf(command), run, actionOf, args: own, options }),
         );
       }
     } catch (error) {

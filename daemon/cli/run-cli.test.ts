@@ -116,6 +116,9 @@ it.each([
   onTestFinished(() => stdin.mockRestore());
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
+  const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['shanghai'] };
+  const view = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool as never);
+  onTestFinished(() => view.mockRestore());
   const { code, out, error } = await run(['expel', 'shanghai', '--remove-copies'], {
     terminal: true,
   });
@@ -142,7 +145,7 @@ it('previews an expulsion, with the refusals of the real one', async () => {
     losses: [],
   });
   expect((await preview('shanghai', '--remove-copies')).out).toMatch(
-    /payments 1\.0\.0 +shanghai +3.*would be expelled/s,
+    /payments 1\.0\.0 +shanghai +3.*removed at every site.*Nothing was changed/s,
   );
   expect(backend.orders).toEqual([]);
 });

@@ -4,6 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { withCommandsAt } from '../../proto/text/commands-at.ts';
 import { harmless } from '../../proto/text/harmless.ts';
 import type { ControlClient } from '../../proto/control/client.ts';
+import { controlLink, type ControlLink } from '../../proto/control/link.ts';
 import { isDenial } from '../../proto/control/probe.ts';
 import type { Target } from '../../proto/control/transport.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -41,6 +42,8 @@ export interface Session {
   nowMs(): number;
   /** Connects to the daemon on first use. Rejects with `SyncerError`. */
   connect(): Promise<ControlClient>;
+  /** The same connection, for requests that go on after a restart of the daemon. */
+  readonly link: ControlLink;
   line(text?: string): void;
   /** Returns the lines that `print` prints, instead of printing them. */
   linesOf(print: () => void): readonly string[];
@@ -73,7 +76,7 @@ export function createSession(
   const isRemote = page !== '' || options.target !== undefined;
   const others: Session[] = [];
   let isElsewhere = isRemote;
-  let client: Promise<ControlClient> | undefined;
+  let first: Promise<ControlClient> | undefined;
   let aheadMs = 0;
   const nowMs = (): number => io.clock.nowMs() + aheadMs;
   const open = async (): Promise<ControlClient> => {
@@ -84,6 +87,8 @@ export function createSession(
     else isElsewhere = await isClosed(connected.daemon.dataDirectory);
     return connected;
   };
+  // Later connections go to the same daemon, which a new search might not find.
+  const link = controlLink(() => first?.then((client) => client.reconnect()) ?? (first = open()));
   let out = io.out;
   const line = (text = ''): void => out(`${text}\n`);
   return {
@@ -112,10 +117,8 @@ export function createSession(
       return other;
     },
     nowMs,
-    connect() {
-      client ??= open();
-      return client;
-    },
+    connect: () => link.client(),
+    link,
     line,
     linesOf(print) {
       const before = out;
@@ -146,11 +149,7 @@ export function createSession(
     },
     close() {
       for (const other of others) other.close();
-      client?.then(
-        (connected) => connected.close(),
-        // The caller of `connect` has already received this error.
-        () => undefined,
-      );
+      link.drop();
     },
   };
 }

@@ -27,7 +27,14 @@ export interface MemberChannel {
 export interface MemberChannels {
   readonly roster: Pick<
     Roster,
-    'has' | 'identities' | 'lineageOf' | 'namesOf' | 'isNamesake' | 'rootIds' | 'siteOf'
+    | 'has'
+    | 'identities'
+    | 'lineageOf'
+    | 'namesOf'
+    | 'isNamesake'
+    | 'rootIds'
+    | 'siteOf'
+    | 'untrustedBy'
   >;
   syncers(): readonly SyncerEndpoint[];
   /** Returns the name under which the machine of a site runs, after a rename or a finished move. */

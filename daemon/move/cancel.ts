@@ -12,7 +12,8 @@ import { cancelPlan, stepOf } from './plan.ts';
 import { isSecondDirectory, type RunningMove } from './record.ts';
 import type { MoveRun } from './run.ts';
 import { removeSecondDirectory } from './switch-site.ts';
-import { isAway, withdrawAtSecond } from './withdraw.ts';
+import { withdrawAtSecond } from './withdraw.ts';
+import { isAway } from '../../proto/status/registry-away.ts';
 
 /** A link notices within this time that its peer was killed. */
 const disconnectTimeoutMs = 30_000;

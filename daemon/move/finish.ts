@@ -21,7 +21,8 @@ import { finishPlan, stepOf } from './plan.ts';
 import type { RunningMove } from './record.ts';
 import type { MoveRun } from './run.ts';
 import { missingRestrictions } from './shared-rules.ts';
-import { isAway, ownRegistryReason, withdrawHere } from './withdraw.ts';
+import { ownRegistryReason, withdrawHere } from './withdraw.ts';
+import { isAway } from '../../proto/status/registry-away.ts';
 
 /** The other sites keep the copies of the new site for this long, whatever their absence policy. */
 const switchMs = 120_000;

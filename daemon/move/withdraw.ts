@@ -1,18 +1,11 @@
 // Removes all copies from one of the two registries, and waits until they are gone.
 
+import { isAway } from '../../proto/status/registry-away.ts';
 import type { MoveRun } from './run.ts';
 import type { SecondDaemon } from './second-daemon.ts';
 
 /** Copies that cannot be removed must not hold up the rest. They expire with their leases. */
 const progressTimeoutMs = 30_000;
-const awayReasons: ReadonlySet<string> = new Set([
-  ...['unreachable', 'refused-rights', 'server-error', 'bad-answer', 'driver-fault', 'replaced'],
-]);
-
-/** Whether a registry whose state is unknown for this reason takes no writes. */
-export function isAway(reason: string | undefined): boolean {
-  return awayReasons.has(reason ?? '');
-}
 
 export function ownRegistryReason({ parts }: MoveRun): string | undefined {
   const { condition } = parts.engine.status();

@@ -1,6 +1,6 @@
 // What the desktop program adds to the support bundle, and its short form for the clipboard.
 
-import type { ControlLink } from '../../proto/control/contract-handlers.ts';
+import type { ControlLink } from '../../proto/control/link.ts';
 import type { Target } from '../../proto/control/transport.ts';
 import type { BundleFile, DaemonProcess } from '../../proto/ipc/contract.ts';
 import { anonymise } from '../../proto/support-bundle/anonymise.ts';

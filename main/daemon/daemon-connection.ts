@@ -2,11 +2,8 @@
 
 import type { ControlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
-import {
-  contractHandlers,
-  controlLink,
-  type ControlLink,
-} from '../../proto/control/contract-handlers.ts';
+import { contractHandlers } from '../../proto/control/contract-handlers.ts';
+import { controlLink, type ControlLink } from '../../proto/control/link.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError, type ErrorCode } from '../../proto/errors.ts';
 import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';

@@ -19,21 +19,17 @@ export async function mayEndCalls(
   return detail === '' || ask(t('ui.calls.end-title'), detail, verb, t);
 }
 
-export function mayRestartSite(site: string, t: Translate): Promise<boolean> {
-  return ask(
-    t('desktop.tray.restart-site', { site }),
-    t('ui.many.restart.about'),
-    t('desktop.tray.restart'),
-    t,
-  );
-}
-
 function endedCalls(state: State | undefined, t: Translate): string {
   const count = state?.peers?.calls?.openHere ?? 0;
   return count === 0 ? '' : t('cli.calls.ends', { count });
 }
 
-async function ask(message: string, detail: string, verb: string, t: Translate): Promise<boolean> {
+export async function ask(
+  message: string,
+  detail: string,
+  verb: string,
+  t: Translate,
+): Promise<boolean> {
   const { response } = await dialog.showMessageBox({
     type: 'question',
     message,

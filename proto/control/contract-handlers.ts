@@ -6,43 +6,10 @@ import type { Person } from '../gen/syncer/control/v1/control.ts';
 import type { Addressed, DaemonHandlers } from '../ipc/contract.ts';
 import { collectBundle } from '../support-bundle/collect.ts';
 import type { ControlClient } from './client.ts';
+import type { ControlLink } from './link.ts';
 import { routes, type ControlMethod, type RequestOf } from './requests.ts';
 import { pageTimeoutMs, timeoutMsOf } from './timeouts.ts';
 import type { Target } from './transport.ts';
-
-/** Keeps a connection to the daemon, and replaces it when it breaks. */
-export interface ControlLink {
-  /** Connects on first use and after a failure. Rejects with `SyncerError`. */
-  client(): Promise<ControlClient>;
-  /** Closes the connection; the next use connects again. */
-  drop(): void;
-}
-
-/** Makes a link of a function that connects. */
-export function controlLink(connect: () => Promise<ControlClient>): ControlLink {
-  let current: Promise<ControlClient> | undefined;
-  const drop = (): void => {
-    const dropped = current;
-    current = undefined;
-    dropped?.then(
-      (client) => client.close(),
-      // The caller that was waiting for it has already seen the failure.
-      () => undefined,
-    );
-  };
-  return {
-    drop,
-    async client() {
-      const attempt = (current ??= connect());
-      try {
-        return await attempt;
-      } catch (error) {
-        if (current === attempt) current = undefined;
-        throw error;
-      }
-    },
-  };
-}
 
 /** The client without the types of the single methods, which requests.ts has already checked. */
 interface UntypedClient {

@@ -48,6 +48,8 @@ export const heldPage = {
   offset: page.shape.offset,
   limit: page.shape.limit,
 };
+export const flag = z.boolean().optional();
+
 export const selection = z.union([
   z.strictObject({ ids: z.array(name).max(100_000) }),
   z.strictObject({ cluster: name }),

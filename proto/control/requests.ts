@@ -13,6 +13,7 @@ import {
   empty,
   endMove,
   except,
+  flag,
   heldPage,
   invitation,
   mapped,
@@ -52,12 +53,12 @@ export const requests = {
       })),
     },
   },
-  getState: { ...managed('viewer'), replicas: 'merged' },
+  getState: { ...managed('viewer'), replicas: 'merged', routes: { state: empty } },
   watchState: {
     ...managed('viewer'),
     stream: true,
     routes: {
-      watchState: body({ minIntervalMs: z.number().min(0), strict: z.boolean().optional() }),
+      watchState: body({ minIntervalMs: z.number().min(0), strict: flag }),
     },
   },
   getTopology: { ...managed('viewer'), routes: { topology: empty } },
@@ -83,8 +84,8 @@ export const requests = {
         site: name,
         view: name,
         id: name,
-        compact: z.boolean().optional(),
-        strict: z.boolean().optional(),
+        compact: flag,
+        strict: flag,
         name: name.optional(),
       }),
     },
@@ -92,7 +93,7 @@ export const requests = {
   dismissServices: {
     ...managed('operator'),
     routes: {
-      dismissServices: body({ services: z.array(name).max(1000), all: z.boolean().optional() }),
+      dismissServices: body({ services: z.array(name).max(1000), all: flag }),
     },
   },
   listInstances: {
@@ -131,7 +132,7 @@ export const requests = {
       impact: body({
         cluster: name,
         limit: z.int().min(0).max(100_000),
-        strict: z.boolean().optional(),
+        strict: flag,
       }),
     },
   },
@@ -306,7 +307,7 @@ export const requests = {
   },
   joinPool: {
     ...local('administrator'),
-    routes: { joinPool: body({ code: name, leavePool: z.boolean().optional() }) },
+    routes: { joinPool: body({ code: name, leavePool: flag }) },
   },
   expel: {
     ...managed('administrator'),
@@ -357,7 +358,7 @@ export const requests = {
         cluster: name,
         limit: z.int().min(1).max(1000),
         troubles: z.boolean(),
-        allKinds: z.boolean().optional(),
+        allKinds: flag,
       }),
     },
   },
@@ -380,7 +381,7 @@ export const requests = {
   getConfig: { ...managed('viewer'), routes: { config: empty } },
   validateConfig: {
     ...managed('administrator'),
-    routes: { validateConfig: body({ changes, withChecks: z.boolean().optional() }) },
+    routes: { validateConfig: body({ changes, withChecks: flag, withValues: flag }) },
   },
   testWebhooks: { ...managed('administrator'), routes: { testWebhooks: body({ changes }) } },
   applyConfig: {

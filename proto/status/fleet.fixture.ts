@@ -12,6 +12,7 @@ export function managedOf(name: string, situation: Situation = {}, version = '0.
     role: 'administrator',
     connected: true,
     seenMs: nowMs,
+    trustedSyncers: [],
     report: { ...report, version },
   };
 }

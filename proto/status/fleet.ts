@@ -187,6 +187,7 @@ function ownSite(state: State, level: string): ManagedSite | undefined {
     role: 'administrator',
     connected: true,
     seenMs: state.nowMs,
+    trustedSyncers: [],
     report,
   };
 }

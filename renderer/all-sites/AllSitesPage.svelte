@@ -25,7 +25,7 @@
   import { overallState } from '../shell/overall-state.ts';
   import { passingOf } from '../shell/pinned-conditions.ts';
   import { stateText } from '../topology/site-words.ts';
-  import BatchDialog from './BatchDialog.svelte';
+  import ActionDialog from '../actions/ActionDialog.svelte';
   import { fleet } from './fleet.svelte.ts';
   import FleetMap from './FleetMap.svelte';
   import FleetTable from './FleetTable.svelte';
@@ -169,7 +169,10 @@
   {/if}
 </Page>
 
-{#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
+{#if proposal !== undefined}<ActionDialog
+    {...proposal}
+    onclose={() => (proposal = undefined)}
+  />{/if}
 {#if isAdding}
   {#await loadPart(import('../add-machine/AddMachine.svelte')) then { default: AddMachine }}
     <AddMachine onclose={() => (isAdding = false)} />

@@ -1,20 +1,23 @@
 <!-- Asks for a key and its value, for many sites. The fields are described by this machine, never by one of them. -->
 <script lang="ts">
+  import type { AnyAction } from '../../proto/actions/action.ts';
+  import { changeSettings } from '../../proto/actions/settings.ts';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { buildSentence, plainText } from '../rules/sentence.ts';
+  import type { TypedRule } from '../rules/slots.ts';
   import { fromText, kindOf, toText } from '../settings/keys.ts';
   import { helpOf, labelOf, places } from '../settings/layout.ts';
   import ValueControl from '../settings/ValueControl.svelte';
-  import type { Decision } from './batch.svelte.ts';
-  import { settingDecision } from './setting-decision.ts';
+  import { valueWords } from '../settings/value-words.ts';
 
   interface Props {
     count: number;
-    onchoose: (decision: Decision) => void;
+    onchoose: (action: AnyAction) => void;
     oncancel: () => void;
   }
   const { count, onchoose, oncancel }: Props = $props();
@@ -41,6 +44,29 @@
   let text = $derived(entry === undefined ? '' : toText(kindOf(entry), entry.field?.defaultJson));
   const meaning = $derived(entry && fromText(kindOf(entry), text, key));
   const value = $derived(meaning !== undefined && 'valueJson' in meaning ? meaning : undefined);
+
+  function next(): void {
+    const described = entry;
+    if (described === undefined) return;
+    const format = (of: string, json: string | undefined): string => {
+      if (json === undefined) return t('ui.settings.to-default');
+      if (!of.endsWith('[]')) return valueWords(described, json, t);
+      const direction = of === 'rules.export[]' ? 'export' : 'import';
+      return plainText(buildSentence(JSON.parse(json) as TypedRule, direction, t));
+    };
+    const changes = [
+      value?.valueJson === undefined ? { key } : { key, valueJson: value.valueJson },
+    ];
+    onchoose(
+      changeSettings({
+        changes,
+        format,
+        label: labelOf(key, t),
+        withChecks: true,
+        skipsSame: true,
+      }),
+    );
+  }
 </script>
 
 <Dialog
@@ -48,7 +74,7 @@
   title={t('ui.many.setting.choose', { count })}
   verb={t('ui.many.setting.next')}
   blocked={value === undefined}
-  onconfirm={() => entry && onchoose(settingDecision(entry, value?.valueJson, t))}
+  onconfirm={next}
   {oncancel}
 >
   {#if config.error !== undefined}

@@ -2,6 +2,9 @@
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
+  import type { AnyAction } from '../../proto/actions/action.ts';
+  import { pause, resume } from '../../proto/actions/pause.ts';
+  import { restart } from '../../proto/actions/restart.ts';
   import { pauseChoices } from '../../proto/control/pause-choices.ts';
   import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
   import Button from '../components/Button.svelte';
@@ -10,13 +13,12 @@
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { loadPart } from '../lib/load-part.ts';
-  import type { Decision } from './batch.svelte.ts';
-  import { pauseDecision, restartDecision, resumeDecision } from './decisions.ts';
   import { retireOffer, type Propose } from './offers.ts';
 
   const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
   const { t } = language;
-  let isChoosing = $state(false);
+  let choosing = $state<'setting' | 'add' | 'remove'>();
+  const oncancel = (): void => (choosing = undefined);
   const reports = $derived(sites.flatMap(({ managed }) => presentReport(managed) ?? []));
   const peers = $derived(reports.flatMap((report) => report.peers));
   const hasPause = $derived(
@@ -27,23 +29,31 @@
     new Set(peers.flatMap(({ site, state }) => (goneStates.has(state) ? site : []))),
   );
 
-  function begin(decision: Decision): void {
-    isChoosing = false;
-    propose({ decision, sites });
+  function begin(action: AnyAction): void {
+    oncancel();
+    propose({ action, sites });
   }
   const pauses: readonly MenuItem[] = $derived(
     pauseChoices.map((choice) => ({
       text: t('health.pause.choice', { direction: choice.direction, end: choice.end }),
       divided: choice.end === 'hour',
       does: 'pause',
-      onselect: () => begin(pauseDecision(choice, t)),
+      onselect: () =>
+        begin(pause({ name: '', direction: choice.direction, untilMs: choice.untilMs() })),
+    })),
+  );
+  const ruleItems: readonly MenuItem[] = $derived(
+    (['add', 'remove'] as const).map((kind) => ({
+      text: t('ui.many.rule.open', { kind }),
+      does: 'applyRules',
+      onselect: () => (choosing = kind),
     })),
   );
   const others: readonly MenuItem[] = $derived([
     {
       text: `${t('desktop.tray.restart')} …`,
       does: 'restart',
-      onselect: () => begin(restartDecision(t)),
+      onselect: () => begin(restart()),
     },
     ...[...gone].map((site) => retireOffer(site, propose)),
   ]);
@@ -51,19 +61,25 @@
 
 <Menu label={t('ui.pause.pause')} icon={Pause} items={pauses} />
 {#if hasPause}
-  <Button does="resume" icon={Play} onclick={() => begin(resumeDecision(t))}>
+  <Button does="resume" icon={Play} onclick={() => begin(resume())}>
     {t('ui.pause.resume')} …
   </Button>
 {/if}
-<Button does="validateConfig" onclick={() => (isChoosing = true)}>
+<Button does="validateConfig" onclick={() => (choosing = 'setting')}>
   {t('ui.many.setting.open')}
 </Button>
+<Menu label={t('ui.page.rules')} items={ruleItems} />
 <Menu compact label={t('desktop.tray.more-menu')} items={others} />
 
-{#if isChoosing}
+{#snippet failed(error: unknown)}<p role="alert">{describeFailure(error, t).text}</p>{/snippet}
+
+<!-- They load later, so that All sites opens without the YAML parser. -->
+{#if choosing === 'setting'}
   {#await loadPart(import('./SettingDialog.svelte')) then { default: SettingDialog }}
-    <SettingDialog count={sites.length} onchoose={begin} oncancel={() => (isChoosing = false)} />
-  {:catch error}
-    <p role="alert">{describeFailure(error, t).text}</p>
-  {/await}
+    <SettingDialog count={sites.length} onchoose={begin} {oncancel} />
+  {:catch error}{@render failed(error)}{/await}
+{:else if choosing !== undefined}
+  {#await loadPart(import('./RuleDialog.svelte')) then { default: RuleDialog }}
+    <RuleDialog kind={choosing} {sites} onchoose={begin} {oncancel} />
+  {:catch error}{@render failed(error)}{/await}
 {/if}

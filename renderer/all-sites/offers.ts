@@ -1,16 +1,19 @@
 // The entries of menus that begin a decision for many sites.
 
+import type { AnyAction } from '../../proto/actions/action.ts';
+import { dismiss } from '../../proto/actions/dismiss.ts';
+import { decideHeld } from '../../proto/actions/held.ts';
+import { retire } from '../../proto/actions/retire.ts';
+import { textArgument } from '../../proto/status/health.ts';
 import { heldOrigins } from '../../proto/status/fleet-incidents.ts';
 import { isAbsence, type FleetSite } from '../../proto/status/fleet.ts';
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MenuItem } from '../components/menu.ts';
 import { language } from '../lib/language.svelte.ts';
-import type { Decision } from './batch.svelte.ts';
-import { dismissDecision, heldDecision, retireDecision } from './decisions.ts';
 import { fleet } from './fleet.svelte.ts';
 
 export interface Proposal {
-  readonly decision: Decision;
+  readonly action: AnyAction;
   readonly sites: readonly FleetSite[];
 }
 
@@ -49,7 +52,7 @@ export function heldOffers(
     danger: does === 'approve',
     onselect: () =>
       propose({
-        decision: heldDecision(origin, does, t),
+        action: decideHeld({ method: does, of: { origin, service: '' } }),
         sites: [...own, ...sitesWhere((site) => holds(site, origin), origin)],
       }),
   }));
@@ -60,8 +63,7 @@ export function retireOffer(site: string, propose: Propose): MenuItem {
     text: t('ui.many.retire', { site }),
     does: 'closeSite',
     danger: true,
-    onselect: () =>
-      propose({ decision: retireDecision(site, t), sites: sitesWhere(() => true, site) }),
+    onselect: () => propose({ action: retire(site), sites: sitesWhere(() => true, site) }),
   };
 }
 
@@ -74,14 +76,15 @@ export function offersFor(condition: Condition, propose: Propose): readonly Menu
     return fleet.get(subject)?.managed?.connected === true ? [] : [retireOffer(subject, propose)];
   }
   if (code !== 'service-down') return [];
-  const reports = ({ problems }: FleetSite) =>
-    problems.some((one) => one.code === code && one.subject === subject);
+  const isSame = (one: Condition): boolean => one.code === code && one.subject === subject;
+  const reports = ({ problems }: FleetSite) => problems.some(isSame);
+  const idOf = ({ text }: Condition) => (text && textArgument(text, 'id')) ?? [];
+  const ids = () => fleet.sites.flatMap(({ problems }) => problems.filter(isSame).flatMap(idOf));
   return [
     {
       text: `${t('health.action.dismiss')} …`,
       does: 'dismissServices',
-      onselect: () =>
-        propose({ decision: dismissDecision(subject, t), sites: sitesWhere(reports) }),
+      onselect: () => propose({ action: dismiss(ids(), subject), sites: sitesWhere(reports) }),
     },
   ];
 }

@@ -1,7 +1,7 @@
 // What is said about a request that failed: the table of errors has a text and a remedy for every
 // code; what never reached the daemon is said by the page itself.
 
-import { describeError, isErrorCode } from '../../proto/errors.ts';
+import { describeError, isErrorCode, SyncerError } from '../../proto/errors.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { PartNotLoaded } from './load-part.ts';
@@ -42,6 +42,7 @@ export function describeFailure(error: unknown, translate: Translate): Failure {
   if (error instanceof PartNotLoaded) {
     return { text: translate('ui.failure.part'), remedy: translate('ui.failure.part-remedy') };
   }
+  if (error instanceof SyncerError) return describeError(error, translate);
   if (!(error instanceof RemoteError)) {
     return { text: translate('ui.failure.unexpected', { detail: String(error) }), remedy: '' };
   }

@@ -1,11 +1,12 @@
 <!-- The members of the pool that may manage this site, with their roles. -->
 <script lang="ts">
   import { roles, type Role } from '../../proto/control/roles.ts';
-  import type { Manager } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type { AnyAction } from '../../proto/actions/action.ts';
+  import { allowManager, revokeManager } from '../../proto/actions/managers.ts';
+  import ActionDialog from '../actions/ActionDialog.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Choice from '../components/Choice.svelte';
-  import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
   import Time from '../components/Time.svelte';
   import { access } from '../lib/access.svelte.ts';
@@ -13,7 +14,6 @@
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { carryOut, noteFailure } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { ownSite, shownSite } from './names.ts';
 
@@ -27,37 +27,19 @@
   );
   let member = $state('');
   let role = $state<Role>('viewer');
-  /** The grant that waits for consent. It is given to the key that is shown. */
-  let planned = $state.raw<Pick<Manager, 'site' | 'role' | 'key'> | undefined>();
-  let revoking = $state<string | undefined>();
+  let action = $state.raw<AnyAction>();
 
   $effect(() => {
     dependOn(daemonState.pulse);
     void list.refresh();
   });
 
-  async function plan(): Promise<void> {
-    const wanted = { site: member, role };
-    try {
-      const { key } = await daemon.allowManager({ ...wanted, dryRun: true, key: '' });
-      planned = { ...wanted, key };
-    } catch (error) {
-      noteFailure(error, t);
-    }
-  }
-
-  async function send(order: Promise<unknown>, said: string): Promise<void> {
-    [planned, revoking] = [undefined, undefined];
-    if (await carryOut(order, t, () => said)) member = '';
-    await list.refresh();
+  const grantOf = (name: string) => ({ member: name, isSender: name === ownSite() });
+  function onclose(): void {
+    [action, member] = [undefined, ''];
+    void list.refresh();
   }
 </script>
-
-{#snippet lockOut(manager: string)}
-  {#if manager === ownSite()}
-    <p class="note" data-tone="warn">{t('ui.managers.self', { manager, site })}</p>
-  {/if}
-{/snippet}
 
 <Card title={t('ui.section.managers')} padded>
   <p class="small quiet">{t('ui.managers.about')}</p>
@@ -95,7 +77,11 @@
                 {#if manager.by?.name}· {manager.by.name}{/if}
               </td>
               <td>
-                <Button kind="quiet" does="revokeManager" onclick={() => (revoking = manager.site)}>
+                <Button
+                  kind="quiet"
+                  does="revokeManager"
+                  onclick={() => (action = revokeManager(grantOf(manager.site)))}
+                >
                   {t('ui.managers.revoke')} …<span class="spoken">{manager.site}</span>
                 </Button>
               </td>
@@ -126,47 +112,19 @@
         options={roles.map((value) => ({ value, text: t(`ui.role.${value}`) }))}
         onchange={(value: Role) => (role = value)}
       />
-      <Button does="allowManager" disabled={member === ''} onclick={() => void plan()}>
+      <Button
+        does="allowManager"
+        disabled={member === ''}
+        onclick={() =>
+          (action = allowManager({ ...grantOf(member), role, key: '', showsKey: true }))}
+      >
         {t('ui.managers.allow')} …
       </Button>
     </div>
   {/if}
 </Card>
 
-{#if planned !== undefined}
-  {@const grant = { ...planned, dryRun: false }}
-  {@const values = { manager: grant.site, role: grant.role, site }}
-  <Dialog
-    title={t('ui.managers.allow-title', values)}
-    verb={t('ui.managers.allow')}
-    onconfirm={() => void send(daemon.allowManager(grant), t('ui.managers.allowed', values))}
-    oncancel={() => (planned = undefined)}
-  >
-    <p>{t('ui.managers.may', values)}</p>
-    <dl class="pairs">
-      <dt>{t('ui.tokens.role')}</dt>
-      <dd>{t(`ui.role.${grant.role as Role}`)}</dd>
-      <dt>{t('ui.managers.key')}</dt>
-      <dd><code>{grant.key}</code></dd>
-    </dl>
-    {#if grant.role !== 'administrator'}{@render lockOut(grant.site)}{/if}
-  </Dialog>
-{:else if revoking !== undefined}
-  {@const values = { manager: revoking, site }}
-  <Dialog
-    title={t('ui.managers.revoke-title', values)}
-    verb={t('ui.managers.revoke')}
-    danger
-    typed={revoking === ownSite() ? site : ''}
-    typedLabel={t('ui.clusters.leave-type', { node: site })}
-    onconfirm={() =>
-      void send(daemon.revokeManager({ site: values.manager }), t('ui.managers.revoked', values))}
-    oncancel={() => (revoking = undefined)}
-  >
-    <p>{t('ui.managers.revoke-about')}</p>
-    {@render lockOut(revoking)}
-  </Dialog>
-{/if}
+{#if action !== undefined}<ActionDialog {action} {onclose} />{/if}
 
 <style>
   table {

@@ -3,7 +3,6 @@
 
 import type { ListMovesResponse, MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
-import { isOfConnection } from '../lib/failure.ts';
 import { language } from '../lib/language.svelte.ts';
 import { toasts } from '../lib/toasts.svelte.ts';
 import { namesOf, type End } from './heading.ts';
@@ -18,20 +17,17 @@ class Ending {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** Rejects if the daemon refuses the request. */
-  async follow(end: End, report: MoveReport, request: Promise<unknown>): Promise<void> {
+  async follow<Result>(end: End, report: MoveReport, request: Promise<Result>): Promise<Result> {
     this.#stop();
     this.now = { end, report };
     daemonState.expectsRestart = true;
-    try {
-      await request;
-    } catch (error) {
-      if (!isOfConnection(error)) {
-        this.#stop();
-        throw error;
-      }
-    }
+    const result = await request.catch((error: unknown) => {
+      this.#stop();
+      throw error;
+    });
     this.#isAnswered = true;
     this.#timer = setTimeout(() => this.#stop(), patienceMs);
+    return result;
   }
 
   /** Takes each new list of moves. */

@@ -1,21 +1,24 @@
 <!-- The button for the action of the verdict or of an incident. -->
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
+  import { untrack } from 'svelte';
   import { routeOfAction, type Action } from '../../proto/status/actions.ts';
+  import { accept } from '../../proto/actions/accept.ts';
+  import { dismiss } from '../../proto/actions/dismiss.ts';
+  import { reopen, retire } from '../../proto/actions/retire.ts';
+  import ActionDialog from '../actions/ActionDialog.svelte';
+  import { perform } from '../actions/sites.ts';
   import { callDialogs } from '../calls/dialogs.svelte.ts';
   import Button from '../components/Button.svelte';
-  import Dialog from '../components/Dialog.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
-  import { resume } from '../lib/pause.ts';
+  import { language } from '../lib/language.svelte.ts';
+  import { resume } from '../actions/pause.ts';
   import { formatRoute, parseRoute, router } from '../lib/router.svelte.ts';
   import StopWaitingDialog from '../removals/StopWaitingDialog.svelte';
   import RulesDue from '../shell/RulesDue.svelte';
   import ExpelDialog from '../site/ExpelDialog.svelte';
-  import RetireDialog from '../site/RetireDialog.svelte';
-  import AcceptDialog from './AcceptDialog.svelte';
 
   interface Props {
     action: Action;
@@ -49,20 +52,8 @@
   let isAsking = $state(false);
   const onclose = (): void => void (isAsking = false);
 
-  /** Without a service, all are dismissed. */
-  function dismiss(): void {
-    const id = action.query?.id;
-    const request = id === undefined ? { services: [], all: true } : { services: [id] };
-    onclose();
-    void carryOut(daemon.dismissServices(request), t, ({ dismissed }) =>
-      t('cli.say.dismissed', { count: dismissed.length, service: dismissed[0] ?? '' }),
-    );
-  }
   function dismissTrial(): void {
     void carryOut(daemon.dismissTrial({}), t, () => t('ui.overview.trial-dismissed'));
-  }
-  function reopen(): void {
-    void carryOut(daemon.undoWithdraw({}), t, () => t('ui.overview.reopened'));
   }
 </script>
 
@@ -78,7 +69,12 @@
     {t('health.action.stop-waiting')} …
   </Button>
 {:else if action.do === 'reopen'}
-  <Button {...look} does="closeSite" onclick={reopen} children={label} />
+  <Button
+    {...look}
+    does="closeSite"
+    onclick={() => void perform(reopen(''), daemon)}
+    children={label}
+  />
 {:else if action.do === 'dismiss-trial'}
   <Button {...look} does="dismissTrial" onclick={dismissTrial} children={label} />
 {:else if action.do === 'allow-calls'}
@@ -102,30 +98,24 @@
 {/if}
 
 {#if isAsking}
-  {@const { site, query } = action}
+  <!-- A new state must not make a new plan. -->
+  {@const { site, query } = untrack(() => action)}
   <!-- The rows around a button keep their text on one line. -->
   <div style:display="contents" style:white-space="normal">
     {#if action.do === 'retire'}
-      <RetireDialog {site} {onclose} />
+      <ActionDialog action={retire(site)} {onclose} />
     {:else if action.do === 'expel'}
       {@const peer = daemonState.state?.peers?.peers.find(({ cluster }) => cluster === site)}
       <ExpelDialog {site} copies={peer?.copies ?? 0} {onclose} />
     {:else if action.do === 'stop-waiting'}
       <StopWaitingDialog {onclose} />
     {:else if action.do === 'accept'}
-      <AcceptDialog peer={query?.peer} {onclose} />
+      <ActionDialog action={accept(query?.peer)} {onclose} />
     {:else if action.do === 'dismiss'}
-      <Dialog
-        title={t('ui.overview.dismiss-title', {
-          all: query === undefined,
-          service: query?.name ?? '',
-        })}
-        verb={t('health.action.dismiss')}
-        onconfirm={dismiss}
-        oncancel={onclose}
-      >
-        <p>{t('ui.overview.dismiss-about')}</p>
-      </Dialog>
+      <ActionDialog
+        action={dismiss(query?.id === undefined ? 'all' : [query.id], query?.name)}
+        {onclose}
+      />
     {/if}
   </div>
 {/if}

@@ -3,7 +3,8 @@
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import type { Decisions, Subject } from './decision.ts';
+  import type { Subject } from '../../proto/actions/held.ts';
+  import type { Decisions } from './decision.ts';
 
   interface Props {
     subject: Subject;

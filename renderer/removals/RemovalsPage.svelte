@@ -1,13 +1,15 @@
 <!-- Removals that wait for a decision: the facts of each site first, then its services. -->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
+  import { decideHeld, servicesSubject, type Subject } from '../../proto/actions/held.ts';
   import {
     countsOf,
     elsewhereTexts,
     missingText,
     waitingOnlyElsewhere,
   } from '../../proto/control/held-facts.ts';
-  import BatchDialog from '../all-sites/BatchDialog.svelte';
+  import ActionDialog from '../actions/ActionDialog.svelte';
+  import { perform } from '../actions/sites.ts';
   import HeldEverywhere from '../all-sites/HeldEverywhere.svelte';
   import type { Proposal } from '../all-sites/offers.ts';
   import Button from '../components/Button.svelte';
@@ -27,12 +29,11 @@
   import { dependOn } from '../lib/depend-on.ts';
   import { reasonText, stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import ApproveDialog from './ApproveDialog.svelte';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import { copyColumns } from './copy-columns.ts';
-  import { decide, keyOf, servicesSubject, type Decisions, type Subject } from './decision.ts';
+  import { keyOf, type Decisions } from './decision.ts';
   import DecisionButtons from './DecisionButtons.svelte';
   import MissingTable from './MissingTable.svelte';
   import ServiceTable from './ServiceTable.svelte';
@@ -79,26 +80,12 @@
 
   const decisions: Decisions = {
     remove: (subject) => (asked = subject),
-    keep(subject, durationMs) {
-      const until =
-        durationMs === undefined ? {} : { untilMs: Date.now() + daemonState.offsetMs + durationMs };
-      void settle(
-        decide(subject, (selection) => daemon.keep({ selection, ...until })),
-        'kept',
-      );
-    },
+    keep: (of, forMs) =>
+      void perform(decideHeld({ method: 'keep', of, forMs }), daemon).then(settle),
   };
 
-  function approve(subject: Subject): void {
-    asked = undefined;
-    void settle(
-      decide(subject, (selection) => daemon.approve({ selection })),
-      'approved',
-    );
-  }
-
-  async function settle(order: Promise<number>, outcome: 'kept' | 'approved'): Promise<void> {
-    if (await carryOut(order, t, (count) => t(`ui.held.${outcome}`, { count }))) chosen.clear();
+  async function settle(isDone: boolean): Promise<void> {
+    if (isDone) chosen.clear();
     await held.refresh();
   }
 
@@ -204,13 +191,18 @@
   {/if}
 </Page>
 
-{#if proposal !== undefined}<BatchDialog {proposal} onclose={() => (proposal = undefined)} />{/if}
+{#if proposal !== undefined}<ActionDialog
+    {...proposal}
+    onclose={() => (proposal = undefined)}
+  />{/if}
 {#if asked !== undefined}
-  {@const subject = asked}
-  <ApproveDialog
-    {subject}
-    onconfirm={() => approve(subject)}
-    oncancel={() => (asked = undefined)}
+  <ActionDialog
+    action={decideHeld({ method: 'approve', of: asked })}
+    ondone={({ count }: { count: number }) => {
+      toasts.done(t('ui.held.approved', { count }));
+      void settle(true);
+    }}
+    onclose={() => (asked = undefined)}
   />
 {/if}
 

@@ -11,7 +11,8 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import CopyTable from './CopyTable.svelte';
-  import { isLosing, keyOf, type Decisions } from './decision.ts';
+  import { isLosing } from '../../proto/actions/held.ts';
+  import { keyOf, type Decisions } from './decision.ts';
 
   interface Props {
     services: readonly HeldService[];

@@ -17,7 +17,8 @@
   import type { Tone } from '../components/tone.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { siteSubject, type Decisions } from './decision.ts';
+  import { siteSubject } from '../../proto/actions/held.ts';
+  import type { Decisions } from './decision.ts';
   import DecisionButtons from './DecisionButtons.svelte';
 
   interface Props {

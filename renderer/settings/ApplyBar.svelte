@@ -1,16 +1,24 @@
 <!-- Stays in view while there are changes: discards them, or reviews and applies them. -->
 <script lang="ts">
+  import type { SettingsResult } from '../../proto/actions/settings.ts';
   import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { noteFailure } from '../lib/order.ts';
   import ApplyDialog from './ApplyDialog.svelte';
   import { draftsOf } from './drafts.svelte.ts';
 
-  const { entries, apply }: { entries: readonly ConfigEntry[]; apply: () => Promise<void> } =
-    $props();
+  interface Props {
+    entries: readonly ConfigEntry[];
+    version: string;
+    /** Without a result if the request has failed. */
+    onapplied: (result?: SettingsResult) => Promise<void>;
+  }
+  const { entries, version, onapplied }: Props = $props();
   const { t } = language;
-  const drafts = draftsOf(getHost().daemon);
+  const { daemon } = getHost();
+  const drafts = draftsOf(daemon);
   let asking = $state(false);
   let busy = $state(false);
 
@@ -23,9 +31,10 @@
 
   async function confirm(): Promise<void> {
     busy = true;
-    await apply();
+    const request = daemon.applyConfig({ expectedVersion: version, changes: [...drafts.changes] });
+    const answer = await request.catch((error: unknown) => noteFailure(error, t));
+    await onapplied(answer ? { ...answer, changed: [], missing: [], replicas: [] } : undefined);
     busy = false;
-    asking = false;
   }
 </script>
 
@@ -51,9 +60,9 @@
 {#if asking}
   <ApplyDialog
     {entries}
-    {busy}
-    onconfirm={() => void confirm()}
-    oncancel={() => (asking = false)}
+    {version}
+    ondone={(result: SettingsResult) => void onapplied(result)}
+    onclose={() => (asking = false)}
   />
 {/if}
 

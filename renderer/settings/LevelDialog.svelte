@@ -1,16 +1,12 @@
 <!-- The plan for another compatibility level: which changes concern this site, and who gains or loses copies. -->
 <script lang="ts">
+  import { changeLevel } from '../../proto/actions/level.ts';
+  import type { CompatibilityPlan } from '../../proto/gen/syncer/control/v1/compatibility.ts';
   import { levelPlanText } from '../../proto/text/compatibility-text.ts';
-  import { levelKey } from '../../proto/compatibility.ts';
-  import { confirmationOf } from '../../proto/rules/plan-text.ts';
-  import Dialog from '../components/Dialog.svelte';
-  import Failed from '../components/Failed.svelte';
+  import ActionDialog from '../actions/ActionDialog.svelte';
   import { access } from '../lib/access.svelte.ts';
-  import { getHost } from '../lib/context.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { Resource } from '../lib/resource.svelte.ts';
-  import { applyChange } from './apply-change.ts';
+  import { watchChange } from './apply-change.ts';
   import PlanEffects from '../rules/PlanEffects.svelte';
 
   interface Props {
@@ -20,57 +16,21 @@
     onclose: () => void;
   }
   const { target, lockedBy, onclose }: Props = $props();
-  const { daemon } = getHost();
   const { t } = language;
-  let busy = $state(false);
-
-  const proposal = new Resource(async () => {
-    const { version } = await daemon.config({});
-    return { version, plan: await daemon.compatibility({ level: target }) };
-  });
-  $effect(() => void proposal.refresh());
-
-  const plan = $derived(proposal.value?.plan);
-  const text = $derived(plan && levelPlanText(plan, t, language.locale));
-  const concerning = $derived(text?.lines.filter(({ concerns }) => concerns !== '') ?? []);
-  const others = $derived(text?.lines.filter(({ concerns }) => concerns === '') ?? []);
-  const site = $derived(daemonState.state?.identity?.cluster ?? '');
-  const confirmation = $derived(
-    plan?.effects && confirmationOf(plan.effects, { site, changesImport: true }, t),
-  );
   const mayApply = $derived(lockedBy === '' && access.may('applyConfig'));
-
-  async function apply(): Promise<void> {
-    const expectedVersion = proposal.value?.version ?? '';
-    const changes = [{ key: levelKey, valueJson: JSON.stringify(target) }];
-    busy = true;
-    if (await applyChange(daemon.applyConfig({ expectedVersion, changes }))) onclose();
-    else await proposal.refresh();
-    busy = false;
-  }
 </script>
 
-<Dialog
-  title={t('compatibility.title', { target })}
-  verb={t('compatibility.verb', { target })}
-  danger={confirmation !== undefined}
-  typed={mayApply ? (confirmation?.word ?? '') : ''}
-  typedLabel={confirmation?.label ?? ''}
-  blocked={plan === undefined || proposal.error !== undefined || !mayApply}
-  {busy}
-  onconfirm={() => void apply()}
-  oncancel={onclose}
+<ActionDialog
+  action={changeLevel(target, false)}
+  blocked={!mayApply}
+  ondone={({ problems }: { problems: readonly unknown[] }) =>
+    problems.length === 0 && watchChange()}
+  {onclose}
 >
-  {#if proposal.error !== undefined}
-    <Failed
-      what={t('ui.rules.what-plan')}
-      error={proposal.error}
-      inDialog
-      onretry={() => void proposal.refresh()}
-    />
-  {:else if text === undefined}
-    <p class="quiet" role="status">{t('ui.rules.planning')}</p>
-  {:else}
+  {#snippet details({ plan }: { plan: CompatibilityPlan })}
+    {@const text = levelPlanText(plan, t, language.locale)}
+    {@const concerning = text.lines.filter(({ concerns }) => concerns !== '')}
+    {@const others = text.lines.filter(({ concerns }) => concerns === '')}
     <p>{text.summary}</p>
     {#if concerning.length > 0}
       <ul>
@@ -90,7 +50,7 @@
         </ul>
       </details>
     {/if}
-    {#if plan?.effects && (plan.effects.changes.length + plan.effects.unknownSites.length > 0 || concerning.length === 0)}
+    {#if plan.effects && (plan.effects.changes.length + plan.effects.unknownSites.length > 0 || concerning.length === 0)}
       <PlanEffects effects={plan.effects} />
     {/if}
     <p class="second">
@@ -100,8 +60,8 @@
         {t(mayApply ? 'compatibility.restarts' : 'ui.settings.read-only')}
       {/if}
     </p>
-  {/if}
-</Dialog>
+  {/snippet}
+</ActionDialog>
 
 <style>
   ul {

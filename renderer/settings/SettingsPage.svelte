@@ -1,5 +1,6 @@
 <!-- The configuration by section or by search: checked while typing, reviewed, applied, watched. -->
 <script lang="ts">
+  import type { SettingsResult } from '../../proto/actions/settings.ts';
   import type { ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
@@ -14,7 +15,6 @@
   import { describeFailure } from '../lib/failure.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { noteFailure } from '../lib/order.ts';
   import { processState } from '../lib/process-state.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
@@ -109,24 +109,18 @@
     if (isLoaded && soughtKey !== '') focusKey(soughtKey);
   });
 
-  async function apply(): Promise<void> {
-    try {
-      const outcome = await daemon.applyConfig({
-        expectedVersion: config.value?.version ?? '',
-        changes: [...drafts.changes],
-      });
-      await config.refresh();
-      if (outcome.problems.length > 0) drafts.problems = outcome.problems;
-      else {
-        drafts.discard();
-        // Pending restarts are shown on every page (shell/PinnedConditions.svelte).
-        if (isDown) toasts.done(t('ui.settings.saved'));
-        else if (outcome.restartKeys.length === 0) changeWatch.begin();
-      }
-    } catch (error) {
-      noteFailure(error, t);
-      await config.refresh();
+  async function onapplied(result?: SettingsResult): Promise<void> {
+    await config.refresh();
+    if (result === undefined) return;
+    if (result.problems.length > 0) {
+      drafts.problems = result.problems;
+      return;
     }
+    drafts.discard();
+    changeWatch.applied = result;
+    // Pending restarts are shown on every page (shell/PinnedConditions.svelte).
+    if (isDown) toasts.done(t('ui.settings.saved'));
+    else if (result.restartKeys.length === 0) changeWatch.begin();
   }
 </script>
 
@@ -207,7 +201,7 @@
       {/each}
     </div>
   </div>
-  <ApplyBar {entries} {apply} />
+  <ApplyBar {entries} version={config.value?.version ?? ''} {onapplied} />
 </Page>
 
 <style>

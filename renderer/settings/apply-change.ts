@@ -15,22 +15,23 @@ export async function applyChange(
   request: Promise<ApplyConfigResponse>,
   effects?: RuleEffects,
 ): Promise<boolean> {
-  if (!(await isApplied(request))) return false;
-  changeWatch.begin(effects);
-  // The note with Undo is at the top of the page.
-  document.querySelector('main')?.scrollTo(0, 0);
-  return true;
-}
-
-/** The same without Undo, for a change at a site that is not shown. */
-export async function isApplied(request: Promise<ApplyConfigResponse>): Promise<boolean> {
   try {
     const [problem] = (await request).problems;
-    if (problem === undefined) return true;
+    if (problem === undefined) {
+      watchChange(effects);
+      return true;
+    }
     const { text, remedy } = describeProblem(problem, t);
     toasts.failed(text, remedy);
   } catch (error) {
     noteFailure(error, t);
   }
   return false;
+}
+
+/** Offers Undo for a change that has come into force. */
+export function watchChange(effects?: RuleEffects): void {
+  changeWatch.begin(effects);
+  // The note with Undo is at the top of the page.
+  document.querySelector('main')?.scrollTo(0, 0);
 }

@@ -1,7 +1,10 @@
 // Follows a change of the configuration after it was applied, on every page: whether it takes effect, whether
 // the syncer stays healthy, and how to undo it.
 
+import { restart as restartAction } from '../../proto/actions/restart.ts';
+import type { SettingsResult } from '../../proto/actions/settings.ts';
 import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
+import { perform } from '../actions/sites.ts';
 import { mayEndCalls } from '../calls/dialogs.svelte.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Host } from '../lib/host.ts';
@@ -31,6 +34,8 @@ class ChangeWatch {
   effects = $state.raw<RuleEffects | undefined>();
   /** The version of the configuration right after it, once that has been read. */
   version: string | undefined;
+  /** The last change from the page of settings, which further syncers of the site may have got. */
+  applied: SettingsResult | undefined;
 
   /** A change has come into force, or is about to. */
   begin(effects?: RuleEffects): void {
@@ -49,15 +54,16 @@ class ChangeWatch {
 
 export const changeWatch = new ChangeWatch();
 
-/** Restarts the syncer through the program that started it. Returns whether the request was accepted. */
+/** Restarts the syncer through the program that started it. Returns whether that has worked. */
 export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const { t } = language;
   const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
   // Calls through the pool survive a restart within the daemon's process, but not one by the desktop program.
   if (isOurs && !(await mayEndCalls(t('ui.watch.restart')))) return false;
-  const order = isOurs ? desktop.restart({}) : daemon.restart({});
   changeWatch.begin();
-  const done = await carryOut(order, t, () => t('ui.watch.restarting'));
+  const done = await (isOurs
+    ? carryOut(desktop.restart({}), t, () => t('ui.watch.restarting'))
+    : perform(restartAction(), daemon));
   if (!done) changeWatch.end();
   return done;
 }
@@ -69,6 +75,8 @@ export async function goBack(host: Host): Promise<void> {
   const outcome = { needsRestart: false };
   const order = daemon.config({}).then(async ({ version }) => {
     const { restartKeys } = await daemon.rollBackConfig({ expectedVersion: version });
+    for (const one of changeWatch.applied?.version === version ? changeWatch.applied.replicas : [])
+      await one.daemon.rollBackConfig({ expectedVersion: one.version });
     outcome.needsRestart = restartKeys.length > 0;
   });
   const done = await carryOut(order, t, () => t('ui.watch.rolled-back'));

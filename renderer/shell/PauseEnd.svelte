@@ -7,7 +7,7 @@
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { pause } from '../lib/pause.ts';
+  import { pause } from '../actions/pause.ts';
 
   interface Props {
     /** Empty: all. */
@@ -43,8 +43,7 @@
       hour: Date.now() + hourMs,
       morning: morningMs,
     };
-    const end = ends[value];
-    pause(daemon, cluster, end === undefined ? undefined : end + daemonState.offsetMs);
+    pause(daemon, { name: cluster, untilMs: ends[value] });
   }
 </script>
 
@@ -57,7 +56,11 @@
   }))}
   onchange={(chosen: PauseDirection) => {
     direction = chosen;
-    pause(daemon, cluster, untilMs, chosen);
+    pause(daemon, {
+      name: cluster,
+      direction: chosen,
+      untilMs: untilMs && untilMs - daemonState.offsetMs,
+    });
   }}
 />
 <Choice

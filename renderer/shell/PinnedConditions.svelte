@@ -9,7 +9,7 @@
   import { access } from '../lib/access.svelte.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { resume } from '../lib/pause.ts';
+  import { resume } from '../actions/pause.ts';
   import { stateLabel, toneOf } from '../lib/labels.ts';
   import ActionButton from '../overview/ActionButton.svelte';
   import PauseEnd from './PauseEnd.svelte';

@@ -8,7 +8,7 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { pauseAsChosen, resume } from '../lib/pause.ts';
+  import { pause, resume } from '../actions/pause.ts';
 
   interface Props {
     site: string;
@@ -24,7 +24,7 @@
       text: t('health.pause.choice', { direction, end }),
       ...(end === 'hour' && { divided: true, heading: t('health.pause.hint', { direction }) }),
       does: 'pause' as const,
-      onselect: () => pauseAsChosen(daemon, site, { direction, untilMs }),
+      onselect: () => pause(daemon, { name: site, direction, untilMs: untilMs() }),
     })),
   );
 </script>

@@ -1,6 +1,8 @@
 <!-- What a person can do with a site. Whatever removes something is in the last menu, apart from the pause. -->
 <script lang="ts">
   import type { Peer, State } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { retire } from '../../proto/actions/retire.ts';
+  import ActionDialog from '../actions/ActionDialog.svelte';
   import { callDialogs } from '../calls/dialogs.svelte.ts';
   import { callsActions } from '../calls/view.ts';
   import { mayExpel } from '../../proto/status/limited.ts';
@@ -9,11 +11,11 @@
   import type { MenuItem } from '../components/menu.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import ExpelDialog from './ExpelDialog.svelte';
   import LeaveDialog from './LeaveDialog.svelte';
   import PauseMenu from './PauseMenu.svelte';
   import RenameDialog from './RenameDialog.svelte';
-  import RetireDialog from './RetireDialog.svelte';
 
   interface Props {
     name: string;
@@ -26,6 +28,12 @@
   let dialog = $state<'expel' | 'retire' | 'leave' | 'rename' | undefined>();
   const onclose = (): void => (dialog = undefined);
   const count = $derived(peer === undefined ? current.figures?.nativeServices : peer.services);
+
+  function retired({ left }: { left: { copies: number } }): void {
+    if (left.copies > 0) return;
+    toasts.done(t('ui.site.retire.done', { site: name }));
+    router.go('clusters');
+  }
 
   const items = $derived.by((): MenuItem[] => {
     const activity = {
@@ -94,7 +102,7 @@
 {#if dialog === 'expel'}
   <ExpelDialog site={name} copies={peer?.copies ?? 0} {onclose} />
 {:else if dialog === 'retire'}
-  <RetireDialog site={name} {onclose} />
+  <ActionDialog action={retire(name)} ondone={retired} {onclose} />
 {:else if dialog === 'rename'}
   <RenameDialog site={name} {onclose} />
 {:else if dialog === 'leave'}

@@ -11,7 +11,7 @@ import { access } from '../lib/access.svelte.ts';
 import { canSend } from '../lib/can-send.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
-import { pauseAsChosen, resume } from '../lib/pause.ts';
+import { pause, resume } from '../actions/pause.ts';
 import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
 import { english } from '../settings/search.ts';
@@ -79,7 +79,7 @@ function pauses({ daemon }: Host, state: State | undefined): readonly Result[] {
         return action('resume', t('ui.search.do.resume', values), () => resume(daemon, site));
       return pauseChoices.map(({ direction, end, untilMs }) => {
         const choice = t('health.pause.choice', { direction, end });
-        const start = (): void => pauseAsChosen(daemon, site, { direction, untilMs });
+        const start = (): void => pause(daemon, { name: site, direction, untilMs: untilMs() });
         const hint = t('health.pause.hint', { direction });
         return { ...action('pause', t('ui.search.do.pause', { ...values, choice }), start), hint };
       });

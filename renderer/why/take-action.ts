@@ -5,7 +5,7 @@ import type { WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import { language } from '../lib/language.svelte.ts';
 import { copyText } from '../lib/copy-text.ts';
-import { resume } from '../lib/pause.ts';
+import { resume } from '../actions/pause.ts';
 import { router, type Page } from '../lib/router.svelte.ts';
 
 /** The page for each action. Other actions need the command line, here or at another site. */
@@ -39,10 +39,7 @@ export function methodOf({ verb }: WhyAction): ControlMethod | undefined {
 }
 
 /** Returns whether the answer should close. `ask` is handled by the caller. */
-export function takeAction(
-  { verb, target, command }: WhyAction,
-  daemon: Pick<DaemonClient, 'pause' | 'resume'>,
-): boolean {
+export function takeAction({ verb, target, command }: WhyAction, daemon: DaemonClient): boolean {
   const place = places[verb]?.(target);
   if (place !== undefined) {
     router.go(...place);

@@ -117,6 +117,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'history-retention': () => [],
   'pool-before-own-ca': ({ changesPool }) => (changesPool === true ? ['tls.ca'] : []),
   'unstable-leader': () => [],
+  'unattended-fails': () => [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

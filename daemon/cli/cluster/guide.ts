@@ -1,6 +1,7 @@
 // `syncer replicas invite`, `switch` and `cancel`: from one syncer to three (docs/guides/high-availability.md).
 
 import { setTimeout } from 'node:timers/promises';
+import { waitForDaemon } from '../../../proto/actions/wait.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { ReplicaSetup } from '../../../proto/gen/syncer/control/v1/replicas.ts';
@@ -17,7 +18,6 @@ import { durationFrom } from '../duration.ts';
 import type { Session } from '../session.ts';
 import { markOf } from '../style.ts';
 
-const pollIntervalMs = 500;
 const retryIntervalMs = 2_000;
 const passingErrors: readonly string[] = ['replicas.not-ready', 'replicas.hand-over-failed'];
 /** Longer than the daemon takes to give up a switch and to restart. */
@@ -171,22 +171,12 @@ export function printSetup(session: Session, setup: ReplicaSetup): void {
 }
 
 /** Asks until there is an answer or the time is over, each time on a new connection, since the daemon may restart. */
-async function pollDaemon<Answer>(
+function pollDaemon<Answer>(
   { io }: Session,
   client: ControlClient,
   withinMs: number,
   ask: (client: ControlClient) => Promise<Answer | undefined>,
 ): Promise<Answer | undefined> {
-  const untilMs = io.clock.monotonicMs() + withinMs;
-  while (io.clock.monotonicMs() < untilMs && !io.interrupt.aborted) {
-    try {
-      const now = await client.reconnect();
-      const answer = await ask(now).finally(() => now.close());
-      if (answer !== undefined) return answer;
-    } catch {
-      // It is restarting.
-    }
-    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
-  }
-  return undefined;
+  const askAnew = () => client.reconnect().then((now) => ask(now).finally(() => now.close()));
+  return waitForDaemon(io, askAnew, withinMs);
 }

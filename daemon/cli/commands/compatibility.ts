@@ -1,17 +1,19 @@
 // `syncer compatibility`: shows the level of the site and what another one would change, and changes over to it.
 
 import { levelPlanText } from '../../../proto/text/compatibility-text.ts';
-import { levelKey, levels } from '../../../proto/compatibility.ts';
+import { changeLevel } from '../../../proto/actions/level.ts';
+import { levels } from '../../../proto/compatibility.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';
-import { afterRestart } from '../after-restart.ts';
-import type { CommandSpec } from '../command.ts';
-import { isConfirmed } from '../confirm.ts';
+import type { ConfigProblem } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { actionCommand } from '../actions/command.ts';
+import { runAction } from '../actions/run-action.ts';
+import { yesOption, type CommandSpec } from '../command.ts';
+import { sendConfirmed } from '../config/send-settings.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { printEffects } from '../rule-effects.ts';
-import { fetchChangeVerdict } from '../running-config.ts';
+import { errorsFrom } from '../running-config.ts';
 import type { Session } from '../session.ts';
-import { applyConfirmed } from '../config/config-change.ts';
 
 export const compatibilityCommand: CommandSpec = {
   name: 'compatibility',
@@ -24,54 +26,39 @@ export const compatibilityCommand: CommandSpec = {
     'syncer compatibility 0.5.0 --dry-run',
     'syncer compatibility 0.5.0 --yes',
   ],
-  options: [
-    { flags: '--dry-run', about: 'cli.option.level-dry-run' },
-    { flags: '--yes', about: 'cli.option.yes' },
-  ],
+  options: [{ flags: '--dry-run', about: 'cli.option.level-dry-run' }, yesOption],
   exits: ['config', 'temporary', 'io'],
-  async run(session, [wanted], options) {
-    const { t } = session;
-    const client = await session.connect();
-    const { version } = await client.call('getConfig', {});
-    const plan = await client.call('planCompatibility', { level: wanted ?? '' });
-    const { level, target } = plan;
-    const end = (code: number, text: string, more: object = {}): number => {
-      if (session.json) session.printJson({ ...plan, applied: false, problems: [], ...more });
-      else if (text !== '') session.paragraph(text);
-      return code;
-    };
-    if (!session.json) printPlan(session, plan);
-    if (wanted === undefined || options.dryRun === true) {
-      return end(exitCodes.ok, level === target ? '' : t('compatibility.how', { target }));
-    }
-    const edits = [{ key: levelKey, value: target }];
-    let { problems } = await fetchChangeVerdict(session, client, edits);
-    if (problems.length === 0) {
-      const isAgreed =
-        options.yes === true ||
-        !mayChangeSomething(plan) ||
-        (await isConfirmed(session, t('compatibility.ask', { target })));
-      if (!isAgreed) return end(exitCodes.failure, t('compatibility.needs-yes'));
-      ({ problems } = await applyConfirmed(session, version, edits));
-    }
-    if (problems.length > 0) {
-      if (!session.json) printErrors(session, problems);
-      return end(exitCodes.config, '', { problems: errorsJson(session, problems) });
-    }
-    if (level === target) return end(exitCodes.ok, t('compatibility.written'), { applied: true });
-    const restarted = await afterRestart(session, client);
-    restarted?.close();
-    return restarted === undefined
-      ? end(exitCodes.unavailable, t('compatibility.not-back'), { applied: true })
-      : end(exitCodes.ok, t('compatibility.done', { level, target }), { applied: true });
+  run(session, [wanted], options) {
+    const dryRun = wanted === undefined || options.dryRun === true;
+    const asJson = (
+      plan: CompatibilityPlan,
+      applied: boolean,
+      problems: readonly ConfigProblem[],
+    ) => ({
+      ...plan,
+      applied,
+      problems: errorsJson(session, errorsFrom(session, problems)),
+    });
+    const command = actionCommand({
+      action: changeLevel(wanted ?? '', !dryRun, sendConfirmed(session)),
+      planJson: ({ plan }) => asJson(plan, false, []),
+      resultJson: ({ problems }, { plan }) => asJson(plan, problems.length === 0, problems),
+      printPlan({ plan }) {
+        printPlan(session, plan);
+        const { level, target } = plan;
+        if (dryRun && level !== target)
+          session.paragraph(session.t('compatibility.how', { target }));
+      },
+      refuse({ plan, problems }) {
+        if (session.json) session.printJson(asJson(plan, false, problems));
+        else printErrors(session, errorsFrom(session, problems));
+        return exitCodes.config;
+      },
+      failure: ({ problems }) => (problems.length > 0 ? exitCodes.config : exitCodes.unavailable),
+    });
+    return runAction(session, command, { ...options, dryRun });
   },
 };
-
-function mayChangeSomething({ level, target, changes, effects }: CompatibilityPlan): boolean {
-  const isUnknown = level !== target && (effects?.unknownSites.length ?? 0) > 0;
-  const isConcerned = changes.some(({ concernCount }) => concernCount > 0);
-  return isUnknown || isConcerned || (effects?.changes.length ?? 0) > 0;
-}
 
 function printPlan(session: Session, plan: CompatibilityPlan): void {
   const { level, target, effects } = plan;

@@ -28,7 +28,8 @@ import {
 } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
-import { accessTo, applyCommand, backCommand, setCommand } from '../config/config-change.ts';
+import { applyCommand, backCommand, setCommand } from '../config/config-change.ts';
+import { accessTo } from '../config/send-settings.ts';
 
 const checkCommand: CommandSpec = {
   name: 'check',

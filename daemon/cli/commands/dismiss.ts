@@ -1,6 +1,8 @@
 // `syncer dismiss`: stops reporting a service that is meant to have nothing up.
 
+import { dismiss } from '../../../proto/actions/dismiss.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import { actionCommand, atAnySites } from '../actions/command.ts';
 import { planOptions, type CommandSpec } from '../command.ts';
 
 export const dismissCommand: CommandSpec = {
@@ -10,16 +12,16 @@ export const dismissCommand: CommandSpec = {
   examples: ['syncer dismiss shop/orders', 'syncer dismiss --all'],
   options: [{ flags: '--all', about: 'cli.option.dismiss-all' }, ...planOptions],
   exits: ['notFound'],
-  async run(session, services, options) {
+  ...atAnySites((_session, services, options) => {
     const all = options.all === true;
-    if (!all && services.length === 0) {
+    if (all === services.length > 0) {
       const missing = { command: 'syncer dismiss', argument: '<services...> | --all' };
       throw new SyncerError('request.missing-argument', missing);
     }
-    const client = await session.connect();
-    const { dismissed } = await client.call('dismissServices', { services: [...services], all });
-    const values = { count: dismissed.length, service: dismissed[0] ?? '' };
-    if (session.json) session.printJson({ dismissed });
-    else session.paragraph(session.t('cli.say.dismissed', values));
-  },
+    return actionCommand({
+      action: dismiss(all ? 'all' : services),
+      planJson: ({ titles }) => (titles.length === 0 ? {} : { services: titles }),
+      resultJson: ({ dismissed }) => ({ dismissed }),
+    });
+  }),
 };

@@ -1,7 +1,8 @@
 // `syncer held`: lists removals that wait for a person, and records that person's decision.
 
-import type { HeldSelection } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { decideHeld, maxServices, type Selection } from '../../../proto/actions/held.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { actionCommand, atAnySites, type ActionOf } from '../actions/command.ts';
 import {
   textOption,
   planOptions,
@@ -9,15 +10,9 @@ import {
   type OptionSpec,
   type OptionValues,
 } from '../command.ts';
-import { durationFrom, fetchEndTime } from '../duration.ts';
+import { durationOption } from '../duration.ts';
 import { printEmpty, unknownSite } from '../empty-list.ts';
-import {
-  fetchGroup,
-  maxServices,
-  printElsewhere,
-  printReview,
-  fetchReview,
-} from '../held-review.ts';
+import { fetchGroup, printElsewhere, printReview, fetchReview } from '../held-review.ts';
 import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
@@ -103,16 +98,7 @@ const approveCommand: CommandSpec = {
   ],
   options: selectionOptions,
   exits: ['notFound'],
-  async run(session, ids, options) {
-    const client = await session.connect();
-    const selection = await selectionFrom(session, ids, options);
-    const { count } = await client.call('approve', selection);
-    if (session.json) session.printJson({ count });
-    else {
-      session.line(session.t('cli.say.approved', { count }));
-      await printElsewhere(session, textOption(options, 'site') ?? '');
-    }
-  },
+  ...atAnySites(decision('approve')),
 };
 
 const keepCommand: CommandSpec = {
@@ -122,19 +108,7 @@ const keepCommand: CommandSpec = {
   examples: ['syncer held keep 3f1c --for 1h', 'syncer held keep --all'],
   options: [...selectionOptions, { flags: '--for <duration>', about: 'cli.option.keep-for' }],
   exits: ['notFound'],
-  async run(session, ids, options) {
-    const text = textOption(options, 'for');
-    const forMs = text === undefined ? undefined : durationFrom('--for', text);
-    const client = await session.connect();
-    const untilMs = await fetchEndTime(client, forMs);
-    const selection = await selectionFrom(session, ids, options);
-    const { count } = await client.call('keep', { selection, untilMs });
-    if (session.json) session.printJson({ count });
-    else {
-      session.line(session.t('cli.say.kept', { count }));
-      await printElsewhere(session, textOption(options, 'site') ?? '');
-    }
-  },
+  ...atAnySites(decision('keep')),
 };
 
 export const heldCommand: CommandSpec = {
@@ -146,6 +120,38 @@ export const heldCommand: CommandSpec = {
   defaultSubcommand: 'review',
 };
 
+function decision(method: 'approve' | 'keep'): ActionOf {
+  return async (session, ids, options, isPlanned) => {
+    const forMs = durationOption(options, 'for');
+    const [origin = '', service = ''] = ['site', 'service'].map((name) =>
+      textOption(options, name),
+    );
+    // Each site has its own ids.
+    if (isPlanned && ids.length > 0)
+      throw wrongArgument('[ids...]', ids.join(' '), '--site | --all');
+    const selections = [
+      await selectionFrom(session, ids, isPlanned ? { ...options, service: undefined } : options),
+    ];
+    const of = isPlanned
+      ? { origin, service }
+      : { origin, selections, count: 0, losing: 0, losers: [] };
+    const action = decideHeld({ method, of, forMs });
+    return actionCommand({
+      action,
+      subject: origin,
+      planJson(subjects) {
+        const held = subjects.map(({ origin: cluster, count }) => ({ cluster, count }));
+        return held.length === 0 ? {} : { action: method, held };
+      },
+      resultJson: (result) => result,
+      async printResult(result) {
+        for (const line of action.report(result, session.t).lines) session.line(line);
+        if (!isPlanned) await printElsewhere(session, origin);
+      },
+    });
+  };
+}
+
 /**
  * Requires exactly one kind of selection, so that nobody selects all by accident. Rejects with `request.not-found` for a
  * mistyped id or site: the copies that a person wanted to keep would be removed.
@@ -154,7 +160,7 @@ async function selectionFrom(
   session: Session,
   ids: readonly string[],
   options: OptionValues,
-): Promise<HeldSelection> {
+): Promise<Selection> {
   const site = textOption(options, 'site');
   const given = [ids.length > 0, site !== undefined, options.all === true].filter(Boolean);
   if (given.length !== 1) {
@@ -168,17 +174,16 @@ async function selectionFrom(
     if ((await unknownSite(session, options)) !== undefined) {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     }
-    if (service !== undefined) {
-      return { which: { $case: 'group', group: await fetchGroup(session, site, service) } };
-    }
-    return { which: { $case: 'cluster', cluster: site } };
+    return service === undefined
+      ? { cluster: site }
+      : { group: await fetchGroup(session, site, service) };
   }
-  if (options.all === true) return { which: { $case: 'all', all: true } };
+  if (options.all === true) return { all: true };
   const { held } = await (await session.connect()).call('listHeld', { cluster: '' });
   const known = new Set(held.map(({ id }) => id));
   const wrong = ids.find((id) => !known.has(id));
   if (wrong !== undefined) {
     throw new SyncerError('request.not-found', { kind: 'held', name: wrong });
   }
-  return { which: { $case: 'ids', ids: { ids: [...ids] } } };
+  return { ids: [...ids] };
 }

@@ -1,9 +1,11 @@
 // `syncer leave` and `syncer force-leave`.
 
+import { leave } from '../../../proto/actions/leave.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { textOption, type CommandSpec } from '../command.ts';
-import { isConfirmed } from '../confirm.ts';
-import { durationFrom } from '../duration.ts';
+import { actionCommand } from '../actions/command.ts';
+import { runAction } from '../actions/run-action.ts';
+import type { CommandSpec } from '../command.ts';
+import { durationOption } from '../duration.ts';
 
 export const leaveCommand: CommandSpec = {
   name: 'leave',
@@ -14,40 +16,21 @@ export const leaveCommand: CommandSpec = {
     { flags: '--for <duration>', about: 'cli.option.leave-for' },
     { flags: '--confirm <site>', about: 'cli.option.leave-confirm' },
   ],
-  async run(session, _args, options) {
-    const text = textOption(options, 'for');
-    const forMs = text === undefined ? undefined : durationFrom('--for', text);
-    const { t, json } = session;
-    const client = await session.connect();
-    const site = session.target?.site;
-    if (
-      site !== undefined &&
-      options.confirm !== site &&
-      !(await isConfirmed(session, t('cli.fleet.leave-ask', { site }), [site]))
-    ) {
-      throw new SyncerError('manage.unconfirmed', { site });
-    }
-    // An older daemon does not know the request, and no failure here may prevent the stop.
-    const calls = await client.call('getCalls', {}).catch(() => undefined);
-    const endedCalls =
-      calls?.sites.length === 0 && calls.openHere === 0 ? undefined : calls?.openHere;
-    if (!json && endedCalls !== undefined) session.line(t('cli.calls.ends', { count: endedCalls }));
-    if (forMs === undefined) {
-      await client.call('leave', {});
-      if (json) session.printJson({ left: true, endedCalls });
-      else session.line(t('cli.say.left'));
-      return;
-    }
-    const duration = session.words.duration(forMs);
-    if (!json) session.line(t('cli.say.away-lasting', { duration }));
-    const { shortLeases } = await client.call('leave', { forMs });
-    if (json) {
-      const awayUntilMs = session.nowMs() + forMs;
-      session.printJson({ left: true, awayUntilMs, shortLeases, endedCalls });
-      return;
-    }
-    session.line(t('cli.say.away', { duration }));
-    if (shortLeases > 0) session.paragraph(t('cli.say.away-short', { count: shortLeases }));
+  run(session, _args, options) {
+    const forMs = durationOption(options, 'for');
+    const site = session.target?.site ?? '';
+    const command = actionCommand({
+      action: leave(forMs, site !== ''),
+      planJson: () => ({ left: false }),
+      resultJson: ({ shortLeases }, { endedCalls }) => ({
+        left: true,
+        ...(forMs !== undefined && { awayUntilMs: session.nowMs() + forMs, shortLeases }),
+        endedCalls,
+      }),
+      question: { text: session.t('cli.fleet.leave-ask', { site }), answers: [site] },
+      unconfirmed: new SyncerError('manage.unconfirmed', { site }),
+    });
+    return runAction(session, command, { yes: options.confirm === site });
   },
 };
 

@@ -1,10 +1,11 @@
 // `syncer pause` and `syncer resume`: stop and resume writing, for one cluster or all.
 
-import { SyncerError } from '../../../proto/errors.ts';
-import { timeOfDay } from '../../../proto/status/health.ts';
+import { pause, resume } from '../../../proto/actions/pause.ts';
+import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
+import type { PauseResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { actionCommand, atAnySites } from '../actions/command.ts';
 import { textOption, planOptions, type CommandSpec } from '../command.ts';
-import { durationFrom, fetchEndTime } from '../duration.ts';
-import type { Session } from '../session.ts';
+import { durationOption } from '../duration.ts';
 
 export const pauseCommand: CommandSpec = {
   name: 'pause',
@@ -21,11 +22,17 @@ export const pauseCommand: CommandSpec = {
     ...planOptions,
   ],
   exits: ['notFound'],
-  run(session, [cluster = ''], options) {
-    const text = textOption(options, 'for');
-    const forMs = text === undefined ? undefined : durationFrom('--for', text);
-    return change(session, 'pause', cluster, forMs, textOption(options, 'direction'));
-  },
+  ...atAnySites((_session, [subject], options) => {
+    const forMs = durationOption(options, 'for');
+    // The daemon checks it.
+    const direction = textOption(options, 'direction') as PauseDirection | undefined;
+    return actionCommand({
+      action: pause({ name: subject ?? '', direction, untilMs: forMs && Date.now() + forMs }),
+      subject,
+      planJson: () => ({ action: 'pause', subject }),
+      resultJson: (state) => ({ ...asJson(state), untilMs: state.untilMs }),
+    });
+  }),
 };
 
 export const resumeCommand: CommandSpec = {
@@ -35,49 +42,16 @@ export const resumeCommand: CommandSpec = {
   examples: ['syncer resume', 'syncer resume shanghai'],
   options: planOptions,
   exits: ['notFound'],
-  run: (session, [cluster = '']) => change(session, 'resume', cluster),
+  ...atAnySites((_session, [subject]) =>
+    actionCommand({
+      action: resume(subject ?? ''),
+      subject,
+      planJson: () => ({ action: 'resume', subject }),
+      resultJson: asJson,
+    }),
+  ),
 };
 
-async function change(
-  session: Session,
-  method: 'pause' | 'resume',
-  cluster: string,
-  forMs?: number,
-  direction?: string,
-): Promise<void> {
-  const client = await session.connect();
-  const untilMs = await fetchEndTime(client, forMs);
-  const { pausedAll, pausedClusters, exportPaused } = await client.call(method, {
-    cluster,
-    untilMs,
-    direction,
-  });
-  // A daemon of an earlier version ignores the direction.
-  if (direction === 'both' && exportPaused !== true) {
-    throw new SyncerError('request.export-not-pausable', { cluster, why: 'version' });
-  }
-  if (session.json) {
-    const end = untilMs === undefined ? {} : { untilMs };
-    session.printJson({
-      pausedAll,
-      pausedClusters,
-      ...(exportPaused === true && { exportPaused }),
-      ...end,
-    });
-    return;
-  }
-  const { t } = session;
-  if (pausedAll && method === 'resume') session.paragraph(t('cli.say.still-paused', { cluster }));
-  else if (pausedAll) session.line(t('cli.say.paused-all'));
-  else if (pausedClusters.length === 0) session.line(t('cli.say.nothing-paused'));
-  else session.line(t('cli.say.paused', { clusters: pausedClusters.join(', ') }));
-  if (method === 'pause') {
-    session.paragraph(
-      t('health.pause.effect', { direction: exportPaused === true ? 'both' : 'import' }),
-    );
-  }
-  if (untilMs !== undefined) {
-    const time = timeOfDay(untilMs, t, session.nowMs());
-    session.line(t('cli.say.paused-until', { time }));
-  }
+function asJson({ pausedAll, pausedClusters, exportPaused }: PauseResponse) {
+  return { pausedAll, pausedClusters, ...(exportPaused === true && { exportPaused }) };
 }

@@ -1,18 +1,19 @@
 // `syncer join`, `rename`, `expel` and `secure`: who belongs to the pool (docs/concepts/security.md).
 
-import { setTimeout } from 'node:timers/promises';
+import { expel } from '../../../proto/actions/expel.ts';
+import { rename } from '../../../proto/actions/rename.ts';
+import { waitForDaemon } from '../../../proto/actions/wait.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
-import type { RuleLoss, State } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { exitCodes } from '../../../proto/errors.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { formatDuration } from '../../../proto/status/health.ts';
-import { mayExpel } from '../../../proto/status/limited.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
 import { probeInvitation } from '../../mesh/trust/invitation-probe.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { afterRestart } from '../after-restart.ts';
-import { dryRunOption, type CommandSpec } from '../command.ts';
-import { canAsk, isConfirmed } from '../confirm.ts';
+import { actionCommand, atOneSite } from '../actions/command.ts';
+import { dryRunOption, yesOption, type CommandSpec } from '../command.ts';
 import { printLosses } from '../losses.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
@@ -23,9 +24,6 @@ import { codeIn } from '../../../proto/text/invite-code.ts';
 
 /** How long the command waits for the new site to be connected. */
 const connectedWithinMs = 30_000;
-const pollIntervalMs = 250;
-/** The most that a page of services can have. */
-const maxServices = 1000;
 
 export const joinCommand: CommandSpec = {
   name: 'join',
@@ -99,13 +97,11 @@ async function preview(session: Session, code: string): Promise<number> {
 }
 
 async function stateOnceConnected({ io }: Session, client: ControlClient): Promise<State> {
-  const untilMs = io.clock.monotonicMs() + connectedWithinMs;
-  for (;;) {
+  const ifConnected = async () => {
     const state = await client.call('getState', {});
-    const isOver = io.clock.monotonicMs() > untilMs || io.interrupt.aborted;
-    if (connectedNames(state).length > 0 || isOver) return state;
-    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
-  }
+    return connectedNames(state).length > 0 ? state : undefined;
+  };
+  return (await waitForDaemon(io, ifConnected, connectedWithinMs)) ?? client.call('getState', {});
 }
 
 export const renameCommand: CommandSpec = {
@@ -114,29 +110,16 @@ export const renameCommand: CommandSpec = {
   arguments: '<name>',
   about: 'cli.about.rename',
   examples: ['syncer rename shanghai --dry-run', 'syncer rename shanghai'],
-  options: [{ flags: '--yes', about: 'cli.option.yes' }, dryRunOption],
+  options: [yesOption, dryRunOption],
   exits: ['config'],
-  async run(session, [name = ''], options) {
-    const { t } = session;
-    const client = await session.connect();
-    const { from, to } = await client.call('renameSite', { name, dryRun: true });
-    if (!session.json) session.paragraph(t('cli.say.rename-effect'));
-    if (options.dryRun === true) {
-      if (session.json) session.printJson({ from, to, renamed: false });
-      else session.line(t('cli.say.rename-dry', { from, to }));
-      return exitCodes.ok;
-    }
-    const asks = canAsk(session) && options.yes !== true;
-    if (asks && !(await isConfirmed(session, t('cli.say.rename-ask', { from, to }))))
-      return exitCodes.ok;
-    await client.call('renameSite', { name, dryRun: false });
-    const restarted = await afterRestart(session, client);
-    restarted?.close();
-    if (session.json) session.printJson({ from, to, renamed: true });
-    else if (restarted === undefined) session.paragraph(t('cli.say.accept-not-back'));
-    else session.paragraph(t('cli.say.renamed', { from, to }));
-    return restarted === undefined ? exitCodes.unavailable : exitCodes.ok;
-  },
+  ...atOneSite((_session, [name = '']) =>
+    actionCommand({
+      action: rename(name),
+      planJson: ({ from, to }) => ({ from, to, renamed: false }),
+      resultJson: (_result, { from, to }) => ({ from, to, renamed: true }),
+      failure: () => exitCodes.unavailable,
+    }),
+  ),
 };
 
 export const expelCommand: CommandSpec = {
@@ -146,66 +129,31 @@ export const expelCommand: CommandSpec = {
   examples: ['syncer expel shanghai', 'syncer expel shanghai --remove-copies --dry-run'],
   options: [
     { flags: '--remove-copies', about: 'cli.option.remove-copies' },
-    { flags: '--yes', about: 'cli.option.yes' },
+    yesOption,
     dryRunOption,
   ],
   exits: ['notFound', 'permission'],
-  async run(session, [site = ''], options) {
-    const { t } = session;
-    const client = await session.connect();
-    const removeCopies = options.removeCopies === true;
-    if (options.dryRun === true) return previewExpulsion(session, site, removeCopies);
-    if (canAsk(session) && options.yes !== true) {
-      if (removeCopies) printLosses(session, await countCopies(client, site));
-      if (!(await isConfirmed(session, t('cli.say.expel-ask', { site })))) return;
-    }
-    const outcome = await client.call('expel', { site, removeCopies });
-    if (session.json) {
-      session.printJson({ site, ...outcome });
-      return;
-    }
-    const { told, present, invited } = outcome;
-    session.paragraph(t('cli.say.expelled', { site, told, present }));
-    if (invited.length > 0) {
-      session.paragraph(t('cli.say.expelled-invited', { site, invited: invited.join(', ') }));
-    }
-    session.paragraph(t('cli.say.expelled-rules', { site: shellWord(site) }));
-    if (!removeCopies) {
-      session.paragraph(t('cli.say.expelled-copies', { site: shellWord(site) }));
-    }
-  },
+  ...atOneSite((session, [site = ''], options) => {
+    const action = expel(site, options.removeCopies === true);
+    const lossesOf = (services: NonNullable<typeof action.unplanned>) =>
+      (options.removeCopies === true ? services : []).map(({ key, copies: count }) => ({
+        service: key === undefined ? '' : serviceTitle(key),
+        cluster: site,
+        count,
+      }));
+    return actionCommand({
+      action,
+      planJson: (plan, dryRun) => ({
+        site,
+        ...(dryRun ? { dryRun } : { done: false }),
+        losses: lossesOf(plan),
+      }),
+      resultJson: (outcome) => ({ site, ...outcome }),
+      printPlan: (plan) => printLosses(session, lossesOf(plan)),
+      question: { text: session.t('cli.say.expel-ask', { site }) },
+    });
+  }),
 };
-
-/** Only reads the state: a daemon of 0.2.0 would ignore a new field of the request `expel`, and expel the site. */
-async function previewExpulsion(session: Session, site: string, removes: boolean): Promise<void> {
-  const client = await session.connect();
-  const { pool, identity } = await client.call('getState', {});
-  if (pool?.standing !== 'closed') throw new SyncerError('pool.not-closed');
-  if (site === identity?.cluster) throw new SyncerError('pool.expel-itself', { site });
-  if (![...pool.sites, ...(pool.workstations?.names ?? [])].includes(site)) {
-    throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
-  }
-  if (!mayExpel({ pool, identity }, site))
-    throw new SyncerError('pool.limited', { site: identity?.cluster ?? '' });
-  const losses = removes ? await countCopies(client, site) : [];
-  if (session.json) {
-    session.printJson({ site, dryRun: true, losses });
-    return;
-  }
-  if (losses.length > 0) printLosses(session, losses);
-  session.paragraph(session.t('cli.say.expel-dry', { site, removes: String(removes) }));
-}
-
-/** Returns how many copies of a site each service has, most first. */
-async function countCopies(client: ControlClient, site: string): Promise<readonly RuleLoss[]> {
-  const page = { offset: 0, limit: maxServices, sortBy: 'foreign', descending: true };
-  const { rows } = await client.call('listServices', { page, text: '', cluster: site });
-  return rows.map(({ key, foreignInstances }) => ({
-    service: key === undefined ? '' : serviceTitle(key),
-    cluster: site,
-    count: foreignInstances[site] ?? 0,
-  }));
-}
 
 export const secureCommand: CommandSpec = {
   name: 'secure',

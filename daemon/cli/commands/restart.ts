@@ -1,7 +1,9 @@
 // `syncer restart` and `syncer stop`.
 
+import { restart } from '../../../proto/actions/restart.ts';
+import { nodesOf } from '../../../proto/actions/syncers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import { afterRestart } from '../after-restart.ts';
+import { actionCommand, atAnySites } from '../actions/command.ts';
 import { planOptions, type CommandSpec } from '../command.ts';
 
 export const restartCommand: CommandSpec = {
@@ -11,23 +13,17 @@ export const restartCommand: CommandSpec = {
   examples: ['syncer restart', 'syncer restart --at lab-3'],
   options: planOptions,
   exits: ['config', 'io'],
-  async run(given) {
-    const { t, json, target } = given;
-    const { identity } = await (await given.connect()).call('getState', {});
-    const node = identity?.node ?? '';
-    // Another replica would answer in its place, and pass for the restarted one.
-    const session =
-      identity?.leader !== undefined && target ? given.at({ ...target, node }) : given;
-    const client = await session.connect();
-    await client.call('restart', {});
-    if (!json) session.line(t('cli.fleet.restarting', { node }));
-    const back = await afterRestart(session, client);
-    back?.close();
-    if (json) session.printJson({ node, restarted: back !== undefined });
-    else if (back !== undefined) session.line(t('cli.fleet.restarted'));
-    else session.paragraph(t(target ? 'cli.fleet.not-back-there' : 'cli.fleet.not-back'));
-    return back === undefined ? exitCodes.unavailable : exitCodes.ok;
-  },
+  ...atAnySites(() =>
+    actionCommand({
+      action: restart(),
+      planJson: (syncers) => ({ action: 'restart', nodes: nodesOf(syncers) }),
+      resultJson({ node, restarted: nodes, missing, left: rest }) {
+        const left = [missing ?? [], rest].flat();
+        return { node, restarted: left.length === 0, nodes, left };
+      },
+      failure: () => exitCodes.unavailable,
+    }),
+  ),
 };
 
 export const stopCommand: CommandSpec = {

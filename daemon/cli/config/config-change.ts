@@ -1,48 +1,54 @@
 // `syncer config set`, `back` and `apply`. The running daemon judges a change, because it knows its flags and variables.
 // Without one, the file is changed as it is: this is how the desktop program repairs a daemon that cannot start.
 
-import { thisAccount } from '../../../proto/control/caller.ts';
-import type { ControlClient } from '../../../proto/control/client.ts';
+import {
+  changeSettings,
+  type SettingsChange,
+  type SettingsPlan,
+  type SettingsResult,
+} from '../../../proto/actions/settings.ts';
+import { undoChange } from '../../../proto/actions/undo.ts';
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type {
-  ApplyConfigRequest,
   ApplyConfigResponse,
-  ConfigEntry,
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { editsOf, refuse } from '../../api/control/config-view.ts';
+import { reversed } from '../../../proto/rules/undo.ts';
+import { isSiteKey } from '../../../proto/setup/site-keys.ts';
+import { refuse, viewApplyResult } from '../../api/control/config-view.ts';
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
-import { isOfRules } from '../../config/rule-values.ts';
-import type {
-  ConfigAccess,
-  ConfigEdit,
-  ConfigResult,
-  ConfigValidation,
-} from '../../config/live/types.ts';
-import { createConfigAccess } from '../../config/live/access.ts';
 import { lockedKeyError } from '../../config/live/errors.ts';
+import type { ConfigEdit, ConfigResult } from '../../config/live/types.ts';
+import { isOfRules } from '../../config/rule-values.ts';
+import { actionCommand, atOneSite } from '../actions/command.ts';
+import { runAction, type ActionCommand } from '../actions/run-action.ts';
 import {
   dryRunOption,
   textOption,
+  yesOption,
   type CommandSpec,
   type OptionSpec,
   type OptionValues,
 } from '../command.ts';
-import { configInput, configOptions, loadFrom } from '../config-options.ts';
-import { canAsk, isConfirmed } from '../confirm.ts';
+import { configOptions } from '../config-options.ts';
+import { canAsk } from '../confirm.ts';
 import { printLosses } from '../losses.ts';
-import { planUndo } from './plan-undo.ts';
-import { hasFailedCheck, printTrial } from './trial-plan.ts';
-import { errorsJson, printProblems, printErrors } from '../problem-list.ts';
-import { printValues } from '../recorded-change.ts';
+import { errorsJson, printErrors, printProblems } from '../problem-list.ts';
 import { readGiven } from '../read-file.ts';
-import { changesOf, errorsFrom, runningConfig, fetchChangeVerdict } from '../running-config.ts';
+import { printValues, warnOfMissing } from '../recorded-change.ts';
+import { printEffects } from '../rule-effects.ts';
+import {
+  changesOf,
+  errorsFrom,
+  fetchChangeVerdict,
+  runningConfig,
+  type RunningConfig,
+} from '../running-config.ts';
 import type { Session } from '../session.ts';
 import { warnOfUnusedParameters } from '../unused-parameters.ts';
-import { loadChecked } from '../../app/load-checked.ts';
+import { accessTo, sendConfirmed, viaDaemon } from './send-settings.ts';
 
 const expectOption: OptionSpec = { flags: '--expect <version>', about: 'cli.option.expect' };
-const yesOption: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
 
 export const setCommand: CommandSpec = {
   name: 'set',
@@ -65,90 +71,97 @@ export const setCommand: CommandSpec = {
   allowsAt: true,
   exits: ['config', 'temporary', 'io'],
   async run(session, args, given) {
-    if (args.length === 0 && given.changes === undefined) {
-      const parameters = { argument: '[assignments...]', command: 'syncer config set' };
-      throw new SyncerError('request.missing-argument', parameters);
-    }
-    const edits = [...args.map(editOf), ...editsIn(given)];
-    refuse(editCountProblem(edits.length, 'config set'));
-    for (const { key, value } of edits) {
-      if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
-    }
-    const { options, daemon } = await runningConfig(session, given);
-    const expected = textOption(given, 'expect');
-    const isDryRun = given.dryRun === true;
-    if (daemon === undefined) {
-      const access = accessTo(session, options);
-      const { version, file } = access.view();
-      if (isDryRun)
-        return reportDryRun(session, file, {
-          ...access.validate(edits, { withValues: true }),
-          version,
-        });
-      return report(session, file, await access.apply(expected ?? version, edits));
-    }
-    const { client, state, entries } = daemon;
-    const { version, file } = state;
+    const edits = editsFrom(session, args, given);
+    const running = await runningConfig(session, given);
+    if (running.daemon !== undefined)
+      return runAction(session, setAt(session, edits, given, running), given);
+    const access = accessTo(session, running.options);
+    const { version, file } = access.view();
+    if (given.dryRun !== true)
+      return report(
+        session,
+        file,
+        await access.apply(textOption(given, 'expect') ?? version, edits),
+      );
+    const verdict = { ...access.validate(edits, { withValues: true }), version };
+    if (session.json || verdict.problems.length > 0) return report(session, file, verdict);
+    printValues(session, verdict.values ?? []);
+    session.line(session.t('cli.say.config-dry-run', restartFacts(file, verdict)));
+    return exitCodes.ok;
+  },
+  allowsSeveralSites: true,
+  actionOf: async (session, args, given) =>
+    setAt(session, editsFrom(session, args, given), given, await runningConfig(session, given)),
+};
+
+function setAt(
+  session: Session,
+  edits: Edits,
+  given: OptionValues,
+  { options, daemon }: RunningConfig,
+): ActionCommand {
+  const file = daemon?.state.file ?? '';
+  const expectedVersion = textOption(given, 'expect');
+  const send: SettingsChange['send'] = async (
+    { daemon: at, changes, config, verdict },
+    version,
+  ) => {
+    const isSeen = given.yes === true || (verdict.losses.length > 0 && canAsk(session));
+    const request = { expectedVersion: version, changes };
+    if (session.isElsewhere || isSeen) return at.applyConfig(request);
+    // Nobody has agreed to removals, so the daemon holds back rules that remove too much.
+    const count = verdict.losses.reduce((sum, loss) => sum + loss.count, 0);
+    if (count > 0) session.io.error(`! ${session.t('cli.say.config-removes', { count })}\n`);
+    if (config.sharesRules === true && edits.some(({ key }) => isOfRules(`${key}.`)))
+      return sendConfirmed(session, { unconfirmed: true })(at, request);
+    const access = accessTo(session, options, async () => ({ ...verdict, problems: [] }));
+    return viewApplyResult(await access.apply(expectedVersion ?? access.view().version, edits));
+  };
+  const withChecks = session.target !== undefined;
+  const action = changeSettings({ changes: changesOf(edits), expectedVersion, withChecks, send });
+  const verdictOf = ({ machines }: SettingsPlan): PlannedResult => {
+    const { verdict, config } =
+      machines.find((one) => one.verdict.problems.length > 0) ?? machines[0];
+    const problems = errorsFrom(session, verdict.problems);
     const locked = edits.flatMap(({ key }) => {
-      const entry = entries.get(key);
+      const entry = daemon?.entries.get(key);
       return entry?.locked === true && entry.localOnly === undefined
         ? [lockedKeyError(key, entry.source)]
         : [];
     });
-    const verdict = await fetchChangeVerdict(session, client, edits, {
-      withValues: isDryRun,
-      withChecks: true,
-    });
-    const { losses = [], trial } = verdict;
     // Changing the flag would not rename a member either.
-    const isRename = verdict.problems.some(({ code }) => code === 'config.member-name');
-    const problems = locked.length > 0 && !isRename ? locked : verdict.problems;
-    if (problems.length === 0) printTrial(session, trial);
-    if (problems.length > 0 || isDryRun) {
-      return reportDryRun(session, file, { ...verdict, problems, version });
-    }
-    const isAgreed = given.yes === true;
-    if (
-      !isAgreed &&
-      hasFailedCheck(trial) &&
-      !(await isConfirmed(session, session.t('remote.ask')))
-    ) {
-      if (session.json)
-        session.printJson({ ok: false, version, restartKeys: [], problems: [], trial });
-      else session.io.error(`${session.t('cli.say.move-needs-yes')}\n`);
-      return exitCodes.failure;
-    }
-    const request = { expectedVersion: expected ?? version, changes: changesOf(edits) };
-    if (!session.isElsewhere && !isAgreed && (losses.length === 0 || !canAsk(session))) {
-      // The daemon holds back rules that remove too much.
-      const count = losses.reduce((sum, loss) => sum + loss.count, 0);
-      if (count > 0) session.io.error(`! ${session.t('cli.say.config-removes', { count })}\n`);
-      const access = accessTo(session, options, async () => verdict);
-      if (!state.sharesRules || !edits.some(({ key }) => isOfRules(`${key}.`))) {
-        return report(session, file, await access.apply(expected ?? access.view().version, edits));
-      }
-      const apply = { ...request, unconfirmed: true };
-      const outcome = await viaDaemon(client, client.call('applyConfig', apply), async () => {
-        await writeRules(access, entries, edits, expected);
-        return apply;
-      });
-      return report(session, file, outcomeOf(session, outcome));
-    }
-    if (losses.length > 0 && !isAgreed) {
-      if (session.json) {
-        session.printJson({ ok: false, version, restartKeys: [], problems: [], losses });
-        return exitCodes.failure;
-      }
+    const isLocked =
+      locked.length > 0 && !problems.some(({ code }) => code === 'config.member-name');
+    return { ...verdict, version: config.version, problems: isLocked ? locked : problems };
+  };
+  return actionCommand({
+    action: {
+      ...action,
+      unattended: session.isElsewhere ? 'fail' : 'proceed',
+      describe: (plan: SettingsPlan, t) =>
+        verdictOf(plan).problems.length > 0
+          ? { lines: [], kind: 'refused' }
+          : action.describe(plan, t),
+    },
+    planJson(plan, isDryRun) {
+      const json = asJson(session, verdictOf(plan));
+      return isDryRun ? json : { ...json, ok: false, restartKeys: [], losses: plan.losses };
+    },
+    resultJson: (result, { machines: [{ verdict }] }) => ({
+      ...resultJson(session, result),
+      trial: verdict.trial,
+    }),
+    printPlan({ machines: [{ verdict }], losses }) {
+      printValues(session, verdict.values);
       printLosses(session, losses);
-      if (!(await isConfirmed(session))) {
-        session.io.error(`${session.t('cli.say.closing-needs-yes')}\n`);
-        return exitCodes.failure;
-      }
-    }
-    const outcome = await client.call('applyConfig', request);
-    return report(session, file, { ...outcomeOf(session, outcome), trial });
-  },
-};
+      if (given.dryRun === true)
+        session.line(session.t('cli.say.config-dry-run', restartFacts(file, verdict)));
+    },
+    printResult: (result) => printResult(session, file, result),
+    refuse: (plan) => report(session, file, verdictOf(plan)),
+    failure: (result) => exitCodeOf(outcomeOf(session, result)) || exitCodes.failure,
+  });
+}
 
 export const backCommand: CommandSpec = {
   name: 'rollback',
@@ -170,7 +183,8 @@ export const backCommand: CommandSpec = {
   allowsAt: true,
   exits: ['config', 'temporary', 'io', 'notFound'],
   async run(session, _args, given) {
-    if (typeof given.change === 'string') return undoChange(session, given.change, given);
+    if (typeof given.change === 'string')
+      return runAction(session, await undoOf(session, given.change, given), given);
     if (given.dryRun === true)
       throw new SyncerError('request.missing-argument', {
         argument: '--change <id>',
@@ -189,7 +203,17 @@ export const backCommand: CommandSpec = {
             await accessTo(session, options, validateRemotely).rollBack(expected ?? state.version);
             return { changes: [], unconfirmed: true };
           }));
-      return report(session, state.file, outcomeOf(session, outcome));
+      const exitCode = report(session, state.file, outcomeOf(session, outcome));
+      // Each syncer has its own previous file.
+      const isOfSite =
+        session.target && !session.target.node && outcome.restartKeys.some(isSiteKey);
+      const { replicas = [] } = isOfSite ? await client.call('getCluster', {}) : {};
+      const left = replicas.flatMap(({ node, self, status }) =>
+        self || status === 'left' ? [] : node,
+      );
+      if (left.length > 0)
+        session.io.error(`! ${session.t('action.left', { nodes: left.join(', ') })}\n`);
+      return exitCode || (left.length > 0 ? exitCodes.failure : exitCodes.ok);
     }
     const access = accessTo(session, options, validateRemotely);
     const { version, file } = access.view();
@@ -197,78 +221,36 @@ export const backCommand: CommandSpec = {
   },
 };
 
-/** Always asks, because an undo may also share what was withheld. */
-async function undoChange(session: Session, id: string, given: OptionValues): Promise<number> {
-  const { file, rollsBack, ...plan } = await planUndo(session, id);
-  if (plan.problems.length > 0) return report(session, file, outcomeOf(session, plan));
-  if (given.dryRun === true) {
-    if (session.json) session.printJson({ ok: true, ...plan });
-    return exitCodes.ok;
-  }
-  if (given.yes !== true && !(await isConfirmed(session, session.t('cli.say.undo-ask')))) {
-    if (session.json) session.printJson({ ok: false, ...plan });
-    else session.io.error(`${session.t('cli.say.undo-needs-yes')}\n`);
-    return exitCodes.failure;
-  }
-  const expectedVersion = textOption(given, 'expect') ?? plan.version;
+async function undoOf(session: Session, id: string, given: OptionValues): Promise<ActionCommand> {
   const client = await session.connect();
-  const outcome = rollsBack
-    ? outcomeOf(session, await client.call('rollBackConfig', { expectedVersion }))
-    : await applyConfirmed(session, expectedVersion, editsOf(plan.changes));
-  return report(session, file, outcome);
-}
-
-/** Brings a change of the site's rules into force whose plan a person has seen. */
-export async function applyConfirmed(
-  session: Session,
-  expectedVersion: string,
-  edits: Edits,
-): Promise<ConfigResult> {
-  const client = await session.connect();
-  const request = { expectedVersion, changes: changesOf(edits) };
-  const asked = client.call('applyConfig', request);
-  if (session.isElsewhere) return outcomeOf(session, await asked);
-  const outcome = await viaDaemon(client, asked, async () => {
-    const { options, daemon } = await runningConfig(session, {});
-    const access = accessTo(session, options, (each) => fetchChangeVerdict(session, client, each));
-    await writeRules(access, daemon?.entries ?? new Map(), edits);
-    return request;
+  const { entries, missingReplicas } = await client.call('listActivity', {
+    ...{ cluster: '', service: '', instance: '', action: 'configured' },
+    ...{ beforeMs: (Number.parseInt(id, 36) || 0) + 1, limit: 20 },
   });
-  return outcomeOf(session, outcome);
-}
-
-/** Writes the file so that going back restores the rules of the site, not those that this file had. */
-async function writeRules(
-  access: ConfigAccess,
-  entries: ReadonlyMap<string, ConfigEntry>,
-  edits: Edits,
-  expected = access.view().version,
-): Promise<void> {
-  const inForce = edits.flatMap(({ key }) => {
-    const entry = entries.get(key);
-    return entry?.source === 'site' ? { key, value: JSON.parse(entry.valueJson) as unknown } : [];
-  });
-  const before = await access.apply(expected, inForce);
-  await access.apply(before.version, edits);
-}
-
-/**
- * Only the daemon can tell whether etcd has a change of rules. If it may not write its file, `writeHere` does, and
- * returns the request that brings the change into force.
- */
-async function viaDaemon(
-  client: ControlClient,
-  asked: Promise<ApplyConfigResponse>,
-  writeHere: () => Promise<Omit<ApplyConfigRequest, 'expectedVersion'>>,
-): Promise<ApplyConfigResponse> {
-  try {
-    return await asked;
-  } catch (error) {
-    if (!(error instanceof SyncerError) || error.code !== 'settings.unwritable') throw error;
-    const request = await writeHere();
-    const { version } = await client.call('getConfig', {});
-    return client.call('applyConfig', { ...request, expectedVersion: version });
+  const { change, node } = entries.find((entry) => entry.change?.id === id) ?? {};
+  if (change === undefined) {
+    warnOfMissing(session, missingReplicas);
+    throw new SyncerError('request.not-found', { kind: 'change', name: id });
   }
+  const { file } = await client.call('getConfig', {});
+  return actionCommand({
+    action: undoChange({ change, node }, textOption(given, 'expect'), sendConfirmed(session)),
+    planJson: ({ machines: [{ verdict, config, changes }], effects }, ok) => {
+      const { values: _values, ...rest } = verdict;
+      return { ok, ...rest, changes, effects, version: config.version };
+    },
+    resultJson: (answer) => resultJson(session, answer),
+    printPlan({ effects, losses }) {
+      printValues(session, reversed(change.values));
+      if (effects === undefined) printLosses(session, losses);
+      else printEffects(session, effects);
+      session.line();
+    },
+    printResult: (answer) => printResult(session, file, answer),
+    refuse: ({ machines: [{ verdict, config }] }) =>
+      report(session, file, outcomeOf(session, { ...verdict, version: config.version })),
+    failure: (answer) => exitCodeOf(outcomeOf(session, answer)) || exitCodes.failure,
+  });
 }
 
 /** Puts into force the rules that the running daemon has read from the file but holds back. */
@@ -277,52 +259,63 @@ export const applyCommand: CommandSpec = {
   oneDaemon: true,
   about: 'cli.about.config-apply',
   examples: ['syncer config apply', 'syncer config apply --overwrite'],
-  options: [{ flags: '--overwrite', about: 'cli.option.overwrite' }],
+  options: [{ flags: '--overwrite', about: 'cli.option.overwrite' }, yesOption, dryRunOption],
   exits: ['config', 'temporary'],
-  async run(session, _args, given) {
+  ...atOneSite(async (session, _args, given) => {
     const client = await session.connect();
-    const { version: expectedVersion, file } = await client.call('getConfig', {});
+    const { file } = await client.call('getConfig', {});
     const overwrite = given.overwrite === true;
-    const { losses } = await client.call('validateConfig', { changes: [] });
-    if (!session.json && losses.length > 0) {
-      printLosses(session, losses);
-      if (canAsk(session) && !(await isConfirmed(session))) return exitCodes.ok;
-    }
-    const outcome = await client.call('applyConfig', { expectedVersion, changes: [], overwrite });
-    const { problems, restartKeys, version } = outcome;
-    if (session.json)
-      session.printJson({ ok: problems.length === 0, version, restartKeys, problems });
-    if (problems.length > 0) {
-      if (!session.json) printProblems(session, problems);
+    const send: SettingsChange['send'] = ({ daemon }, expectedVersion) =>
+      daemon.applyConfig({ expectedVersion, changes: [], ...{ overwrite } });
+    const show = ({ version, restartKeys, problems }: ApplyConfigResponse): number => {
+      if (session.json)
+        session.printJson({ ok: problems.length === 0, version, restartKeys, problems });
+      else if (problems.length > 0) printProblems(session, problems);
+      else session.line(session.t('cli.say.config-set', restartFacts(file, { restartKeys })));
       return exitCodes.config;
-    }
-    const parameters = { file, count: restartKeys.length, keys: restartKeys.join(', ') };
-    if (!session.json) session.line(session.t('cli.say.config-set', parameters));
-    return exitCodes.ok;
-  },
+    };
+    return actionCommand({
+      action: { ...changeSettings({ changes: [], send }), unattended: 'proceed' },
+      planJson: ({ machines: [{ config }], losses }, ok) => ({
+        ok,
+        version: config.version,
+        restartKeys: [],
+        problems: [],
+        losses,
+      }),
+      resultJson: ({ version, restartKeys, problems }) => ({
+        ok: problems.length === 0,
+        version,
+        restartKeys,
+        problems,
+      }),
+      printPlan: ({ losses }) => printLosses(session, losses),
+      printResult: (answer) => void show(answer),
+      refuse: ({ machines: [{ config, verdict }] }) =>
+        show({ ...verdict, version: config.version }),
+      failure: () => exitCodes.config,
+    });
+  }),
 };
 
 type Edits = readonly ConfigEdit[];
 type PlannedResult = ConfigResult & Pick<ValidateConfigResponse, 'trial'>;
 
-/** Reads and writes the file. Without a judge, it is checked with the settings of this shell. */
-export function accessTo(
-  session: Session,
-  options: OptionValues,
-  validateRemotely?: (edits: Edits) => Promise<ConfigValidation>,
-): ConfigAccess {
-  return createConfigAccess({
-    load: loadChecked,
-    input: configInput(options, session.io),
-    loaded: loadFrom(options, session.io),
-    onApplied: () => undefined,
-    author: thisAccount(session.io.environment).person,
-    ...(validateRemotely === undefined ? {} : { validateRemotely }),
-  });
-}
-
 function outcomeOf(session: Session, outcome: ApplyConfigResponse): ConfigResult {
   return { ...outcome, problems: errorsFrom(session, outcome.problems) };
+}
+
+function editsFrom(session: Session, args: readonly string[], given: OptionValues): Edits {
+  if (args.length === 0 && given.changes === undefined) {
+    const parameters = { argument: '[assignments...]', command: 'syncer config set' };
+    throw new SyncerError('request.missing-argument', parameters);
+  }
+  const edits = [...args.map(editOf), ...editsIn(given)];
+  refuse(editCountProblem(edits.length, 'config set'));
+  for (const { key, value } of edits) {
+    if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
+  }
+  return edits;
 }
 
 /** `key=value`. The value is JSON if it parses as such, else text; `key=` restores the default. */
@@ -363,32 +356,49 @@ function editsIn(options: OptionValues): readonly ConfigEdit[] {
   }));
 }
 
-function reportDryRun(session: Session, file: string, result: PlannedResult): number {
-  const { problems, restartKeys, values = [], losses = [] } = result;
-  if (session.json || problems.length > 0) return report(session, file, result);
-  printValues(session, values);
-  if (losses.length > 0) printLosses(session, losses);
-  const keys = restartKeys.join(', ');
-  session.line(session.t('cli.say.config-dry-run', { file, count: restartKeys.length, keys }));
-  return exitCodes.ok;
+function resultJson(session: Session, { changed, missing, ...answer }: SettingsResult) {
+  return {
+    ...asJson(session, outcomeOf(session, answer)),
+    ok: answer.problems.length + missing.length === 0,
+    ...(changed.length + missing.length > 1 && { nodes: changed, left: missing }),
+  };
 }
 
-function report(
+function printResult(
   session: Session,
   file: string,
-  { problems, restartKeys, version, trial }: PlannedResult,
-): number {
-  const isRefused = problems.some((problem) => problem.code === 'config.local-only');
-  const failure = isRefused ? exitCodes.permission : exitCodes.config;
-  const code = problems.length === 0 ? exitCodes.ok : failure;
-  if (session.json) {
-    const errors = errorsJson(session, problems);
-    session.printJson({ ok: code === exitCodes.ok, version, restartKeys, problems: errors, trial });
-    return code;
-  }
-  printErrors(session, problems);
-  if (code !== exitCodes.ok) return code;
-  const keys = restartKeys.join(', ');
-  session.line(session.t('cli.say.config-set', { file, count: restartKeys.length, keys }));
-  return code;
+  { changed, missing, ...answer }: SettingsResult,
+): void {
+  if (report(session, file, outcomeOf(session, answer)) !== exitCodes.ok) return;
+  if (changed.length + missing.length > 1)
+    session.line(session.t('action.settings.done', { nodes: changed.join(', ') }));
+  if (missing.length > 0) session.line(session.t('action.left', { nodes: missing.join(', ') }));
+}
+
+function restartFacts(file: string, { restartKeys }: Pick<ConfigResult, 'restartKeys'>) {
+  return { file, count: restartKeys.length, keys: restartKeys.join(', ') };
+}
+
+function exitCodeOf({ problems }: ConfigResult): number {
+  if (problems.length === 0) return exitCodes.ok;
+  return problems.some(({ code }) => code === 'config.local-only')
+    ? exitCodes.permission
+    : exitCodes.config;
+}
+
+function asJson(session: Session, { problems, restartKeys, version, trial }: PlannedResult) {
+  return {
+    ok: problems.length === 0,
+    version,
+    restartKeys,
+    problems: errorsJson(session, problems),
+    trial,
+  };
+}
+
+function report(session: Session, file: string, result: PlannedResult): number {
+  if (session.json) session.printJson(asJson(session, result));
+  else if (result.problems.length > 0) printErrors(session, result.problems);
+  else session.line(session.t('cli.say.config-set', restartFacts(file, result)));
+  return exitCodeOf(result);
 }

@@ -1,13 +1,31 @@
 // Runs a command at the sites that `--at` names. Several sites get one plan, one question, and a result for each.
 
+import { grownPlan, isFeasible, planAt, rankOf, runAtSites } from '../../../proto/actions/run.ts';
 import type { Target } from '../../../proto/control/transport.ts';
 import { asSyncerError, describeError, exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
-import { repeatedOption } from '../command.ts';
+import type { ActionOf } from '../actions/command.ts';
+import type { ActionCommand } from '../actions/run-action.ts';
+import { repeatedOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import type { Session } from '../session.ts';
-import { plans, printPlan, reads, type Invocation, type Step } from './plans.ts';
 import { fetchManagedSites, parseTargets, targetName } from './targets.ts';
+
+export interface Invocation {
+  /** `syncer held approve`. */
+  readonly path: string;
+  readonly run: NonNullable<CommandSpec['run']>;
+  readonly actionOf: ActionOf | undefined;
+  readonly args: readonly string[];
+  readonly options: OptionValues;
+}
+
+/** They change nothing, so they need no plan. */
+export const reads: readonly string[] = [
+  ...['status', 'doctor', 'version', 'diff', 'why', 'services', 'activity'],
+  ...['held review', 'held list', 'calls status', 'managers list', 'config show', 'config check'],
+];
 
 /** What a step has printed at one site, and how it has ended. */
 interface Outcome {
@@ -17,41 +35,32 @@ interface Outcome {
   readonly error?: SyncerError | undefined;
 }
 
-interface Site {
+/** Collects what is printed for one site. */
+interface SiteOutput {
   readonly session: Session;
-  attempt(step: Step): Promise<Outcome>;
+  attempt(step: () => ReturnType<Invocation['run']>): Promise<Outcome>;
 }
 
 const indent = '  ';
 
 /** Returns the exit code. */
-export async function runAtSites(
-  session: Session,
-  invocation: Invocation,
-  isPlanOnly: boolean,
-): Promise<number> {
-  const { path, run, args, options } = invocation;
-  const named = options.at === undefined ? [] : parseTargets(repeatedOption(options, 'at'));
-  if (named !== 'all' && named.length <= 1) {
-    const one = named.length === 0 ? session : session.at(named[0]);
-    return (
-      (await (isPlanOnly ? printPlan(one, invocation) : run(one, args, options))) ?? exitCodes.ok
-    );
-  }
-  const command = path.replace('syncer ', '');
-  const plan = plans[command];
-  if ((plan === undefined && !reads.includes(command)) || options.watch === true) {
+export async function runWithAt(session: Session, invocation: Invocation): Promise<number> {
+  const { path, run, actionOf, args, options } = invocation;
+  const named = parseTargets(repeatedOption(options, 'at'));
+  if (named !== 'all' && named.length <= 1)
+    return (await run(session.at(named[0]), args, options)) ?? exitCodes.ok;
+  const isRead = reads.includes(path.replace('syncer ', ''));
+  if ((actionOf === undefined && !isRead) || options.watch === true) {
     throw new SyncerError('manage.one-site', {
       command: options.watch === true ? `${path} --watch` : path,
     });
   }
-  const targets =
-    named === 'all'
-      ? (await fetchManagedSites(session)).map(({ name }) => ({ site: name }))
-      : named;
+  const managed = await fetchManagedSites(session);
+  const targets = named === 'all' ? managed.map(({ name }) => ({ site: name })) : named;
   if (targets.length === 0) throw new SyncerError('manage.no-sites');
   const sites = targets.map((target) => openSite(session, target));
-  if (plan !== undefined) return decide(session, sites, (at) => plan(at, invocation), invocation);
+  if (actionOf !== undefined)
+    return decide(session, sites, managed, (at) => actionOf(at, args, options, true), options);
 
   const outcomes = await Promise.all(
     sites.map((site) => site.attempt(() => run(site.session, args, options))),
@@ -64,37 +73,65 @@ export async function runAtSites(
 
 async function decide(
   session: Session,
-  sites: readonly Site[],
-  plan: (at: Session) => Promise<Step | number>,
-  { options }: Invocation,
+  outputs: readonly SiteOutput[],
+  managed: readonly ManagedSite[],
+  commandAt: (at: Session) => ActionCommand | Promise<ActionCommand>,
+  options: OptionValues,
 ): Promise<number> {
   const { t, json, io } = session;
-  const steps = new Map<Site, Step>();
+  const { carryOut, printPlan, siteFor } = await import('../actions/run-action.ts');
   const rows = await Promise.all(
-    sites.map(async (site): Promise<{ site: Site; planned: Outcome; result?: Outcome }> => ({
-      site,
-      planned: await site.attempt(async () => {
-        const step = await plan(site.session);
-        if (typeof step === 'number') return step;
-        steps.set(site, step);
-        return exitCodes.ok;
-      }),
-    })),
+    outputs.map(async (output) => {
+      const site = await siteFor(output.session, managed);
+      const state: {
+        open?: { command: ActionCommand; plan: unknown } | undefined;
+        planned: Outcome;
+        result?: Outcome;
+      } = { planned: { site: site.name, exitCode: exitCodes.ok, output: '' } };
+      return { ...output, ...state, site: { ...site, rank: rankOf(site.name, managed) } };
+    }),
   );
+  await runAtSites(rows, async (row) => {
+    row.planned = await row.attempt(async () => {
+      const command = await commandAt(row.session);
+      if (command.subject === row.site.name) return printNothing(row.session);
+      const planned = await planAt(command.action, row.site, row.session.t);
+      if (isFeasible(planned)) row.open = { command, plan: planned.plan };
+      return printPlan(row.session, command, planned);
+    });
+  });
   for (const { planned } of rows) print(session, planned);
-  const isWanted = options.dryRun !== true && steps.size > 0;
-  const question = t('cli.fleet.ask', { count: steps.size });
-  const isAgreed = isWanted && (options.yes === true || (await isConfirmed(session, question)));
-  // One after the other, because a site may be the way to the next.
-  for (const row of isAgreed ? rows : []) {
-    const step = steps.get(row.site);
-    if (step === undefined || io.interrupt.aborted) continue;
-    row.result = await row.site.attempt(step);
-    print(session, row.result, row.result.exitCode === exitCodes.ok ? '✓ ' : '✗ ');
+
+  const openRows = () => (options.dryRun === true ? [] : rows.filter(({ open }) => open));
+  const isWanted = openRows().length > 0;
+  let rounds = 0;
+  for (let turn = openRows(); turn.length > 0 && !io.interrupt.aborted; turn = openRows()) {
+    const question = t('cli.fleet.ask', { count: turn.length });
+    if (options.yes !== true && !(await isConfirmed(session, question))) break;
+    rounds += 1;
+    const step = async (row: (typeof rows)[number]): Promise<void> => {
+      if (row.open === undefined || io.interrupt.aborted) return;
+      const { command, plan } = row.open;
+      row.open = undefined;
+      // `--yes` also holds for a plan that has grown, which may go on growing.
+      const isFinal = options.yes === true && rounds > 1;
+      let hasGrown = false;
+      const outcome = await row.attempt(async () => {
+        const grown = isFinal ? undefined : await grownPlan(command.action, row.site, plan, t);
+        if (grown === undefined) return carryOut(row.session, command, row.site, plan);
+        hasGrown = true;
+        if (isFeasible(grown)) row.open = { command, plan: grown.plan };
+        return printPlan(row.session, command, grown);
+      });
+      row[hasGrown ? 'planned' : 'result'] = outcome;
+      print(session, outcome, hasGrown ? '' : outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ');
+    };
+    await runAtSites(turn, step, true);
   }
 
   const left = rows.filter(
-    ({ site, planned, result }) => (steps.has(site) ? result : planned)?.exitCode !== exitCodes.ok,
+    ({ open, planned, result }) =>
+      open !== undefined || (result ?? planned).exitCode !== exitCodes.ok,
   );
   if (json) {
     session.printJson({
@@ -105,15 +142,21 @@ async function decide(
         done: !left.includes(row),
       })),
     });
-  } else if (isAgreed) {
+  } else if (rounds > 0) {
     const names = left.map(({ planned }) => planned.site).join(', ');
     session.paragraph(t('cli.fleet.summary', { total: rows.length, left: left.length, names }));
-  } else if (isWanted) session.line(t('cli.say.move-needs-yes'));
+  } else if (isWanted) session.line(t('action.needs-yes'));
   const exitCode = commonExitCode(rows.map(({ planned, result }) => result ?? planned));
   return exitCode === exitCodes.ok && isWanted && left.length > 0 ? exitCodes.failure : exitCode;
 }
 
-function openSite(parent: Session, target: Target): Site {
+function printNothing(session: Session): number {
+  if (session.json) session.printJson({});
+  else session.line(session.t('cli.fleet.nothing'));
+  return exitCodes.ok;
+}
+
+function openSite(parent: Session, target: Target): SiteOutput {
   const { io, json } = parent;
   const site = targetName(target);
   let output = '';

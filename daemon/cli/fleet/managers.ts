@@ -1,12 +1,17 @@
 // `syncer managers`: which members of the pool may manage this site.
 
+import { allowManager, revokeManager } from '../../../proto/actions/managers.ts';
 import { roles } from '../../../proto/control/roles.ts';
-import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import type { ControlClient } from '../../../proto/control/client.ts';
-import type { Manager } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { namesakeError } from '../../../proto/setup/earlier-manager.ts';
-import { planOnlyOption, textOption, type CommandSpec, type OptionValues } from '../command.ts';
-import { isConfirmed } from '../confirm.ts';
+import { SyncerError } from '../../../proto/errors.ts';
+import { actionCommand, atAnySites } from '../actions/command.ts';
+import {
+  dryRunOption,
+  textOption,
+  yesOption,
+  type CommandSpec,
+  type OptionValues,
+} from '../command.ts';
+import type { Session } from '../session.ts';
 import { siteOf } from './targets.ts';
 
 const listCommand: CommandSpec = {
@@ -45,27 +50,19 @@ const allowCommand: CommandSpec = {
   options: [
     { flags: '--role <role>', about: 'cli.option.manager-role', choices: [...roles, 'admin'] },
     { flags: '--key <id>', about: 'cli.option.manager-key' },
-    { flags: '--yes', about: 'cli.option.yes' },
-    planOnlyOption,
+    yesOption,
+    dryRunOption,
   ],
   exits: ['notFound', 'io'],
-  async run(session, [site = ''], options) {
-    const { t, json } = session;
-    const role = roleOption(options);
-    const client = await session.connect();
-    const planned = await planGrant(client, site, options);
-    const { key } = planned;
-    if (!json) session.paragraph(t('cli.fleet.consent', { site, role, key }));
-    if (options.yes !== true && !(await isConfirmed(session, t('cli.say.move-ask')))) {
-      if (json) session.printJson({ done: false, manager: planned });
-      else session.line(t('cli.say.move-needs-yes'));
-      return exitCodes.failure;
-    }
-    const manager = await client.call('allowManager', { site, role, dryRun: false, key });
-    if (json) session.printJson({ done: true, manager });
-    else session.line(t('cli.fleet.allowed', { site }));
-    return exitCodes.ok;
-  },
+  ...atAnySites(async (session, [member = ''], options) => {
+    const grant = { role: roleOption(options), key: textOption(options, 'key') ?? '' };
+    return actionCommand({
+      action: allowManager({ ...grant, member, isSender: await isSender(session, member) }),
+      subject: member,
+      planJson: ({ manager }) => ({ done: false, manager }),
+      resultJson: (manager) => ({ done: true, manager }),
+    });
+  }),
 };
 
 const revokeCommand: CommandSpec = {
@@ -73,23 +70,19 @@ const revokeCommand: CommandSpec = {
   arguments: '<member>',
   about: 'cli.about.managers-revoke',
   examples: ['syncer managers revoke ops'],
-  options: [{ flags: '--yes', about: 'cli.option.yes' }, planOnlyOption],
+  options: [yesOption, dryRunOption],
   exits: ['notFound', 'io'],
-  async run(session, [site = ''], options) {
-    const { t, target } = session;
-    const client = await session.connect();
-    const locksOut = target !== undefined && site === (await siteOf(session.at(undefined)));
-    if (
-      locksOut &&
-      options.yes !== true &&
-      !(await isConfirmed(session, t('cli.fleet.revoke-own-ask')))
-    ) {
-      throw new SyncerError('manage.own-grant', { site: target.site });
-    }
-    await client.call('revokeManager', { site });
-    if (session.json) session.printJson({ revoked: site });
-    else session.line(t('cli.fleet.revoked', { site }));
-  },
+  ...atAnySites(async (session, [member = '']) => {
+    const isOwn = await isSender(session, member);
+    return actionCommand({
+      action: revokeManager({ member, isSender: isOwn }),
+      subject: member,
+      planJson: ({ isManager }) =>
+        isManager ? { action: isOwn ? 'resign' : 'revoke', subject: member } : {},
+      resultJson: () => ({ revoked: member }),
+      unconfirmed: new SyncerError('manage.own-grant', { site: session.target?.site ?? '' }),
+    });
+  }),
 };
 
 export const managersCommand: CommandSpec = {
@@ -100,23 +93,8 @@ export const managersCommand: CommandSpec = {
   defaultSubcommand: 'list',
 };
 
-/** Rejects unless `--key` confirms a member that has the name of another manager. */
-export async function planGrant(
-  client: Pick<ControlClient, 'call'>,
-  site: string,
-  options: OptionValues,
-): Promise<Manager> {
-  const key = textOption(options, 'key') ?? '';
-  const planned = await client.call('allowManager', {
-    site,
-    role: roleOption(options),
-    dryRun: true,
-    key,
-  });
-  const { managers } = await client.call('listManagers', {});
-  const refusal = key === '' ? namesakeError(managers, planned) : undefined;
-  if (refusal !== undefined) throw refusal;
-  return planned;
+async function isSender(session: Session, member: string): Promise<boolean> {
+  return session.target !== undefined && member === (await siteOf(session.at(undefined)));
 }
 
 export function roleOption(options: OptionValues): string {

@@ -1,9 +1,7 @@
 // The commands that start, finish and cancel a move, and that let another site's move go on.
 
-import { dryRunOption, type CommandSpec, type OptionSpec } from '../command.ts';
+import { dryRunOption, yesOption, type CommandSpec } from '../command.ts';
 import { runEnd } from './end.ts';
-
-const yes: OptionSpec = { flags: '--yes', about: 'cli.option.yes' };
 
 export const moveStepCommands: readonly CommandSpec[] = [
   {
@@ -48,20 +46,20 @@ export const moveStepCommands: readonly CommandSpec[] = [
     about: 'cli.about.move-finish',
     examples: ['syncer move finish', 'syncer move finish --dry-run', 'syncer move finish --yes'],
     options: [
-      yes,
+      yesOption,
       { flags: '--except <names>', about: 'cli.option.move-except' },
       { flags: '--force', about: 'cli.option.move-finish-force' },
       dryRunOption,
     ],
     exits: ['notFound'],
-    run: (session, _words, options) => runEnd(session, 'finishMove', options),
+    ...runEnd('finish'),
   },
   {
     name: 'cancel',
     about: 'cli.about.move-cancel',
     examples: ['syncer move cancel', 'syncer move cancel --yes'],
-    options: [yes, { flags: '--force', about: 'cli.option.move-cancel-force' }, dryRunOption],
+    options: [yesOption, { flags: '--force', about: 'cli.option.move-cancel-force' }, dryRunOption],
     exits: ['notFound'],
-    run: (session, _words, options) => runEnd(session, 'cancelMove', options),
+    ...runEnd('cancel'),
   },
 ];

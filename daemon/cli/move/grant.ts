@@ -1,12 +1,14 @@
 // `syncer move grant`: gives the successor of a site the services, and on request the calls, that export rules give to that site by name.
 
+import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { textArgument } from '../../../proto/status/health.ts';
 import { exportKey, parseRuleValues } from '../../config/rule-values.ts';
 import { awaitsCalls, awaitsGrant, callersOf } from '../../sync/rules/audience.ts';
 import type { OptionValues } from '../command.ts';
-import { applyConfirmed } from '../config/config-change.ts';
+import { sendConfirmed } from '../config/send-settings.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
+import { changesOf, errorsFrom } from '../running-config.ts';
 import type { Session } from '../session.ts';
 
 export async function runGrant(
@@ -46,9 +48,14 @@ export async function runGrant(
   });
   const changed = rules.filter((rule, at) => rule !== written[at]);
   const isDry = options.dryRun === true;
-  const { problems } = isDry
-    ? { problems: [] }
-    : await applyConfirmed(session, version, [{ key: exportKey, value: rules }]);
+  const request = {
+    expectedVersion: version,
+    changes: changesOf([{ key: exportKey, value: rules }]),
+  };
+  const daemon = contractHandlers(session.link, session.version);
+  const problems = isDry
+    ? []
+    : errorsFrom(session, (await sendConfirmed(session)(daemon, request)).problems);
   const ok = problems.length === 0;
   if (session.json)
     session.printJson({ ok, rules: changed, problems: errorsJson(session, problems) });

@@ -11,8 +11,8 @@ import { Roster } from '../../mesh/trust/roster.ts';
 import { makeSiteKey, type SiteKey } from '../../mesh/trust/site-key.ts';
 import { admission, consentText, signStatement } from '../../mesh/trust/statement.ts';
 import { systemClock } from '../../support/clock.ts';
+import { allowManager } from '../../../proto/actions/managers.ts';
 import { silentLogger } from '../../support/logger.ts';
-import { planGrant } from '../fleet/managers.ts';
 import { grant } from './enrol.ts';
 
 /** A hub and the workstation `ops`, as the site `lab` sees them. */
@@ -103,9 +103,18 @@ describe.for([
     const pool = await after(history);
     const key = pool.admit('ops').id;
     const request = { site: 'ops', role: 'viewer', dryRun: false, key: '' };
-    await expect(planGrant(pool, 'ops', { role: 'viewer' })).rejects.toMatchObject(reused);
+    const daemon: any = {
+      allowManager: (body: any) => pool.call('allowManager', body),
+      managers: () => pool.call('listManagers', {}),
+    };
+    const plan = (given: string) =>
+      allowManager({ member: 'ops', role: 'viewer', key: given, isSender: false }).plan({
+        name: 'lab',
+        daemon,
+      });
+    await expect(plan('')).rejects.toMatchObject(reused);
     await expect(pool.call('allowManager', request)).rejects.toMatchObject(reused);
-    await planGrant(pool, 'ops', { role: 'viewer', key });
+    await plan(key);
     await pool.call('allowManager', { ...request, key });
     await grant(pool, 'ops', 'administrator').catch(() => undefined);
     expect(pool.roles().ops).toBe('viewer');

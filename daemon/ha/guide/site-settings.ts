@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Setting } from '../../../proto/gen/syncer/pool/v1/pool.ts';
+import { isLoginKey, isSiteKey } from '../../../proto/setup/site-keys.ts';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions } from '../../config/fields.ts';
@@ -22,9 +23,6 @@ import { readConfigured } from '../../support/renewed-certificates.ts';
 
 type Values = ConfigView['values'];
 
-/** All other keys are about one machine: its names, addresses, directories, page and log. */
-const siteKey =
-  /^(?:(?:registry|rules|guard|reach|peers|objectives|canary|notify)(?:\.|$)|calls\.(?!advertise$)|compatibility$|gossip\.profile$|cluster\.etcd(?:$|Tls\.|Credentials\.))/;
 /** These name a file, whose content is sent instead. */
 const fileKey = /^(?:registry\.tls|cluster\.etcdTls)\.(?:ca|cert|key)$/;
 const addressKeys: readonly string[] = ['registry.addresses', 'cluster.etcd'];
@@ -33,8 +31,6 @@ const essentialKeys: readonly string[] = ['mode', 'clusterName', 'registry.kind'
 
 /** The folder in the data directory for the files that came with an invitation. */
 export const siteFilesFolder = 'site-files';
-
-const isSiteKey = (key: string): boolean => siteKey.test(key);
 
 /** Replaces changed rules that still wait for a person: another machine would take them as confirmed. */
 export function withRulesInForce(values: Values, inForce: RuleValues | undefined): Values {
@@ -58,8 +54,6 @@ export function siteSettingsOf(values: Values, config: Config): Setting[] {
   });
 }
 
-/** An account without its password, or a certificate without its key, would be an error. */
-const loginKey = /[cC]redentials(?:\.|$)|[tT]ls\.(?:cert|key)$|\.etcdUser$/;
 const certificates = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\s*/g;
 
 /** Returns the settings for a machine that may be a manager's, and the keys that are left out. */
@@ -68,7 +62,7 @@ export function withoutSecrets(all: readonly Setting[], values: Values) {
   const options = builtInOptions(valueOf('registry.kind'));
   const withheld: string[] = [];
   const isSent = (key: string, isSecret = false): boolean => {
-    if (isSecret || loginKey.test(key)) withheld.push(key);
+    if (isSecret || isLoginKey(key)) withheld.push(key);
     return !withheld.includes(key);
   };
   const settings = all.flatMap(({ key, valueJson }): readonly Setting[] => {

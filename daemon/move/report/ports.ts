@@ -1,4 +1,4 @@
-// Starting and ending a move, as the control API needs it. app/move provides this.
+// Starting and ending a move, as the control API needs it. The parent folder provides this.
 
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {

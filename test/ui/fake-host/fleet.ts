@@ -105,6 +105,7 @@ function managedOf(
     connected: true,
     seenMs: startMs - site.forSeconds * 1_000,
     report,
+    trustedSyncers: [],
   };
   return site.link === 'connected' ? managed : asAway(managed);
 }

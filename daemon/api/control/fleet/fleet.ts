@@ -36,7 +36,12 @@ const questions = { ttlMs: 300_000, max: 10_000 };
 export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const { channels, auth, store, clock } = options;
   const managers = new Managers(options.site, auth.tokens, channels, clock);
-  const sites = new ManagedSites(store, await store.loadState(), clock);
+  const sites = new ManagedSites(store, await store.loadState(), clock, (site) => {
+    const { roster } = channels;
+    return roster.rootIds.flatMap((root) =>
+      roster.siteOf(root) === site ? roster.untrustedBy(root) : [],
+    );
+  });
   const forwarder = new Forwarder({ ...options, sites });
   const closing = new AbortController();
   const asked = expiringMap<string, true>(clock, questions);

@@ -39,12 +39,20 @@ interface Site {
 export class ManagedSites {
   readonly #store: StateStore;
   readonly #clock: Clock;
+  readonly #untrusted: (site: string) => readonly string[];
   readonly #clockSteps: ClockSteps;
   readonly #sites = new Map<string, Site>();
   readonly #changes = new Emitter();
   readonly onChange = this.#changes.on;
 
-  constructor(store: StateStore, saved: ReadonlyMap<string, string>, clock: Clock) {
+  /** `untrusted` returns the roots of a site that a manager may hold. */
+  constructor(
+    store: StateStore,
+    saved: ReadonlyMap<string, string>,
+    clock: Clock,
+    untrusted: (site: string) => readonly string[] = () => [],
+  ) {
+    this.#untrusted = untrusted;
     this.#store = store;
     this.#clock = clock;
     this.#clockSteps = new ClockSteps(clock);
@@ -117,12 +125,26 @@ export class ManagedSites {
     const [heard] = this.reporters(name);
     if (heard !== undefined) {
       const { role, report } = heard;
-      return { name, role, report, connected: true, seenMs: this.#clock.nowMs() };
+      const trustedSyncers = this.#trustedAt(name);
+      return { name, role, report, connected: true, seenMs: this.#clock.nowMs(), trustedSyncers };
     }
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
     const { role, seenMs, report } = last;
-    return asAway({ name, role, report, connected: true, seenMs });
+    return asAway({ name, role, report, connected: true, seenMs, trustedSyncers: [] });
+  }
+
+  #trustedAt(name: string): string[] {
+    const streams = [...(this.#sites.get(name)?.streams ?? [])];
+    if (streams.every(([, { heard }]) => heard?.report.syncers.length === 1)) return [];
+    const roots = this.#untrusted(name);
+    // A syncer names itself, so it may claim the name of another.
+    const claimed = streams.flatMap(([root, { heard }]) =>
+      roots.includes(root) ? heard?.node : [],
+    );
+    return streams.flatMap(([, { heard }]) =>
+      heard && !claimed.includes(heard.node) ? heard.node : [],
+    );
   }
 
   #read({ nowMs, node, role, report, samePeers }: ReportRequest, before?: Heard): Heard {
@@ -169,7 +191,12 @@ export class ManagedSites {
 
   #remember(name: string, site: Site, heard: Omit<Heard, 'node'>): void {
     site.last = heard;
-    const bytes = ManagedSite.encode({ ...heard, name, connected: false }).finish();
+    const bytes = ManagedSite.encode({
+      ...heard,
+      name,
+      connected: false,
+      trustedSyncers: [],
+    }).finish();
     this.#store.putState(prefix + name, Buffer.from(bytes).toString('base64'));
   }
 }

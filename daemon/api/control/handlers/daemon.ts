@@ -44,6 +44,7 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
       startedMs: backend.identity.startedMs,
       dataDirectory: backend.identity.dataDirectory,
       user: accountName(),
+      compatibility: backend.compatibility,
     })),
     getConfig: serve.unary((_request, _signal, by) => {
       const state = viewConfig(config.view());

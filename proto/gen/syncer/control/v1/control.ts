@@ -285,6 +285,8 @@ export interface VersionResponse {
   startedMs: number;
   dataDirectory: string;
   user: string;
+  /** The level that it runs at. Absent before 0.5.0. */
+  compatibility?: string | undefined;
 }
 
 /** One text by its key in the message catalogues, with what fills it. */
@@ -1781,7 +1783,11 @@ export interface ManagedSite {
     | SiteReport
     | undefined;
   /** Only if it is not connected. */
-  lastVerdict?: Verdict | undefined;
+  lastVerdict?:
+    | Verdict
+    | undefined;
+  /** Its reporting syncers that did not join with the invitation of a manager. Only these get a secret unasked. */
+  trustedSyncers: string[];
 }
 
 /** What a site tells its managers of itself. */
@@ -3802,6 +3808,7 @@ function createBaseVersionResponse(): VersionResponse {
     startedMs: 0,
     dataDirectory: "",
     user: "",
+    compatibility: undefined,
   };
 }
 
@@ -3833,6 +3840,9 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     }
     if (message.user !== "") {
       writer.uint32(74).string(message.user);
+    }
+    if (message.compatibility !== undefined) {
+      writer.uint32(82).string(message.compatibility);
     }
     return writer;
   },
@@ -3922,6 +3932,14 @@ export const VersionResponse: MessageFns<VersionResponse> = {
             message.user = reader.string();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.compatibility = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3948,6 +3966,7 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     message.startedMs = object.startedMs ?? 0;
     message.dataDirectory = object.dataDirectory ?? "";
     message.user = object.user ?? "";
+    message.compatibility = object.compatibility ?? undefined;
     return message;
   },
 };
@@ -17881,7 +17900,15 @@ export const ManagedSites: MessageFns<ManagedSites> = {
 };
 
 function createBaseManagedSite(): ManagedSite {
-  return { name: "", role: "", connected: false, seenMs: 0, report: undefined, lastVerdict: undefined };
+  return {
+    name: "",
+    role: "",
+    connected: false,
+    seenMs: 0,
+    report: undefined,
+    lastVerdict: undefined,
+    trustedSyncers: [],
+  };
 }
 
 export const ManagedSite: MessageFns<ManagedSite> = {
@@ -17903,6 +17930,9 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     }
     if (message.lastVerdict !== undefined) {
       Verdict.encode(message.lastVerdict, writer.uint32(50).fork()).join();
+    }
+    for (const v of message.trustedSyncers) {
+      writer.uint32(58).string(v!);
     }
     return writer;
   },
@@ -17968,6 +17998,14 @@ export const ManagedSite: MessageFns<ManagedSite> = {
             message.lastVerdict = Verdict.decode(reader, reader.uint32());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.trustedSyncers.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17995,6 +18033,7 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     message.lastVerdict = (object.lastVerdict !== undefined && object.lastVerdict !== null)
       ? Verdict.fromPartial(object.lastVerdict)
       : undefined;
+    message.trustedSyncers = object.trustedSyncers?.map((e) => e) || [];
     return message;
   },
 };

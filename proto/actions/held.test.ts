@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { HeldService, HeldSite } from '../../proto/gen/syncer/control/v1/held.ts';
-import { servicesSubject } from './decision.ts';
+import type { HeldService, HeldSite } from '../gen/syncer/control/v1/held.ts';
+import { servicesSubject } from './held.ts';
 
 const serviceOf = (name: string, waiting: number, leftUp: number): HeldService => ({
   cluster: 'wuhan',
@@ -19,6 +19,7 @@ it('decides about the selected services only, and never about a site without any
   ] as HeldSite[];
   const services = [serviceOf('orders', 3, 0), serviceOf('cart', 2, 5), serviceOf('kept', 0, 0)];
   expect(servicesSubject(services, sites)).toEqual({
+    origin: 'wuhan',
     selections: [
       {
         group: {

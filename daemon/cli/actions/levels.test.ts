@@ -1,0 +1,132 @@
+// What a script gets from each action: the exit code, the JSON, and whether anything was done.
+
+import { beforeEach, describe, expect, it } from 'vitest';
+import { levels } from '../../../proto/compatibility.ts';
+import { cliFixture } from '../run-cli.fixture.ts';
+
+const { backend, run } = cliFixture();
+const given = backend as any;
+const order = (text: string): void => void backend.orders.push(text);
+const manager = {
+  site: 'ops',
+  role: 'viewer',
+  key: 'K',
+  createdMs: 0,
+  inPool: true,
+  formerNames: [],
+};
+const loss = { service: 'orders', cluster: 'shanghai', count: 2 };
+
+given.fleet = {
+  managers: {
+    list: () => [manager],
+    allow: ({ dryRun }: { dryRun: boolean }) => (dryRun || order('allow'), manager),
+    revoke: () => order('revoke'),
+  },
+};
+
+beforeEach(() => {
+  let isClosed = false;
+  let isOver = false;
+  const restart = (text: string): void => {
+    order(text);
+    given.identity.startedMs += 1;
+  };
+  const endMove = async ({ dryRun }: { dryRun: boolean }) => {
+    if (!dryRun) order('move');
+    isOver = !dryRun;
+    return { steps: [] };
+  };
+  const key = {
+    domain: '',
+    project: '',
+    environment: '',
+    app: 'shop',
+    name: 'orders',
+    version: '1',
+  };
+  const pool = {
+    standing: 'closed',
+    sites: ['shanghai'],
+    waiting: [],
+    expelledBy: '',
+    expelled: [],
+  };
+  Object.assign(given, {
+    restart: () => restart('restart'),
+    rename: async (_name: string, dryRun: boolean) => void (dryRun || restart('rename')),
+    closeSite(_site: string, isOpen: boolean) {
+      order(isOpen ? 'reopen' : 'close');
+      isClosed = true;
+    },
+  });
+  given.engine.closing = () => (isClosed ? [] : [{ ...key, copies: 3, isRemoved: true }]);
+  given.poolAdmin.view = () => pool;
+  Object.assign(given.moves, {
+    finish: endMove,
+    cancel: endMove,
+    finished: () => (isOver ? { finishedMs: 1, backup: '' } : undefined),
+  });
+  given.config.validate = () => ({ problems: [], restartKeys: [], losses: [loss] });
+  given.config.apply = async () => (
+    order('apply'),
+    { version: 'v2', problems: [], restartKeys: [] }
+  );
+});
+
+/** Without a terminal and `--yes`, below level 0.5.0. `acts` never asks at one site. */
+type Released = 'acts' | 'proceeds' | 'skips' | 'fails';
+const table: readonly [line: string, Released, notDone: object, done: object][] = [
+  ['pause', 'acts', {}, { pausedAll: false, pausedClusters: [] }],
+  ['resume', 'acts', {}, { pausedAll: false, pausedClusters: [] }],
+  ['restart', 'acts', {}, { node: 'bj-1', restarted: true }],
+  ['held approve --all', 'acts', {}, { count: 1 }],
+  ['held keep --all', 'acts', {}, { count: 1 }],
+  ['retire wuhan --undo', 'acts', {}, { reopened: true }],
+  ['managers revoke ops', 'acts', {}, { revoked: 'ops' }],
+  [
+    'retire wuhan',
+    'skips',
+    { done: false, copies: 3 },
+    { done: true, planned: { copies: 3 }, left: { copies: 0 } },
+  ],
+  [
+    'withdraw',
+    'skips',
+    { done: false, copies: 3 },
+    { done: true, planned: { copies: 3 }, left: { copies: 0 } },
+  ],
+  ['move finish', 'skips', { done: false, steps: [] }, { done: true, finished: { finishedMs: 1 } }],
+  ['move cancel', 'skips', { done: false, steps: [] }, { done: true, steps: [] }],
+  ['expel shanghai', 'proceeds', { site: 'shanghai', done: false }, { site: 'shanghai', told: 1 }],
+  ['rename xian', 'proceeds', { to: 'xian', renamed: false }, { to: 'xian', renamed: true }],
+  ['config apply', 'proceeds', { ok: false, losses: [loss] }, { ok: true, version: 'v2' }],
+  ['managers allow ops --role viewer', 'fails', { done: false, manager }, { done: true, manager }],
+];
+
+async function outcomeOf(line: string) {
+  const { code, out } = await run([...line.split(' '), '--json']);
+  return { code, json: JSON.parse(out), isDone: backend.orders.length > 0 };
+}
+
+describe.each(levels)('at level %s', (level) => {
+  beforeEach(() => void (given.compatibility = level));
+
+  it.each(table)('%s, unattended', async (line, released, notDone, done) => {
+    const behaviour = level === '0.5.0' && released !== 'acts' ? 'fails' : released;
+    const isDone = behaviour === 'acts' || behaviour === 'proceeds';
+    const code = behaviour === 'fails' ? 1 : 0;
+    expect(await outcomeOf(line)).toMatchObject({ code, isDone, json: isDone ? done : notDone });
+  });
+
+  it.each(table)('%s --yes', async (line, _released, _notDone, json) => {
+    expect(await outcomeOf(`${line} --yes`)).toMatchObject({ code: 0, isDone: true, json });
+  });
+});
+
+it.each(table.filter(([line]) => !line.includes('--undo')))(
+  '%s --dry-run does nothing',
+  async (line) => {
+    expect(await outcomeOf(`${line} --dry-run`)).toMatchObject({ code: 0, isDone: false });
+  },
+);

@@ -1,0 +1,150 @@
+// Runs an action of proto/actions as a command at one site: prints its plan, asks, and prints the result.
+
+import type { Action, Replicas, Site } from '../../../proto/actions/action.ts';
+import {
+  applyAt,
+  grownPlan,
+  isFeasible,
+  planAt,
+  type Planned,
+} from '../../../proto/actions/run.ts';
+import { hasChange, isLevel } from '../../../proto/compatibility.ts';
+import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
+import { exitCodes } from '../../../proto/errors.ts';
+import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { OptionValues } from '../command.ts';
+import { canAsk, isConfirmed } from '../confirm.ts';
+import { fetchManagedSites } from '../fleet/targets.ts';
+import type { Session } from '../session.ts';
+
+/** What a command adds to its action: its JSON, its tables, and its exit codes. */
+export interface ActionCommand<Plan = unknown, Result = unknown> {
+  readonly action: Action<Plan, Result>;
+  /** The site that it is about. Among several, that one has nothing to do. */
+  readonly subject?: string | undefined;
+  /** For a plan that is not carried out. */
+  planJson(plan: Plan, isDryRun: boolean): unknown;
+  resultJson(result: Result, plan: Plan): unknown;
+  /** Takes the place of the summary's `lines`. */
+  printPlan?(plan: Plan): void;
+  /** Takes the place of the report. */
+  printResult?(result: Result): Promise<void> | void;
+  /** Prints why a plan is refused, and returns the exit code. */
+  refuse?(plan: Plan): number;
+  /** For a result that is incomplete. */
+  failure?(result: Result): number;
+  readonly question?: { readonly text: string; readonly answers?: readonly string[] };
+  /** Thrown if nobody agrees. */
+  readonly unconfirmed?: Error;
+}
+
+export async function runAction(
+  session: Session,
+  command: ActionCommand,
+  options: OptionValues,
+): Promise<number> {
+  const { action } = command;
+  const { t, json, target } = session;
+  const managed = target && (await fetchManagedSites(session.at(undefined)));
+  const site = await siteFor(session, managed ?? []);
+  const isDryRun = options.dryRun === true;
+  const unattended = await unattendedAt(session, action);
+  const goesAhead =
+    options.yes === true ||
+    unattended === undefined ||
+    (unattended === 'proceed' && !canAsk(session));
+  if (goesAhead && !isDryRun && action.unplanned !== undefined)
+    return carryOut(session, command, site, action.unplanned);
+
+  for (let planned = await planAt(action, site, t); ;) {
+    const { plan, summary } = planned;
+    const asks = !goesAhead && summary.kind !== 'harmless';
+    if (isDryRun || !isFeasible(planned)) {
+      const exitCode = printPlan(session, command, planned, isDryRun);
+      if (!json && isFeasible(planned) && summary.kind !== 'harmless')
+        session.line(t('cli.say.move-dry'));
+      return exitCode;
+    }
+    if (!json) printPlan(session, command, planned);
+    if (!asks) return carryOut(session, command, site, plan);
+    const { text = t('action.ask'), answers } = command.question ?? {};
+    if (!(await isConfirmed(session, text, answers))) {
+      if (command.unconfirmed !== undefined) throw command.unconfirmed;
+      if (json) session.printJson(command.planJson(plan, false));
+      else session.paragraph(t('action.needs-yes'));
+      return unattended === 'fail' ? exitCodes.failure : exitCodes.ok;
+    }
+    const grown = await grownPlan(action, site, plan, t);
+    if (grown === undefined) return carryOut(session, command, site, plan);
+    planned = grown;
+  }
+}
+
+/** From level 0.5.0 on, at the site or at its manager, nothing that would ask goes ahead or passes for done. */
+async function unattendedAt(session: Session, { unattended }: ActionCommand['action']) {
+  if (unattended === undefined) return undefined;
+  for (const each of session.target ? [session, session.at(undefined)] : [session]) {
+    const level = (await each.connect()).daemon.compatibility;
+    if (isLevel(level) && hasChange(level, 'unattended-fails')) return 'fail';
+  }
+  return unattended;
+}
+
+/** Returns the site of a session. Only a manager reaches all its syncers. */
+export async function siteFor(session: Session, managed: readonly ManagedSite[]): Promise<Site> {
+  const { io, json, target, t } = session;
+  const daemonOf = ({ link, version }: Session) => contractHandlers(link, version);
+  const replicas: Replicas | undefined = target && {
+    daemonOf: (node) => daemonOf(session.at({ ...target, node })),
+    trusted: managed.find(({ name }) => name === target.site)?.trustedSyncers ?? [],
+  };
+  const daemon = daemonOf(session);
+  return {
+    name: target?.site ?? (await daemon.cluster({})).cluster,
+    daemon,
+    replicas: target?.node === undefined ? replicas : undefined,
+    interrupt: io.interrupt,
+    clock: io.clock,
+    onProgress(text) {
+      if (!json && io.isTerminal) io.out(`${clearLine}${text(t)}`);
+    },
+  };
+}
+
+const clearLine = '\r\x1b[K';
+
+/** Returns the exit code of a plan that cannot be carried out, and otherwise 0. */
+export function printPlan(
+  session: Session,
+  command: ActionCommand,
+  { plan, summary, hasGrown }: Planned<unknown>,
+  isDryRun = true,
+): number {
+  const { lines, notes = [], warnings = [], kind } = summary;
+  if (kind === 'refused' && command.refuse !== undefined) return command.refuse(plan);
+  if (session.json) session.printJson(command.planJson(plan, isDryRun));
+  else {
+    if (hasGrown) session.paragraph(session.t('action.grown'), '  ', '! ');
+    if (command.printPlan !== undefined) command.printPlan(plan);
+    for (const text of command.printPlan ? notes : [...notes, ...lines]) session.paragraph(text);
+    for (const text of warnings) session.paragraph(text, '  ', '! ');
+  }
+  return kind === 'refused' ? exitCodes.failure : exitCodes.ok;
+}
+
+export async function carryOut(
+  session: Session,
+  command: ActionCommand,
+  site: Site,
+  plan: unknown,
+): Promise<number> {
+  const { io, json, t } = session;
+  const { result, report } = await applyAt(command.action, site, plan, t).finally(() => {
+    if (!json && io.isTerminal) io.out(clearLine);
+  });
+  if (json) session.printJson(command.resultJson(result, plan));
+  else if (command.printResult !== undefined) await command.printResult(result);
+  else for (const text of report.lines) session.paragraph(text);
+  if (report.isIncomplete !== true) return exitCodes.ok;
+  return command.failure?.(result) ?? exitCodes.failure;
+}

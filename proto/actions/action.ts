@@ -1,0 +1,101 @@
+// What an operator can do to a site. Each action is defined once, and run.ts runs it for the command line, the window and
+// the tray.
+
+import type { ControlMethod } from '../control/requests.ts';
+import type { DaemonClient, DaemonHandlers } from '../ipc/contract.ts';
+import type { Translate } from '../text/translate.ts';
+import type { Waiting } from './wait.ts';
+
+/** The requests that have one answer. The page's client and the handlers of the other programs both have them. */
+export type Daemon = {
+  readonly [
+    Name in keyof DaemonClient as DaemonHandlers[Name] extends DaemonClient[Name] ? Name : never
+  ]: DaemonClient[Name];
+};
+
+export interface Site extends Waiting {
+  readonly name: string;
+  readonly daemon: Daemon;
+  /** Absent if only the syncer behind `daemon` is meant. */
+  readonly replicas?: Replicas | undefined;
+  /** Set for one of several sites. Those of a higher rank have their turn later. */
+  readonly rank?: number;
+  readonly onProgress?: (text: (t: Translate) => string) => void;
+}
+
+export interface Replicas {
+  /** Returns `undefined` for one that cannot be reached from here. */
+  daemonOf(node: string): Daemon | undefined;
+  /** For a manager: those that did not join with a manager's invitation. */
+  readonly trusted?: readonly string[];
+}
+
+/** A plan in sentences. */
+export interface Summary {
+  /** What happens. A client may show a table instead. */
+  readonly lines: readonly string[];
+  readonly notes?: readonly string[];
+  /** What is lost, and what becomes visible. */
+  readonly warnings?: readonly string[];
+  /** The number of copies that it removes. */
+  readonly removes?: number;
+  /**
+   * `harmless`: a command need not ask. `risky`: a check has failed. `skipped`: there is nothing to do. `refused`: it cannot be
+   * done.
+   */
+  readonly kind?: 'harmless' | 'risky' | 'skipped' | 'refused' | undefined;
+  /** What a person types to confirm it in the window. */
+  readonly typed?: { readonly word: string; readonly label: string } | undefined;
+}
+
+export interface Report {
+  readonly lines: readonly string[];
+  /** Set if a part is not done. The lines name it. */
+  readonly isIncomplete?: boolean;
+}
+
+/** Amounts by subject, such as the copies that each service loses. */
+export type Effects = readonly (readonly [subject: string, amount: number])[];
+
+export interface Action<Plan, Result> {
+  /** Its main request, which gives the role. */
+  readonly method: ControlMethod;
+  /**
+   * What its command does at one site below level 0.5.0, if it would ask but has neither a terminal nor `--yes`. Absent: it
+   * only asks at several sites.
+   */
+  readonly unattended?: 'proceed' | 'skip' | 'fail' | undefined;
+  /** Stands in for a plan that nobody would read. */
+  readonly unplanned?: Plan;
+  heading(t: Translate): { title: string; verb: string; about?: string; isDangerous?: boolean };
+  /** Changes nothing. */
+  plan(site: Site): Promise<Plan>;
+  describe(plan: Plan, t: Translate): Summary;
+  /** For an action whose request cannot be limited to its plan. If these have grown, the plan is shown again. */
+  effects?(plan: NoInfer<Plan>): Effects;
+  /** Resolves when it has taken effect. */
+  apply(site: Site, plan: Plan): Promise<Result>;
+  report(result: Result, t: Translate): Report;
+}
+
+export type AnyAction = Action<unknown, unknown>;
+
+/** Infers the types of a definition. */
+export function defineAction<Plan, Result>(action: Action<Plan, Result>): Action<Plan, Result> {
+  return action;
+}
+
+export function typedName(word: string, t: Translate): Summary['typed'] {
+  return { word, label: t('ui.clusters.leave-type', { node: word }) };
+}
+
+/** Returns the code of a `SyncerError` or a `RemoteError`. */
+export function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
+}
+
+/** For `catch`: an older daemon does not know the request. */
+export function unlessUnsupported(error: unknown): undefined {
+  if (codeOf(error) === 'control.unsupported') return undefined;
+  throw error;
+}

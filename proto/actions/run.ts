@@ -1,0 +1,89 @@
+// Runs an action at one site or at many: first all plans, and then the sites in an order in which none cuts off another.
+// A site's request is made from its own answers alone, and nothing is queued for one that is away.
+
+import type { ManagedSite } from '../gen/syncer/control/v1/control.ts';
+import type { Translate } from '../text/translate.ts';
+import type { Action, Effects, Report, Site, Summary } from './action.ts';
+
+export interface Planned<Plan> {
+  readonly state: 'planned';
+  readonly plan: Plan;
+  readonly summary: Summary;
+  /** Set if it takes the place of a smaller plan, to which a person had agreed. */
+  readonly hasGrown?: true;
+}
+
+export interface Applied<Result> {
+  readonly state: 'applied';
+  readonly result: Result;
+  readonly report: Report;
+}
+
+/** A browser has six connections to a server, and the page keeps two for its streams. */
+const concurrency = 4;
+/** Of this machine, through which all others are reached. */
+export const ownRank = 4;
+
+/** Edges come first and relays last, because a restart cuts off the sites behind it. */
+export function rankOf(name: string, all: readonly ManagedSite[]): number {
+  const isEdge = all.find((one) => one.name === name)?.report?.dialsOut === true;
+  const isRelay = all.some(({ report }) => report?.peers.some(({ relay }) => relay === name));
+  return (isEdge ? 0 : 2) + Number(isRelay);
+}
+
+export async function planAt<Plan, Result>(
+  action: Action<Plan, Result>,
+  site: Site,
+  t: Translate,
+): Promise<Planned<Plan>> {
+  const plan = await action.plan(site);
+  return { state: 'planned', plan, summary: action.describe(plan, t) };
+}
+
+export function isFeasible({ summary: { kind } }: Planned<unknown>): boolean {
+  return kind !== 'skipped' && kind !== 'refused';
+}
+
+/** Returns the present plan, if it would do more than the one that was shown. */
+export async function grownPlan<Plan, Result>(
+  action: Action<Plan, Result>,
+  site: Site,
+  shown: Plan,
+  t: Translate,
+): Promise<Planned<Plan> | undefined> {
+  if (action.effects === undefined) return undefined;
+  const present = await planAt(action, site, t);
+  const hasGrown = exceeds(action.effects(present.plan), action.effects(shown));
+  return hasGrown ? { ...present, hasGrown } : undefined;
+}
+
+export async function applyAt<Plan, Result>(
+  action: Action<Plan, Result>,
+  site: Site,
+  plan: Plan,
+  t: Translate,
+): Promise<Applied<Result>> {
+  const result = await action.apply(site, plan);
+  return { state: 'applied', result, report: action.report(result, t) };
+}
+
+/** Runs `step`, which must not reject, for each row. With `inOrder`, only edges have their turn together. */
+export async function runAtSites<Row extends { readonly site: Site }>(
+  rows: readonly Row[],
+  step: (row: Row) => Promise<void>,
+  inOrder = false,
+): Promise<void> {
+  const waves = Map.groupBy(rows, ({ site }) => (inOrder ? (site.rank ?? 0) : 0));
+  for (const [rank, wave] of [...waves].sort(([a], [b]) => a - b)) {
+    const queue = wave.values();
+    const work = async (): Promise<void> => {
+      for (const row of queue) await step(row);
+    };
+    await Promise.all(Array.from({ length: rank === 0 ? concurrency : 1 }, work));
+  }
+}
+
+function exceeds(now: Effects, shown: Effects): boolean {
+  const allowed = new Map(shown);
+  return now.some(([subject, amount]) => amount > (allowed.get(subject) ?? 0));
+}

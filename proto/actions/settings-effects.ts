@@ -1,0 +1,77 @@
+// What a change of settings or rules does to copies, for the plans of the actions that make one.
+
+import { listOf } from '../control/held-facts.ts';
+import type { ConfigProblem, RuleLoss } from '../gen/syncer/control/v1/control.ts';
+import type { RuleEffects } from '../gen/syncer/control/v1/rules.ts';
+import { confirmationOf, planParts } from '../rules/plan-text.ts';
+import { describeConfigProblem } from '../text/config-problem.ts';
+import type { Translate } from '../text/translate.ts';
+import type { Effects, Summary } from './action.ts';
+
+export interface Consequences {
+  readonly site: string;
+  readonly losses: readonly RuleLoss[];
+  /** Known for a change of rules. It tells renamed copies from lost ones, unlike `losses`. */
+  readonly effects?: RuleEffects | undefined;
+  /** Whether the copies at this site may change. */
+  readonly changesImport?: boolean;
+}
+
+/** Says who loses and who gains which services. */
+export function describeConsequences(
+  { site, losses, effects, changesImport = true }: Consequences,
+  t: Translate,
+): Summary & Required<Pick<Summary, 'warnings' | 'removes'>> {
+  const count = losses.reduce((sum, loss) => sum + loss.count, 0);
+  if (effects === undefined) {
+    const services = listOf([...new Set(losses.map(({ service }) => service))], t);
+    const typed = { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) };
+    return count === 0
+      ? { lines: [], warnings: [], removes: 0 }
+      : { lines: [], warnings: [t('ui.many.removes', { count, services })], removes: count, typed };
+  }
+  const parts = planParts(effects, t).map(({ kind, title, lines }) => {
+    const names = listOf([...new Set(lines.map(({ name }) => name))], t);
+    return {
+      kind,
+      text: names === '' ? title : t('action.labelled', { label: title, text: names }),
+    };
+  });
+  const { unknownSites } = effects;
+  const sites = listOf(unknownSites, t);
+  return {
+    lines: [
+      ...parts.flatMap(({ kind, text }) => (kind === 'change' ? text : [])),
+      ...(unknownSites.length > 0 ? [t('ui.rules.plan.unknown', { sites })] : []),
+      ...(parts.length + unknownSites.length === 0 ? [t('ui.rules.plan.nothing')] : []),
+    ],
+    warnings: parts.flatMap(({ kind, text }) => (kind === 'change' ? [] : text)),
+    removes: effects.changes.reduce(
+      (sum, { sites: at, losses: lost, renames }) =>
+        sum + ((lost?.instanceCount ?? 0) - (renames?.instanceCount ?? 0)) * at.length,
+      0,
+    ),
+    typed: confirmationOf(effects, { site, changesImport }, t),
+  };
+}
+
+/** A service that becomes visible counts once, however many instances it has by then. */
+export function amountsOf({ losses, effects }: Omit<Consequences, 'site'>): Effects {
+  return [
+    ...losses.map(({ cluster, service, count }) => [`- ${cluster} ${service}`, count] as const),
+    ...(effects?.changes ?? []).flatMap(({ sites, losses: lost, gains }) =>
+      sites.flatMap((at): Effects => [
+        ...(lost?.services ?? []).map(
+          ({ title, before, after }) => [`${at} loses ${title}`, before - after] as const,
+        ),
+        ...(gains?.services ?? []).map(({ title }) => [`${at} gains ${title}`, 1] as const),
+      ]),
+    ),
+  ];
+}
+
+export function problemLines(problems: readonly ConfigProblem[], t: Translate): string[] {
+  return problems.map((problem) =>
+    Object.values(describeConfigProblem(problem, t, Date.now())).join(' '),
+  );
+}

@@ -1,0 +1,118 @@
+// Actions at a site of three syncers.
+
+import { expect, it } from 'vitest';
+import { ConfigState, ValidateConfigResponse } from '../gen/syncer/control/v1/control.ts';
+import { createTranslator } from '../text/translate.ts';
+import type { AnyAction, Daemon, Site } from './action.ts';
+import { restart } from './restart.ts';
+import { applyAt, planAt } from './run.ts';
+import { changeSettings } from './settings.ts';
+
+const t = createTranslator('en');
+const entries = [
+  { key: 'registry.addresses', field: {} },
+  { key: 'registry.credentials.password', field: { secret: true } },
+  { key: 'rpc.bind', field: {} },
+  { key: 'guard.count', field: {}, live: true },
+];
+
+/** `a` leads. A syncer that `hangs` never returns from a restart. */
+function siteOf({ down = '', hangs = '', trusted = ['a', 'b', 'c'] } = {}) {
+  const sent: string[] = [];
+  let nowMs = 0;
+  const daemonOf = (node: string): Daemon => {
+    const starts = () => sent.filter((one) => one === `restart ${node}` && node !== hangs).length;
+    const replicas = ['a', 'b', 'c'].map((one) => ({
+      node: one,
+      self: one === node,
+      status: one === down ? 'failed' : 'alive',
+      etcd: 'started',
+    }));
+    return {
+      cluster: async () => ({ mode: 'cluster', node, leader: 'a', replicas }),
+      version: async () => ({ startedMs: starts() }),
+      restart: async () => sent.push(`restart ${node}`),
+      config: async () => ConfigState.fromPartial({ version: node, entries }),
+      validateConfig: async () => ValidateConfigResponse.create(),
+      async applyConfig({ expectedVersion, changes }: any) {
+        sent.push(`${node} at ${expectedVersion}: ${changes.map(({ key }: any) => key).join()}`);
+        return { version: 'next', problems: [], restartKeys: [] };
+      },
+    } as unknown as Daemon;
+  };
+  const clock = { monotonicMs: () => (nowMs += 40_000) };
+  const site: Site = { name: 'hub', daemon: daemonOf('a'), replicas: { daemonOf, trusted }, clock };
+  return { site, sent };
+}
+
+async function outcomeOf(action: AnyAction, { site, sent }: ReturnType<typeof siteOf>) {
+  const { plan, summary } = await planAt(action, site, t);
+  const { lines, isIncomplete } = (await applyAt(action, site, plan, t)).report;
+  return { sent, isIncomplete, text: lines.join(' '), warnings: summary.warnings?.join(' ') };
+}
+
+const set = (...keys: string[]) =>
+  changeSettings({ changes: keys.map((key) => ({ key, valueJson: '"x"' })) });
+
+it('restarts the replicas one at a time, and the leader last', async () => {
+  expect(await outcomeOf(restart(), siteOf())).toMatchObject({
+    sent: ['restart c', 'restart b', 'restart a'],
+    isIncomplete: false,
+  });
+});
+
+it('restarts no further replica after one has not returned', async () => {
+  expect(await outcomeOf(restart(), siteOf({ hangs: 'c' }))).toMatchObject({
+    sent: ['restart c'],
+    isIncomplete: true,
+    text: expect.stringMatching(/^c is not back.* Not done at a, b\.$/),
+  });
+});
+
+it('gives the keys of the site to each syncer, and rules and the keys of a machine to one', async () => {
+  const action = set('registry.addresses', 'rpc.bind', 'guard.count');
+  expect(await outcomeOf(action, siteOf())).toMatchObject({
+    sent: [
+      'a at a: registry.addresses,rpc.bind,guard.count',
+      'b at b: registry.addresses',
+      'c at c: registry.addresses',
+    ],
+    isIncomplete: false,
+    warnings: expect.stringContaining('so b, c will keep the old value'),
+  });
+});
+
+it('is not done with the key of a machine if the site is one of many', async () => {
+  const { site, sent } = siteOf();
+  expect(await outcomeOf(set('rpc.bind'), { site: { ...site, rank: 0 }, sent })).toMatchObject({
+    isIncomplete: true,
+    text: expect.stringContaining('Not done at b, c.'),
+  });
+});
+
+it.each([restart(), set('registry.addresses')])('names a syncer that is down', async (action) => {
+  expect(await outcomeOf(action, siteOf({ down: 'b' }))).toMatchObject({
+    sent: { length: 2 },
+    isIncomplete: true,
+    text: expect.stringContaining('Not done at b.'),
+  });
+});
+
+it.each([
+  ['registry.credentials.password', '"x"'],
+  ['registry', '{}'],
+  ['registry.addresses', '["http://root:x@sc:30100"]'],
+])(
+  'withholds a secret in %s from those that a manager has invited, also from the leader',
+  async (key, valueJson) => {
+    const action = changeSettings({ changes: [{ key, valueJson }] });
+    expect(await outcomeOf(action, siteOf({ trusted: ['b'] }))).toMatchObject({
+      sent: [`b at b: ${key}`],
+      isIncomplete: true,
+      text: expect.stringContaining('Not done at a, c.'),
+    });
+    await expect(outcomeOf(action, siteOf({ trusted: [] }))).rejects.toMatchObject({
+      code: 'manage.secret-withheld',
+    });
+  },
+);

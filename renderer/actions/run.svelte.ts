@@ -1,0 +1,116 @@
+// The state of an action at its sites, from the plans to the results.
+
+import { codeOf, type Action, type Site } from '../../proto/actions/action.ts';
+import {
+  applyAt,
+  grownPlan,
+  isFeasible,
+  planAt,
+  runAtSites,
+  type Applied,
+  type Planned,
+} from '../../proto/actions/run.ts';
+import type { Translate } from '../../proto/text/translate.ts';
+import { isOfConnection } from '../lib/failure.ts';
+
+export type Status<Plan, Result> =
+  | Planned<Plan>
+  | (Applied<Result> & { readonly plan: Plan })
+  | { readonly state: 'asking' | 'left-out' }
+  | { readonly state: 'running'; readonly plan: Plan; readonly text: string }
+  /** `unconfirmed`: the request was sent, and its answer was lost. */
+  | { readonly state: 'failed' | 'unconfirmed'; readonly error: unknown };
+
+/** A site, and why it is known in advance that nothing can be done there. */
+export type Candidate = Site & { readonly obstacle?: Error | undefined };
+
+export class Row<Plan, Result> {
+  readonly site: Candidate;
+  status = $state.raw<Status<Plan, Result>>({ state: 'asking' });
+  isChosen = $state(true);
+
+  constructor(site: Candidate) {
+    this.site = site;
+  }
+}
+
+export class Run<Plan, Result> {
+  readonly rows: readonly Row<Plan, Result>[];
+  phase = $state<'planning' | 'planned' | 'running' | 'over'>('planning');
+  readonly #action: Action<Plan, Result>;
+  readonly #t: Translate;
+
+  constructor(action: Action<Plan, Result>, sites: readonly Candidate[], t: Translate) {
+    this.rows = sites.map((site) => new Row(site));
+    this.#action = action;
+    this.#t = t;
+  }
+
+  /** What `apply` would carry out. */
+  get plans(): readonly Planned<Plan>[] {
+    return this.rows.flatMap(({ status, isChosen }) =>
+      isChosen && status.state === 'planned' && isFeasible(status) ? status : [],
+    );
+  }
+
+  async plan(): Promise<void> {
+    await runAtSites(this.rows, async (row) => {
+      try {
+        if (row.site.obstacle !== undefined) throw row.site.obstacle;
+        const planned = (row.status = await planAt(this.#action, row.site, this.#t));
+        // Among many, a failed check is easily overlooked.
+        row.isChosen = row.site.rank === undefined || planned.summary.kind !== 'risky';
+      } catch (error) {
+        row.status = { state: 'failed', error };
+      }
+    });
+    this.phase = 'planned';
+  }
+
+  /** Returns to `planned` if a plan has grown. */
+  async apply(): Promise<void> {
+    if (this.phase !== 'planned') return;
+    this.phase = 'running';
+    await runAtSites(this.rows, (row) => this.#applyAt(row), true);
+    const hasGrown = this.rows.some(({ status }) => 'hasGrown' in status && isFeasible(status));
+    this.phase = hasGrown ? 'planned' : 'over';
+  }
+
+  /** Leaves out the sites whose turn has not come. */
+  cancel(): void {
+    for (const row of this.rows) row.isChosen = false;
+  }
+
+  async #applyAt(row: Row<Plan, Result>): Promise<void> {
+    const { status } = row;
+    if (status.state !== 'planned' || !isFeasible(status)) return;
+    if (!row.isChosen) {
+      row.status = { state: 'left-out' };
+      return;
+    }
+    const { plan } = status;
+    const onProgress: Site['onProgress'] = (text) =>
+      void (row.status = { state: 'running', plan, text: text(this.#t) });
+    onProgress(() => '');
+    let isSent = false;
+    try {
+      const grown = await grownPlan(this.#action, row.site, plan, this.#t);
+      isSent = grown === undefined;
+      row.status = grown ?? {
+        ...(await applyAt(this.#action, { ...row.site, onProgress }, plan, this.#t)),
+        plan,
+      };
+    } catch (error) {
+      const isLost = isSent && isOfConnection(error) && codeOf(error) !== 'manage.away';
+      row.status = { state: isLost ? 'unconfirmed' : 'failed', error };
+    }
+  }
+}
+
+/** Returns the word for a site that is not waiting for a confirmation. */
+export function outcomeOf(status: Status<unknown, unknown>) {
+  if (status.state === 'planned') return status.summary.kind === 'skipped' ? 'skipped' : 'not-done';
+  if (status.state === 'applied') return status.report.isIncomplete === true ? 'not-done' : 'done';
+  if (status.state === 'left-out') return 'skipped';
+  return status.state === 'failed' ? 'not-done' : status.state;
+}

@@ -1,0 +1,210 @@
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import type { AnyAction, Daemon } from '../../proto/actions/action.ts';
+import { dismiss } from '../../proto/actions/dismiss.ts';
+import { decideHeld } from '../../proto/actions/held.ts';
+import { resume } from '../../proto/actions/pause.ts';
+import { restart } from '../../proto/actions/restart.ts';
+import { retire } from '../../proto/actions/retire.ts';
+import { changeRule } from '../../proto/actions/rules.ts';
+import { rankOf } from '../../proto/actions/run.ts';
+import { changeSettings } from '../../proto/actions/settings.ts';
+import { SyncerError } from '../../proto/errors.ts';
+import { ConfigState, ValidateConfigResponse } from '../../proto/gen/syncer/control/v1/control.ts';
+import { ReviewHeldResponse } from '../../proto/gen/syncer/control/v1/held.ts';
+import { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
+import { RemoteError } from '../../proto/ipc/verbs.ts';
+import { readRules } from '../../proto/rules/rules-text.ts';
+import { managedOf } from '../../proto/status/fleet.fixture.ts';
+import { peerOf, stateOf } from '../../proto/status/state.fixture.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
+import { defineRunes } from '../lib/runes.fixture.ts';
+import { outcomeOf, Run, type Candidate } from './run.svelte.ts';
+
+beforeAll(defineRunes);
+afterAll(() => vi.unstubAllGlobals());
+
+const t = createTranslator('en');
+type Answers = Partial<Record<keyof Daemon, (body: any) => Promise<unknown>>>;
+
+async function planned(
+  action: AnyAction,
+  sites: (string | (Partial<Candidate> & { name: string }))[],
+  answersOf: (site: string) => Answers,
+) {
+  const candidates = sites
+    .map((site) => (typeof site === 'string' ? { name: site } : site))
+    .map((site) => {
+      const cluster = async () => ({ node: site.name, replicas: [] });
+      return { rank: 0, ...site, daemon: { cluster, ...answersOf(site.name) } as Daemon };
+    });
+  const run = new Run(action, candidates, t);
+  await run.plan();
+  return run;
+}
+
+async function resultOf(run: Run<unknown, unknown>): Promise<Record<string, string>> {
+  await run.apply();
+  return Object.fromEntries(
+    run.rows.map(({ site, status }) => [
+      site.name,
+      'hasGrown' in status ? 'grown' : outcomeOf(status),
+    ]),
+  );
+}
+
+const applied = async () => ({ problems: [], restartKeys: [] });
+const configOf = (version: string, key: string, valueJson: string) => async () =>
+  ConfigState.fromPartial({ version, entries: [{ key, valueJson, field: {} }] });
+
+it('removes at each chosen site only what its own plan has shown', async () => {
+  const approve = vi.fn(async (_site: string, _body: unknown) => ({ count: 3 }));
+  const away = { name: 'away', obstacle: new SyncerError('manage.away', { site: 'away' }) };
+  const action = decideHeld({ method: 'approve', of: { origin: 'hub', service: '' } });
+  const run = await planned(action, ['a', 'bb', 'c', away], (site) => ({
+    reviewHeld: async () =>
+      ReviewHeldResponse.fromPartial({
+        sites: ['other', 'hub'].map((cluster) => ({
+          cluster,
+          counts: { waiting: 3 },
+          lastHeldMs: site.length,
+        })),
+      }),
+    approve: (body) => approve(site, body),
+  }));
+  expect(approve).not.toHaveBeenCalled();
+  run.rows.find(({ site }) => site.name === 'c')!.isChosen = false;
+  expect(await resultOf(run)).toEqual({ a: 'done', bb: 'done', c: 'skipped', away: 'not-done' });
+  const until = (heldUntilMs: number) => ({
+    selection: { group: { cluster: 'hub', originServiceIds: [], heldUntilMs } },
+  });
+  expect(approve.mock.calls).toEqual([
+    ['a', until(1)],
+    ['bb', until(2)],
+  ]);
+});
+
+it('tells a lost answer from a refusal, and restarts edges first and their relay last', async () => {
+  const order: string[] = [];
+  const edge = managedOf('timeout');
+  edge.report!.peers = [{ site: 'away', state: 'in-sync', relay: 'hub' }];
+  edge.report!.dialsOut = true;
+  const all = [managedOf('hub'), managedOf('away'), edge];
+  const sites = all.map(({ name }) => ({ name, rank: rankOf(name, all) }));
+  const run = await planned(restart(), sites, (site) => ({
+    version: async () => ({ startedMs: order.length }),
+    async restart() {
+      order.push(site);
+      if (site !== 'hub')
+        throw new RemoteError({
+          code: `manage.${site}`,
+          parameters: { site, seconds: 9 },
+          message: '',
+        });
+    },
+  }));
+  expect(await resultOf(run)).toEqual({ away: 'not-done', hub: 'done', timeout: 'unconfirmed' });
+  expect(order).toEqual(['timeout', 'away', 'hub']);
+});
+
+it('shows the plan again where more copies have arrived', async () => {
+  const copies: Record<string, number> = { a: 2, b: 2 };
+  const closed: string[] = [];
+  const run = await planned(retire('old'), ['a', 'b'], (site) => ({
+    async retire({ action }) {
+      if (action === 'close') closed.push(site);
+      const services =
+        action === 'close' ? [] : [{ key: { name: 'orders' }, copies: copies[site] }];
+      return { copies: copies[site], services };
+    },
+  }));
+  copies.b = 3;
+  expect([await resultOf(run), closed]).toEqual([{ a: 'done', b: 'grown' }, ['a']]);
+  expect(run.plans.map(({ summary }) => summary.removes)).toEqual([3]);
+  expect([await resultOf(run), closed]).toEqual([{ a: 'done', b: 'done' }, ['a', 'b']]);
+});
+
+it('changes a setting at the version that each plan has read', async () => {
+  const changes = [{ key: 'guard.count', valueJson: '9' }];
+  const applyConfig = vi.fn(applied);
+  const run = await planned(changeSettings({ changes, skipsSame: true }), ['a', 'b'], (site) => ({
+    config: configOf(site, 'guard.count', site === 'a' ? '9' : '7'),
+    validateConfig: async () => ValidateConfigResponse.create(),
+    applyConfig,
+  }));
+  expect(run.plans.map(({ summary }) => summary.lines)).toEqual([['7 → 9']]);
+  expect(await resultOf(run)).toEqual({ a: 'skipped', b: 'done' });
+  expect(applyConfig.mock.calls).toEqual([[{ expectedVersion: 'b', changes }]]);
+});
+
+it('dismisses and resumes only what a site has itself', async () => {
+  const send = vi.fn(async () => ({ dismissed: ['orders'], pausedClusters: [] }));
+  const down = ['orders', 'cart'].map((id) => ({ id, app: 'shop', name: id, downSinceMs: 1 }));
+  for (const action of [dismiss(['orders']), resume()]) {
+    const run = await planned(action, ['a', 'b'], (site) => ({
+      serviceMatrix: async () => ({ rows: site === 'a' ? down : [] }),
+      state: async () => stateOf({ peers: [peerOf('hub', { paused: site === 'a' })] }),
+      dismissServices: send,
+      resume: send,
+    }));
+    expect(await resultOf(run)).toEqual({ a: 'done', b: 'skipped' });
+  }
+  expect(send.mock.calls).toEqual([[{ services: ['orders'] }], [{ cluster: 'hub' }]]);
+});
+
+it('leaves out a site that cannot use a new address', async () => {
+  const changes = [{ key: 'gossip.join', valueJson: '["hub:30190"]' }];
+  const run = await planned(
+    changeSettings({ changes, withChecks: true }),
+    ['ok', 'failed'],
+    (result) => ({
+      config: configOf('1', 'gossip.join', '[]'),
+      async validateConfig({ withChecks }) {
+        const checks = withChecks ? [{ address: 'hub:30190', result, detail: 'refused' }] : [];
+        return ValidateConfigResponse.fromPartial({ trial: { checks } });
+      },
+      applyConfig: applied,
+    }),
+  );
+  expect(await resultOf(run)).toEqual({ ok: 'done', failed: 'skipped' });
+});
+
+const hide = (service: string) => ({ match: { service }, action: 'exclude' });
+
+it('says which rule a site loses with its list, and what becomes visible', async () => {
+  const changes = [{ key: 'rules.export', valueJson: JSON.stringify([hide('debug')]) }];
+  const gains = { services: [{ name: 'printer', title: 'printer', after: 2 }], serviceCount: 1 };
+  const run = await planned(changeSettings({ changes }), ['lab-3'], () => ({
+    config: configOf('1', 'rules.export', JSON.stringify([hide('printer')])),
+    validateConfig: async () => ValidateConfigResponse.create(),
+    previewRules: async () => ({
+      effects: RuleEffects.fromPartial({ changes: [{ sites: ['hub'], gains }] }),
+    }),
+  }));
+  expect(run.plans[0]?.summary.warnings).toEqual([
+    expect.stringMatching(/^lab-3 loses 1 rule: .*printer/),
+    expect.stringMatching(/^hub .*: printer$/),
+  ]);
+});
+
+it('adds and removes a rule, and each site keeps its own', async () => {
+  const texts: Record<string, string> = {
+    plain: 'rules:\n',
+    lab: `rules:\n  export:\n    # Ours.\n    - ${JSON.stringify(hide('printer'))}\n`,
+  };
+  const change = async (kind: 'first' | 'remove') => {
+    const action = changeRule({ kind, direction: 'export', rule: hide('debug'), sentence: '' });
+    const run = await planned(action, ['plain', 'lab'], (site) => ({
+      rules: async () => ({ version: '1', rules: texts[site], lockedBy: '' }),
+      previewRules: async () => ({ problems: [], effects: RuleEffects.create() }),
+      applyRules: ({ rules }) => ((texts[site] = rules), applied()),
+    }));
+    return Object.values(await resultOf(run));
+  };
+  const lists = () => Object.values(texts).map((text) => readRules(text)?.export);
+  expect(await change('first')).toEqual(['done', 'done']);
+  expect(lists()).toEqual([[hide('debug')], [hide('debug'), hide('printer')]]);
+  expect(await change('first')).toEqual(['skipped', 'skipped']);
+  expect(await change('remove')).toEqual(['done', 'done']);
+  expect(lists()).toEqual([[], [hide('printer')]]);
+  expect(texts.lab).toContain('# Ours.');
+});
