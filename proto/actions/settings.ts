@@ -83,8 +83,8 @@ export function changeSettings(change: SettingsChange) {
       if (change.skipsSame === true && machines.every(hasValues))
         return { lines: [t('ui.many.setting.same')], kind: 'skipped' };
       const checks = (isFailed: boolean): readonly string[] =>
-        machines.flatMap(({ node, verdict: { trial } }) =>
-          (trial?.checks ?? [])
+        machines.flatMap(({ node, verdict: { trial, own } }) =>
+          ((trial ?? own)?.checks ?? [])
             .filter(({ result }) => (result === 'failed') === isFailed)
             .map((check) => at(node)(t('remote.check', { ...check }))),
         );

@@ -142,7 +142,7 @@
         </TextField>
         <TextField
           label={t('ui.add.registry')}
-          flag="--sc-addr"
+          flag="--registry-addr"
           placeholder="10.3.0.5"
           hint={t('ui.add.registry-hint')}
           bind:value={typed.registry}

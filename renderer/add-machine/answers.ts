@@ -56,6 +56,8 @@ export function isRegistryAddress(typed: string): boolean {
     problem === undefined &&
     addresses.length > 0 &&
     addresses.every(isUrl) &&
+    // Blanks also separate addresses, but several bare words are rather a sentence.
+    (addresses.length === 1 || addresses.every((one) => /[.:]/.test(one)) || typed.includes(',')) &&
     !/\p{Cc}/u.test(typed)
   );
 }

@@ -3,7 +3,7 @@ import { setupLine } from './setup-line.ts';
 
 it('keeps each answer one argument, and takes only a code from the inviting site', () => {
   expect(setupLine({ code: 'AB-12\n; date', name: '-x', registry: 'nacos://a?b=1&c=2' })).toBe(
-    "sudo syncer setup --cluster-name=-x --sc-addr 'nacos://a?b=1&c=2' --invitation AB-12 --compatibility 0.5.0",
+    "sudo syncer setup --cluster-name=-x --registry-addr 'nacos://a?b=1&c=2' --invitation AB-12 --compatibility 0.5.0",
   );
 });
 

@@ -14,7 +14,7 @@ export interface SetupAnswers {
 export function setupLine({ code, name = '', registry = '', manager = '' }: SetupAnswers): string {
   const flags = {
     '--cluster-name': name,
-    '--sc-addr': registry,
+    '--registry-addr': registry,
     // The code may come from a stolen site, and the line is run as root.
     '--invitation': code.replaceAll(/[^0-9A-Z-]/g, ''),
     '--managed-by': manager,

@@ -72,8 +72,10 @@ function managedDaemon(at: Target): DaemonClient {
   const machine = clientFor(shownMachine);
   return {
     ...machine,
-    // If that syncer goes away, another of the site is shown, unless a draft is meant for its settings.
-    watchState: clientFor(() => (untrack(() => unsaved.settings) ? shownMachine() : at)).watchState,
+    // If that syncer goes away, another of the site is shown, unless a draft or a switch is meant for this one.
+    watchState: clientFor(() =>
+      untrack(() => unsaved.settings || unsaved.switch) ? shownMachine() : at,
+    ).watchState,
     async why(request) {
       const answer = await machine.why(request);
       if (answer.action === undefined) return answer;

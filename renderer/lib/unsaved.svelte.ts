@@ -1,2 +1,2 @@
-/** Which pages have changes that are not applied. The frame reads this, so that it need not load their editors. */
-export const unsaved = $state({ rules: false, settings: false });
+/** Which pages have changes that are not applied, or a switch to three syncers under way. The frame reads this, so that it need not load their editors. */
+export const unsaved = $state({ rules: false, settings: false, switch: false });

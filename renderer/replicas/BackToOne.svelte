@@ -1,44 +1,34 @@
-<!-- From three syncers to one: this machine restarts in single mode, and the others wait as they did before the switch. -->
+<!-- From three syncers to one. Asks which machine stays, and proposes the one that the site began with. -->
 <script lang="ts">
-  import Button from '../components/Button.svelte';
-  import Dialog from '../components/Dialog.svelte';
-  import { getHost } from '../lib/context.ts';
+  import { untrack } from 'svelte';
+  import { backToOne } from '../../proto/actions/back-to-one.ts';
+  import ActionDialog from '../actions/ActionDialog.svelte';
+  import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import { applyChange } from '../settings/apply-change.ts';
-  import { changeWatch, restart } from '../settings/change-watch.svelte.ts';
+  import { target } from '../lib/target.ts';
+  import type { SiteSyncers } from './view.ts';
 
-  const { node }: { node: string } = $props();
+  const props: { syncers: SiteSyncers; onclose: () => void } = $props();
   const { t } = language;
-  const host = getHost();
-  const changes = [{ key: 'mode', valueJson: '"single"' }];
-  let isAsking = $state(false);
-  let isBusy = $state(false);
-
-  async function goBack(): Promise<void> {
-    isBusy = true;
-    const order = host.daemon
-      .config({})
-      .then(({ version }) => host.daemon.applyConfig({ expectedVersion: version, changes }));
-    if (await applyChange(order)) await restart(host);
-    // The way to three is the switch with its checks, and not an Undo.
-    changeWatch.end();
-    isBusy = false;
-    isAsking = false;
-  }
+  const { cluster, setup } = untrack(() => props.syncers);
+  const original = setup?.place?.original;
+  // Only a manager reaches the other machines.
+  const isFree = target !== undefined && target.node === undefined;
+  const nodes = cluster.replicas.flatMap(({ node, self, status }) =>
+    self || (isFree && status === 'alive') ? node : [],
+  );
+  let stays = $state(nodes.find((node) => node === original) ?? cluster.node);
 </script>
 
-<Button does="applyConfig" onclick={() => (isAsking = true)}>
-  {t('ui.replicas.back-to-one')} …
-</Button>
-
-{#if isAsking}
-  <Dialog
-    title={t('ui.replicas.back-title', { node })}
-    verb={t('ui.replicas.back-to-one')}
-    busy={isBusy}
-    onconfirm={() => void goBack()}
-    oncancel={() => (isAsking = false)}
-  >
-    <p>{t('ui.replicas.back-about')}</p>
-  </Dialog>
-{/if}
+<ActionDialog action={backToOne(stays)} onclose={props.onclose}>
+  <Choice
+    label={t('action.back-to-one.stays')}
+    value={stays}
+    options={nodes.map((node) => ({
+      value: node,
+      text: t('action.back-to-one.choice', { node, isOriginal: node === original }),
+    }))}
+    onchange={(node: string) => (stays = node)}
+    shown
+  />
+</ActionDialog>

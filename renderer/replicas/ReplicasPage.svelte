@@ -11,6 +11,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
+  import { unsaved } from '../lib/unsaved.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import BackToOne from './BackToOne.svelte';
   import ChecksCard from './ChecksCard.svelte';
@@ -35,6 +36,7 @@
 
   let isBusy = $state(false);
   let isCancelling = $state(false);
+  let isGoingBack = $state(false);
   /** The machines that did not hear of the cancellation. */
   let unreached = $state.raw<readonly string[]>([]);
 
@@ -54,6 +56,12 @@
     single: (cluster && awaitedSingle(cluster)) ?? '',
     allRun: cluster?.replicas.filter(({ status }) => status === 'alive').length === siteSize,
     count: setup === undefined ? 0 : missingMachines(setup),
+  });
+
+  // While this machine restarts for the switch, another one would be shown in its place.
+  $effect(() => {
+    unsaved.switch = phase === 'ready' || phase === 'switching';
+    return () => void (unsaved.switch = false);
   });
 
   async function send<Answer>(order: Promise<Answer>, said: string): Promise<void> {
@@ -101,7 +109,9 @@
       </Button>
     {:else if cluster && (verdict === 'safe' || verdict === 'fragile')}
       <!-- Without a quorum this machine may be the one that is cut off, and must not write by itself. -->
-      <BackToOne node={cluster.node} />
+      <Button does="applyConfig" onclick={() => (isGoingBack = true)}>
+        {t('ui.replicas.back-to-one')} …
+      </Button>
     {/if}
   {/snippet}
 
@@ -152,6 +162,9 @@
   {/if}
 </Page>
 
+{#if isGoingBack && resource.value !== undefined}
+  <BackToOne syncers={resource.value} onclose={() => (isGoingBack = false)} />
+{/if}
 {#if isCancelling}
   <Dialog
     title={t('ui.replicas.cancel-title')}

@@ -93,7 +93,7 @@ async function correctAddress({ page, hub, edges: [, , lab] }: ManagedPool): Pro
   await navigate(page, 'All sites');
   await rowOf(page, 'lab-3').getByRole('link', { name: 'Change the address' }).click();
   await showsSite(page, 'lab-3');
-  await changeSetting(page, 'registry.addresses', lab.url, /answers that machine/);
+  await changeSetting(page, 'registry.addresses', lab.url, /answers the syncer/);
   await expectInstances(hub, 'of-lab-3', 1);
   await navigate(page, 'Overview');
   await headline(page, 'In sync with all 3 sites').waitFor();
@@ -201,11 +201,14 @@ async function switchToThree({ page, hub, edges: [lab], addMachine }: ManagedPoo
 async function goBackToOne({ page, hub, edges: [lab] }: ManagedPool): Promise<void> {
   await switchSite(page, 'lab-1 / spare-2');
   await page.getByRole('navigation').getByTitle('spare-2', { exact: true }).waitFor();
-  await switchSite(page, 'lab-1 / lab-1');
+  await switchSite(page, 'lab-1');
   await navigate(page, 'Sites');
   await page.locator('main a[href^="#/replicas"]').click();
   await button(page, /^Go back to one/).click();
-  await button(page.getByRole('dialog'), /^Go back to one/).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText(/^lab-1 restarts and .* spare-., spare-. leave/).waitFor();
+  await button(dialog, /^Go back to one/).click();
+  await page.getByText('lab-1 now synchronises alone.').waitFor();
   await headline(page, 'lab-1 has one syncer').waitFor();
   await hub.register('after-return');
   await expectInstances(lab, 'after-return', 1);

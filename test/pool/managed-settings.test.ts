@@ -122,10 +122,7 @@ it(
       askSyncer(ops.dataDir, ['config', 'set', '--at', 'lab', assignment]);
     expect((await setAt('cluster.etcdBinary=other')).code).toBe(77);
     const wrong = await setAt(`registry.addresses=${nowhere}`);
-    expect([wrong.code, wrong.out]).toEqual([
-      1,
-      expect.stringContaining('That machine cannot use'),
-    ]);
+    expect([wrong.code, wrong.out]).toEqual([1, expect.stringContaining('The syncer cannot use')]);
     const right = await setAt(`registry.addresses=${registry.url}`);
     expect([right.code, right.out]).toEqual([0, expect.stringContaining('is on trial')]);
     await restart();

@@ -37,7 +37,7 @@ it('shows a manager what is locked, and what the machine finds at a new address'
   await page.getByRole('button', { name: 'Review and apply' }).click();
   await page.getByRole('button', { name: 'Apply anyway' }).waitFor();
   const review = await page.getByRole('dialog').textContent();
-  expect(review).toContain(`That machine cannot use ${address}: there is no such host`);
+  expect(review).toContain(`The syncer cannot use ${address}: there is no such host`);
   expect(review).toContain('120 s after the restart');
 });
 

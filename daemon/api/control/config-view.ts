@@ -105,7 +105,9 @@ export function viewValidation(
     restartKeys: [...verdict.restartKeys],
     losses: (verdict.losses ?? []).map((loss) => ({ ...loss })),
     values: [...(verdict.values ?? [])],
-    ...(seconds !== undefined && { trial: { seconds, checks } }),
+    ...(seconds === undefined
+      ? checks.length > 0 && { own: { checks } }
+      : { trial: { seconds, checks } }),
   };
 }
 

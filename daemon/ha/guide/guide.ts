@@ -13,10 +13,13 @@ import type {
   InviteReplicasResponse,
   NewMachine,
   ReplicaSetup,
+  SyncerPlace,
 } from '../../../proto/gen/syncer/control/v1/replicas.ts';
 import { checkText } from '../../../proto/status/replica-checks.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { applyEdits } from '../../config/live/edit.ts';
+import type { Routes } from '../../mesh/directory/types.ts';
+import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
@@ -112,6 +115,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       checks: [],
       failure: switchFailure(modeSwitch.record),
       obstacle: obstacle(),
+      place: closedPool && placeOf(closedPool, parts.directory.routes()),
     };
     if (isSwitching || (!isSingle && modeSwitch.record?.texts !== undefined))
       return { ...facts, phase: 'switching' };
@@ -252,4 +256,14 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
 
     stop: () => (stopped ??= stop()),
   };
+}
+
+function placeOf({ roster, site: own }: ClosedPool, { links = [], sites }: Routes): SyncerPlace {
+  const members = roster.sites.find(({ name }) => name === own)?.members ?? [];
+  const [first] = members.toSorted((a, b) => a.atMs - b.atMs);
+  const edges = links.filter(
+    ({ site, direction }) =>
+      direction === 'in' && site !== own && sites.get(site)?.dialsOut !== false,
+  );
+  return { original: first?.node ?? '', dialledBy: [...new Set(edges.map(({ site }) => site))] };
 }

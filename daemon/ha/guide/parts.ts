@@ -27,7 +27,7 @@ export interface GuideParts {
   readonly closedPool: ClosedPool | undefined;
   readonly poolAdmin: PoolAdmin;
   readonly gossip: Pick<GossipPool, 'node' | 'forceLeave'>;
-  readonly directory: Pick<Directory, 'syncers'>;
+  readonly directory: Pick<Directory, 'syncers' | 'routes'>;
   /** The syncers of this site in any state, including this one. */
   readonly syncers: () => readonly PoolMember[];
   readonly replication: Pick<Replication, 'streams'>;

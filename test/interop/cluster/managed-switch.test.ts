@@ -10,6 +10,7 @@ import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { ask } from '../../support/encrypted-site.ts';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
 import { startRegistry } from '../../support/registry.ts';
 
 const patience = { timeout: 120_000, interval: 500 };
@@ -96,6 +97,26 @@ it('switches to three syncers and back from afar', { tags: 'etcd', timeout: 600_
     });
   await invite('third', '--revoke', id);
   expect(await invite('second', '--list')).toMatchObject({ invitations: [] });
+
+  const atAll = (...words: string[]) =>
+    askSyncer(ops.dataDir, [...words, '--at', 'all', '--yes', '--json']);
+  const resultOf = async (...words: string[]) => {
+    const { code, out } = await atAll(...words);
+    return { code, ...JSON.parse(out).sites[0].result };
+  };
+  const nodes = expect.arrayContaining(['first', 'second', 'third']);
+  const fileOf = ({ dataDir }: TestDaemon) => readFileSync(join(dataDir, 'settings.yaml'), 'utf8');
+  await expect.poll(cluster, patience).toMatchObject({ oneMayFail: true });
+  expect(await resultOf('config', 'set', 'canary.everySeconds=77')).toMatchObject({
+    code: 0,
+    nodes,
+  });
+  for (const daemon of [first, second, third]) expect(fileOf(daemon)).toContain('77');
+  expect(await resultOf('restart')).toMatchObject({ code: 0, restarted: true, nodes });
+  await expect
+    .poll(() => resultOf('config', 'set', 'notify.secret=hunter33'), patience)
+    .toMatchObject({ code: 1, nodes: ['first'], left: { length: 2 } });
+  expect([second, third].map(fileOf).join()).not.toContain('hunter33');
 
   await Promise.all([second.stop(), third.stop()]);
   await expect(remote.call('revokeInvitation', { id })).rejects.toMatchObject({

@@ -53,7 +53,7 @@ export function daemonHandlers(backend: ControlBackend, serve: Serve) {
     validateConfig: serve.unary(async ({ changes, withValues, withChecks }, _signal, by) => {
       const edits = editsOf(changes);
       const verdict = config.validate(edits, { withValues, requester: requesterOf(by, edits) });
-      const isTried = withChecks === true && isManager(by) && verdict.problems.length === 0;
+      const isTried = withChecks === true && verdict.problems.length === 0;
       const after = isTried ? config.withEdits(edits) : undefined;
       const checks = after && (await checkAddresses(config.withEdits([]), after, backend.clock));
       return viewValidation(verdict, checks);

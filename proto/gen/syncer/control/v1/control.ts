@@ -70,7 +70,7 @@ import {
   ServiceMatrix,
   ServiceMatrixRequest,
 } from "./service_matrix.ts";
-import { ConfigField, TrialPlan, WebhookTest } from "./settings.ts";
+import { AddressChecks, ConfigField, TrialPlan, WebhookTest } from "./settings.ts";
 import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
 
 export const protobufPackage = "syncer.control.v1";
@@ -1599,7 +1599,7 @@ export interface ValidateConfigRequest {
   withValues?:
     | boolean
     | undefined;
-  /** For a manager: tries a changed registry and new addresses to join, which takes up to 15 s. */
+  /** Tries a changed registry and new addresses to join, which takes up to 15 s. */
   withChecks?: boolean | undefined;
 }
 
@@ -1612,7 +1612,11 @@ export interface ValidateConfigResponse {
   /** Only with `with_values`: what would change. */
   values: ValueChange[];
   /** Only for a manager's change that takes a restart. */
-  trial?: TrialPlan | undefined;
+  trial?:
+    | TrialPlan
+    | undefined;
+  /** With `with_checks`, for a change that is not on trial. */
+  own?: AddressChecks | undefined;
 }
 
 export interface RuleLoss {
@@ -16123,7 +16127,7 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
 };
 
 function createBaseValidateConfigResponse(): ValidateConfigResponse {
-  return { problems: [], restartKeys: [], losses: [], values: [], trial: undefined };
+  return { problems: [], restartKeys: [], losses: [], values: [], trial: undefined, own: undefined };
 }
 
 export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
@@ -16142,6 +16146,9 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     }
     if (message.trial !== undefined) {
       TrialPlan.encode(message.trial, writer.uint32(42).fork()).join();
+    }
+    if (message.own !== undefined) {
+      AddressChecks.encode(message.own, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -16199,6 +16206,14 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
             message.trial = TrialPlan.decode(reader, reader.uint32());
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.own = AddressChecks.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16223,6 +16238,7 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     message.trial = (object.trial !== undefined && object.trial !== null)
       ? TrialPlan.fromPartial(object.trial)
       : undefined;
+    message.own = (object.own !== undefined && object.own !== null) ? AddressChecks.fromPartial(object.own) : undefined;
     return message;
   },
 };

@@ -33,7 +33,19 @@ export interface ReplicaSetup {
   /** Why no invitation can be made: `open` pool with other members, or `own` certificates. Empty: nothing. */
   obstacle: string;
   /** This replica has never met another syncer of its site, so nobody leads. Cancelling makes it a single syncer. */
-  stranded?: boolean | undefined;
+  stranded?:
+    | boolean
+    | undefined;
+  /** Absent in an open pool, and before 0.5.0. */
+  place?: SyncerPlace | undefined;
+}
+
+/** What a person needs to know before this syncer, or another of its site, is taken away. */
+export interface SyncerPlace {
+  /** The node with which the site has joined its pool. */
+  original: string;
+  /** The sites that cannot be dialled, and have a link to this syncer. */
+  dialledBy: string[];
 }
 
 export interface NewMachine {
@@ -155,6 +167,7 @@ function createBaseReplicaSetup(): ReplicaSetup {
     failure: undefined,
     obstacle: "",
     stranded: undefined,
+    place: undefined,
   };
 }
 
@@ -180,6 +193,9 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
     }
     if (message.stranded !== undefined) {
       writer.uint32(56).bool(message.stranded);
+    }
+    if (message.place !== undefined) {
+      SyncerPlace.encode(message.place, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -253,6 +269,14 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
             message.stranded = reader.bool();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.place = SyncerPlace.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -279,6 +303,76 @@ export const ReplicaSetup: MessageFns<ReplicaSetup> = {
       : undefined;
     message.obstacle = object.obstacle ?? "";
     message.stranded = object.stranded ?? undefined;
+    message.place = (object.place !== undefined && object.place !== null)
+      ? SyncerPlace.fromPartial(object.place)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseSyncerPlace(): SyncerPlace {
+  return { original: "", dialledBy: [] };
+}
+
+export const SyncerPlace: MessageFns<SyncerPlace> = {
+  encode(message: SyncerPlace, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.original !== "") {
+      writer.uint32(10).string(message.original);
+    }
+    for (const v of message.dialledBy) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SyncerPlace {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSyncerPlace();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.original = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.dialledBy.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SyncerPlace>): SyncerPlace {
+    return SyncerPlace.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SyncerPlace>): SyncerPlace {
+    const message = createBaseSyncerPlace();
+    message.original = object.original ?? "";
+    message.dialledBy = object.dialledBy?.map((e) => e) || [];
     return message;
   },
 };

@@ -48,6 +48,10 @@ export interface TrialPlan {
   checks: AddressCheck[];
 }
 
+export interface AddressChecks {
+  checks: AddressCheck[];
+}
+
 /** What the machine has found at a new address. */
 export interface AddressCheck {
   /** `registry.addresses` or `gossip.join`. */
@@ -351,6 +355,61 @@ export const TrialPlan: MessageFns<TrialPlan> = {
   fromPartial(object: DeepPartial<TrialPlan>): TrialPlan {
     const message = createBaseTrialPlan();
     message.seconds = object.seconds ?? 0;
+    message.checks = object.checks?.map((e) => AddressCheck.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseAddressChecks(): AddressChecks {
+  return { checks: [] };
+}
+
+export const AddressChecks: MessageFns<AddressChecks> = {
+  encode(message: AddressChecks, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.checks) {
+      AddressCheck.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AddressChecks {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddressChecks();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.checks.push(AddressCheck.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AddressChecks>): AddressChecks {
+    return AddressChecks.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AddressChecks>): AddressChecks {
+    const message = createBaseAddressChecks();
     message.checks = object.checks?.map((e) => AddressCheck.fromPartial(e)) || [];
     return message;
   },
