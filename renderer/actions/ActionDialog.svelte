@@ -9,6 +9,7 @@
   import Loading from '../components/Loading.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
+  import { dependOn } from '../lib/depend-on.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
@@ -38,12 +39,15 @@
   const { t } = language;
   const { daemon } = getHost();
   let attempts = $state(0);
+  /** Once it is under way, a change of the page must not replace it. */
+  let confirmed: Run<Plan, Result> | undefined;
   let isClosed = false;
   onDestroy(() => (isClosed = true));
 
   const run = $derived.by(() => {
     const { action } = props;
-    void attempts;
+    dependOn(attempts);
+    if (confirmed !== undefined) return confirmed;
     const sorted = sites?.toSorted((a, b) => compareNames(a.name, b.name));
     return untrack(
       () =>
@@ -56,7 +60,7 @@
   });
   $effect(() => {
     const next = run;
-    if (props.isIncomplete !== true) untrack(() => void next.plan());
+    if (props.isIncomplete !== true && next !== confirmed) untrack(() => void next.plan());
   });
 
   const heading = $derived(props.action.heading(t));
@@ -88,11 +92,13 @@
   });
 
   async function confirm(): Promise<void> {
-    const current = run;
+    const current = (confirmed = run);
     await current.apply();
+    if (current.phase === 'planned') confirmed = undefined;
     const end = sites === undefined ? current.rows[0]?.status : undefined;
     if (end !== undefined && 'error' in end) {
       noteFailure(end.error, t);
+      confirmed = undefined;
       attempts += 1;
     }
     if (end?.state !== 'applied') return;

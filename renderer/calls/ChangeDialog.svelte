@@ -37,14 +37,14 @@
   });
 
   const caller = $derived(shownSite());
+  const isOwn = $derived(site === ownSite());
   const managesBoth = $derived(
-    action === 'request' &&
-      (site === ownSite() || managedSites.get(site)?.role === 'administrator'),
+    action === 'request' && (isOwn || managedSites.get(site)?.role === 'administrator'),
   );
   let alsoAllows = $state(true);
   const isOneStep = $derived(managesBoth && alsoAllows);
   const consent = $derived(
-    isOneStep ? { daemon: daemonAt(site === ownSite() ? undefined : { site }), scope } : undefined,
+    isOneStep ? { daemon: daemonAt(isOwn ? undefined : { site }), scope } : undefined,
   );
 
   function applied({ here, there }: { here: End; there: End | undefined }): void {

@@ -55,9 +55,9 @@ it('decides held removals and a setting for many sites, with a result for each',
   await page.getByLabel('Type 360 to confirm').fill('360');
   await page.getByRole('button', { name: 'Remove at 2 sites' }).click();
   await page.getByRole('heading', { name: 'Done at 2 of 4 sites' }).waitFor();
-  expect(await stepOf(page, 'shanghai')).toContain('Removing 180 copies');
-  expect(await stepOf(page, 'singapore')).toContain('Not done. It is away');
-  expect(await stepOf(page, 'frankfurt')).toContain('not granted the role Operator');
+  expect(await stepOf(page, 'shanghai')).toContain('180 removals approved');
+  expect(await stepOf(page, 'singapore')).toContain('Not done. singapore is away');
+  expect(await stepOf(page, 'frankfurt')).toContain('the role viewer, and this needs operator');
   await page.keyboard.press('Escape');
 
   await visit('all-sites');
@@ -67,6 +67,37 @@ it('decides held removals and a setting for many sites, with a result for each',
   await page.getByRole('button', { name: 'Show the plan' }).click();
   await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
   await page.getByRole('heading', { name: 'Done at 2 of 2 sites' }).waitFor();
+  expect(complaints).toEqual([]);
+});
+
+it('adds a rule at many sites, and removes it again', async ({ open }) => {
+  const { page, complaints } = await open('sites-14', 'all-sites', asManager);
+  for (const site of ['chengdu', 'shanghai']) await rowOf(page, site).getByRole('checkbox').check();
+  const dialog = page.getByRole('dialog');
+  const begin = async (name: RegExp) => {
+    await page.getByRole('button', { name: 'Rules' }).click();
+    await page.getByRole('menuitem', { name }).click();
+  };
+  const carryOut = async (verb: string) => {
+    await dialog.getByRole('button', { name: 'Show the plan' }).click();
+    await dialog
+      .getByText(/^It (keeps its|has no other)/)
+      .nth(1)
+      .waitFor();
+    await dialog.getByRole('button', { name: `${verb} at 2 sites` }).click();
+    await page.getByRole('heading', { name: 'Done at 2 of 2 sites' }).waitFor();
+    await page.keyboard.press('Escape');
+  };
+  await begin(/^Add a rule/);
+  await dialog.locator('[data-slot="match.service"]').click();
+  await page.keyboard.type('debug-*');
+  await page.keyboard.press('Enter');
+  await carryOut('Add');
+  await begin(/^Remove a rule/);
+  await dialog.locator('.sentence').waitFor();
+  const option = dialog.getByRole('option', { name: /debug-\*.*at 2 sites/ });
+  await dialog.getByLabel('Rule').selectOption(await option.getAttribute('value'));
+  await carryOut('Remove');
   expect(complaints).toEqual([]);
 });
 

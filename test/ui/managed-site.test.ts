@@ -114,7 +114,8 @@ describe.skipIf(missing !== undefined)(
       expect(await button(page, /^(Pause|Restart)/).count()).toBe(0);
       for (const site of [lab, hub]) await ask(site, 'managers allow ops --role admin --yes');
       await button(page, 'Restart …').click();
-      await dialog().getByRole('heading', { name: 'At lab Restart the syncer lab-a?' }).waitFor();
+      await dialog().getByRole('heading', { name: 'At lab Restart the syncers?' }).waitFor();
+      await dialog().getByText('Restarts lab-a.').waitFor();
       await button(dialog(), 'Cancel').click();
       await button(page, /^Switch site/).click();
       await page.getByRole('option', { name: 'hub' }).first().waitFor();

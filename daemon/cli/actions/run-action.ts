@@ -45,10 +45,11 @@ export async function runAction(
 ): Promise<number> {
   const { action } = command;
   const { t, json, target } = session;
+  const { daemon } = await session.connect();
   const managed = target && (await fetchManagedSites(session.at(undefined)));
   const site = await siteFor(session, managed ?? []);
   const isDryRun = options.dryRun === true;
-  const unattended = await unattendedAt(session, action);
+  const unattended = await unattendedAt(session, action, daemon.compatibility);
   const goesAhead =
     options.yes === true ||
     unattended === undefined ||
@@ -81,13 +82,17 @@ export async function runAction(
 }
 
 /** From level 0.5.0 on, at the site or at its manager, nothing that would ask goes ahead or passes for done. */
-async function unattendedAt(session: Session, { unattended }: ActionCommand['action']) {
+async function unattendedAt(
+  session: Session,
+  { unattended }: ActionCommand['action'],
+  level: string | undefined,
+) {
   if (unattended === undefined) return undefined;
-  for (const each of session.target ? [session, session.at(undefined)] : [session]) {
-    const level = (await each.connect()).daemon.compatibility;
-    if (isLevel(level) && hasChange(level, 'unattended-fails')) return 'fail';
-  }
-  return unattended;
+  const manager = session.target && (await session.at(undefined).connect()).daemon;
+  const isStrict = [level, manager?.compatibility].some(
+    (one) => isLevel(one) && hasChange(one, 'unattended-fails'),
+  );
+  return isStrict ? 'fail' : unattended;
 }
 
 /** Returns the site of a session. Only a manager reaches all its syncers. */

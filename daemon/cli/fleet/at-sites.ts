@@ -55,7 +55,11 @@ export async function runWithAt(session: Session, invocation: Invocation): Promi
       command: options.watch === true ? `${path} --watch` : path,
     });
   }
-  const managed = await fetchManagedSites(session);
+  // Sites that are named each report a daemon that does not run.
+  const managed = await fetchManagedSites(session).catch((error: unknown) => {
+    if (named === 'all') throw error;
+    return [];
+  });
   const targets = named === 'all' ? managed.map(({ name }) => ({ site: name })) : named;
   if (targets.length === 0) throw new SyncerError('manage.no-sites');
   const sites = targets.map((target) => openSite(session, target));

@@ -65,12 +65,23 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
   });
   const { engine } = base;
   const audit = auditOf(situation);
+  const identity = {
+    cluster: ownSiteName,
+    node,
+    version,
+    startedMs,
+    dataDirectory: '/var/lib/syncer',
+  };
+  const restart = (): void => {
+    identity.startedMs += 1;
+    configuration.restart();
+  };
 
   const backend: ControlBackend = {
     ...base,
     ...move,
     gateway: calls?.gateway,
-    identity: { cluster: ownSiteName, node, version, startedMs, dataDirectory: '/var/lib/syncer' },
+    identity,
     clock,
     auth: createAuth(folder, clock, base.logger),
     sites: createSiteViews({
@@ -107,7 +118,12 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
     },
     logs: logsOf(situation),
     config: configuration.access,
-    restart: () => configuration.restart(),
+    restart,
+    rename: async (_name, dryRun) => (dryRun ? undefined : restart()),
+    closeSite(site, isOpen) {
+      if (!isOpen)
+        situation.rows = situation.rows.filter(({ originCluster }) => originCluster !== site);
+    },
     history: {
       read: (site) => siteHistoryOf(engine.status(), site, clock.nowMs()),
       copiesDayAgo: () =>
