@@ -1,6 +1,7 @@
 // What an operator can do to a site. Each action is defined once, and run.ts runs it for the command line, the window and
 // the tray.
 
+import { listOf } from '../control/held-facts.ts';
 import type { ControlMethod } from '../control/requests.ts';
 import type { DaemonClient, DaemonHandlers } from '../ipc/contract.ts';
 import type { Translate } from '../text/translate.ts';
@@ -34,6 +35,8 @@ export interface Replicas {
 export interface Summary {
   /** What happens. A client may show a table instead. */
   readonly lines: readonly string[];
+  /** The copies by service, for that table. */
+  readonly counts?: readonly { readonly name: string; readonly count: number }[];
   readonly notes?: readonly string[];
   /** What is lost, and what becomes visible. */
   readonly warnings?: readonly string[];
@@ -83,6 +86,25 @@ export type AnyAction = Action<unknown, unknown>;
 /** Infers the types of a definition. */
 export function defineAction<Plan, Result>(action: Action<Plan, Result>): Action<Plan, Result> {
   return action;
+}
+
+/** Names the services of some copies. */
+export function describeCopies(
+  services: readonly {
+    readonly key?: { name: string; version: string } | undefined;
+    readonly copies: number;
+  }[],
+  t: Translate,
+): Pick<Summary, 'lines' | 'counts'> {
+  const sorted = services.toSorted((a, b) => b.copies - a.copies);
+  const names = listOf([...new Set(sorted.flatMap(({ key }) => key?.name ?? []))], t);
+  const counts = sorted.map(({ key, copies }) => ({
+    name: `${key?.name} ${key?.version}`,
+    count: copies,
+  }));
+  return services.length === 0
+    ? { lines: [] }
+    : { lines: [t('action.services', { names })], counts };
 }
 
 export function typedName(word: string, t: Translate): Summary['typed'] {

@@ -43,7 +43,6 @@ export function endMove({ end, except, force }: Ending) {
       ];
       return force === false ? { lines, kind: 'refused' } : { lines, warnings, kind: 'risky' };
     },
-    effects: ({ refusal }) => (refusal === undefined ? [] : [[refusal.code, 1]]),
     async apply(site, { refusal }) {
       const before = await site.daemon.moves({});
       const isForced = force === 'if-shown' ? refusal !== undefined : force;

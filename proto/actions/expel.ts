@@ -5,7 +5,7 @@ import { SyncerError } from '../errors.ts';
 import type { ServiceRow } from '../gen/syncer/control/v1/control.ts';
 import { mayExpel } from '../status/limited.ts';
 import { shellWord } from '../text/typed-text.ts';
-import { defineAction, typedName, type Site } from './action.ts';
+import { defineAction, describeCopies, typedName, type Site } from './action.ts';
 
 /** The most that a page of services can have. */
 const page = { offset: 0, limit: 1_000, sortBy: 'foreign', descending: true };
@@ -38,10 +38,9 @@ export const expel = (name: string, removeCopies: boolean) =>
       }));
     },
     describe(services, t) {
-      const names = [...new Set(services.flatMap(({ key }) => key?.name ?? []))];
       return {
         notes: [t('ui.expel.about', { site: name }), t('action.expel-copies', { removeCopies })],
-        lines: names.length > 0 ? [t('action.services', { names: listOf(names, t) })] : [],
+        ...describeCopies(services, t),
         typed: typedName(name, t),
       };
     },

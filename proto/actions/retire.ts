@@ -1,10 +1,9 @@
 // Removes the copies of a site that is gone. For the empty name it withdraws all copies.
 
-import { listOf } from '../control/held-facts.ts';
 import type { CloseSiteResponse } from '../gen/syncer/control/v1/control.ts';
 import { isAway } from '../status/registry-away.ts';
 import type { Translate } from '../text/translate.ts';
-import { defineAction, typedName, type Site } from './action.ts';
+import { defineAction, describeCopies, typedName, type Site } from './action.ts';
 import { waitForDaemon } from './wait.ts';
 
 /** The wait ends after this time without progress. */
@@ -36,10 +35,9 @@ export const retire = (name: string) =>
         return { lines: [], notes: [t('cli.say.closing-none', { what })], kind, typed };
       }
       const removed = services.filter((service) => service.removed).length;
-      const names = listOf([...new Set(services.flatMap(({ key }) => key?.name ?? []))], t);
       return {
         notes: [t('cli.say.closing-plan', { what, ...figures(plan), removed })],
-        lines: [t('action.services', { names })],
+        ...describeCopies(services, t),
         removes: copies,
         typed,
       };

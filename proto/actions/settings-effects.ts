@@ -2,7 +2,7 @@
 
 import { listOf } from '../control/held-facts.ts';
 import type { ConfigProblem, RuleLoss } from '../gen/syncer/control/v1/control.ts';
-import type { RuleEffects } from '../gen/syncer/control/v1/rules.ts';
+import type { RuleEffects, SiteEffect } from '../gen/syncer/control/v1/rules.ts';
 import { confirmationOf, planParts } from '../rules/plan-text.ts';
 import { describeConfigProblem } from '../text/config-problem.ts';
 import type { Translate } from '../text/translate.ts';
@@ -22,14 +22,20 @@ export function describeConsequences(
   { site, losses, effects, changesImport = true }: Consequences,
   t: Translate,
 ): Summary & Required<Pick<Summary, 'warnings' | 'removes'>> {
-  const count = losses.reduce((sum, loss) => sum + loss.count, 0);
-  if (effects === undefined) {
-    const services = listOf([...new Set(losses.map(({ service }) => service))], t);
-    const typed = { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) };
-    return count === 0
-      ? { lines: [], warnings: [], removes: 0 }
-      : { lines: [], warnings: [t('ui.many.removes', { count, services })], removes: count, typed };
-  }
+  const sum = (amountOf: (effect: SiteEffect) => number | undefined): number =>
+    (effects?.changes ?? []).reduce((all, one) => all + (amountOf(one) ?? 0) * one.sites.length, 0);
+  const renamed = sum(({ renames }) => renames?.instanceCount);
+  const lost = sum((one) => one.losses?.instanceCount) - renamed;
+  // The effects lack what a policy for silent sites removes.
+  const count = lost > 0 ? 0 : losses.reduce((all, loss) => all + loss.count, 0) - renamed;
+  const services = listOf([...new Set(losses.map(({ service }) => service))], t);
+  const typed =
+    count > 0
+      ? { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) }
+      : undefined;
+  const warnings = count > 0 ? [t('ui.many.removes', { count, services })] : [];
+  const removes = Math.max(lost, count);
+  if (effects === undefined) return { lines: [], warnings, removes, typed };
   const parts = planParts(effects, t).map(({ kind, title, lines }) => {
     const names = listOf([...new Set(lines.map(({ name }) => name))], t);
     return {
@@ -43,15 +49,13 @@ export function describeConsequences(
     lines: [
       ...parts.flatMap(({ kind, text }) => (kind === 'change' ? text : [])),
       ...(unknownSites.length > 0 ? [t('ui.rules.plan.unknown', { sites })] : []),
-      ...(parts.length + unknownSites.length === 0 ? [t('ui.rules.plan.nothing')] : []),
+      ...(parts.length + unknownSites.length + warnings.length === 0
+        ? [t('ui.rules.plan.nothing')]
+        : []),
     ],
-    warnings: parts.flatMap(({ kind, text }) => (kind === 'change' ? [] : text)),
-    removes: effects.changes.reduce(
-      (sum, { sites: at, losses: lost, renames }) =>
-        sum + ((lost?.instanceCount ?? 0) - (renames?.instanceCount ?? 0)) * at.length,
-      0,
-    ),
-    typed: confirmationOf(effects, { site, changesImport }, t),
+    warnings: [...warnings, ...parts.flatMap(({ kind, text }) => (kind === 'change' ? [] : text))],
+    removes,
+    typed: typed ?? confirmationOf(effects, { site, changesImport }, t),
   };
 }
 

@@ -48,25 +48,25 @@
 </script>
 
 <ActionDialog {action} {ondone} {onclose}>
+  <dl>
+    {#each rows as { key, before, after, live } (key)}
+      <div>
+        <dt class="row">
+          <b>{labelOf(key, t)}</b>
+          <span class="small quiet">{t(`ui.section.${placeOf(key).section}`)}</span>
+          {#if !live}<span class="tag end">{t('ui.settings.needs-a-restart')}</span>{/if}
+        </dt>
+        <dd>
+          <span class="spoken">{t('ui.settings.before')}</span>
+          <span class="value quiet">{before}</span>
+          <ArrowRight size={14} />
+          <span class="spoken">{t('ui.settings.after')}</span>
+          <span class="value medium">{after}</span>
+        </dd>
+      </div>
+    {/each}
+  </dl>
   {#snippet details({ losses, machines: [{ verdict }] }: SettingsPlan)}
-    <dl>
-      {#each rows as { key, before, after, live } (key)}
-        <div>
-          <dt class="row">
-            <b>{labelOf(key, t)}</b>
-            <span class="small quiet">{t(`ui.section.${placeOf(key).section}`)}</span>
-            {#if !live}<span class="tag end">{t('ui.settings.needs-a-restart')}</span>{/if}
-          </dt>
-          <dd>
-            <span class="spoken">{t('ui.settings.before')}</span>
-            <span class="value quiet">{before}</span>
-            <ArrowRight size={14} />
-            <span class="spoken">{t('ui.settings.after')}</span>
-            <span class="value medium">{after}</span>
-          </dd>
-        </div>
-      {/each}
-    </dl>
     {#if losses.length > 0}
       <h3>{t('ui.settings.loses-title')}</h3>
       <Counts rows={lossRows(losses, t)} />

@@ -66,6 +66,16 @@ it('decides held removals and a setting for many sites, with a result for each',
   await page.getByLabel('New value').selectOption('debug');
   await page.getByRole('button', { name: 'Show the plan' }).click();
   await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
+  // Each has three syncers, and the log belongs to one machine.
+  await page.getByRole('heading', { name: 'Done at 0 of 2 sites' }).waitFor();
+  expect(await stepOf(page, 'chengdu')).toMatch(/Changed at \S+ Not done at \S+, \S+$/);
+  await page.keyboard.press('Escape');
+
+  await page.getByRole('button', { name: 'Change a setting' }).click();
+  await page.getByLabel('Setting', { exact: true }).selectOption('guard.count');
+  await page.getByLabel('New value').fill('77');
+  await page.getByRole('button', { name: 'Show the plan' }).click();
+  await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
   await page.getByRole('heading', { name: 'Done at 2 of 2 sites' }).waitFor();
   expect(complaints).toEqual([]);
 });

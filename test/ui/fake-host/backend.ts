@@ -65,23 +65,20 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
   });
   const { engine } = base;
   const audit = auditOf(situation);
-  const identity = {
-    cluster: ownSiteName,
-    node,
-    version,
-    startedMs,
-    dataDirectory: '/var/lib/syncer',
-  };
-  const restart = (): void => {
-    identity.startedMs += 1;
-    configuration.restart();
-  };
 
   const backend: ControlBackend = {
     ...base,
     ...move,
     gateway: calls?.gateway,
-    identity,
+    identity: {
+      cluster: ownSiteName,
+      node,
+      version,
+      get startedMs() {
+        return startedMs + configuration.restarts();
+      },
+      dataDirectory: '/var/lib/syncer',
+    },
     clock,
     auth: createAuth(folder, clock, base.logger),
     sites: createSiteViews({
@@ -118,8 +115,8 @@ export function backendOf(situation: Situation, options: BackendOptions): Contro
     },
     logs: logsOf(situation),
     config: configuration.access,
-    restart,
-    rename: async (_name, dryRun) => (dryRun ? undefined : restart()),
+    restart: () => configuration.restart(),
+    rename: async (_name, dryRun) => (dryRun ? undefined : configuration.restart()),
     closeSite(site, isOpen) {
       if (!isOpen)
         situation.rows = situation.rows.filter(({ originCluster }) => originCluster !== site);

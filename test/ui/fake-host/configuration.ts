@@ -37,6 +37,8 @@ export interface Configuration {
   observe(observer: ConfigObserver): void;
   /** Reads the file as a new daemon would. */
   restart(): void;
+  /** A daemon also restarts by itself for another level. */
+  restarts(): number;
 }
 
 /** Writes the file into `folder`. The files and folders that it names need not exist. */
@@ -54,15 +56,21 @@ export function openConfiguration(
     machine: { hostname: 'beijing-1', stateRoot: folder },
   };
   let rules: Rules;
+  let restarts = 0;
   const start = (): ConfigAccess => {
     const loaded = loadConfig(input);
     rules = rulesOf(configOf(loaded));
+    let level = configOf(loaded).compatibility;
     return createConfigAccess({
       load: loadConfig,
       input,
       loaded,
       trials: new Trials(new ConfigFile(input), folder, systemClock),
-      onApplied: (config) => (rules = rulesOf(config)),
+      onApplied(config) {
+        rules = rulesOf(config);
+        restarts += Number(config.compatibility !== level);
+        level = config.compatibility;
+      },
       losses: (after) =>
         after.rules.absence.kind === 'drop'
           ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]
@@ -75,7 +83,9 @@ export function openConfiguration(
     access,
     rules: () => rules,
     observe: (given) => access.observe((observer = given)),
+    restarts: () => restarts,
     restart() {
+      restarts += 1;
       Object.assign(access, start());
       if (observer !== undefined) access.observe(observer);
     },
