@@ -30,7 +30,7 @@ export const pauseCommand: CommandSpec = {
       action: pause({ name: subject ?? '', direction, untilMs: forMs && Date.now() + forMs }),
       subject,
       planJson: () => ({ action: 'pause', subject }),
-      resultJson: (state) => ({ ...asJson(state), untilMs: state.untilMs }),
+      resultJson: asJson,
     });
   }),
 };
@@ -52,6 +52,7 @@ export const resumeCommand: CommandSpec = {
   ),
 };
 
-function asJson({ pausedAll, pausedClusters, exportPaused }: PauseResponse) {
-  return { pausedAll, pausedClusters, ...(exportPaused === true && { exportPaused }) };
+function asJson(state: PauseResponse & { untilMs?: number | undefined }) {
+  const { pausedAll, pausedClusters, exportPaused, untilMs } = state;
+  return { pausedAll, pausedClusters, ...(exportPaused === true && { exportPaused }), untilMs };
 }
