@@ -5,6 +5,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -62,6 +63,15 @@ const text = (): string => readFileSync(file, 'utf8');
 const own = '# ours\nclusterName: beijing # the capital\n';
 
 describe('the configuration file', () => {
+  // A loop stands for a missing permission, which does not stop root.
+  it('is not edited as an empty one if its link cannot be followed', { tags: 'linux' }, () => {
+    const config = access(own);
+    rmSync(file);
+    symlinkSync(file, file);
+    const { problems } = config.validate([{ key: 'guard.count', value: 80 }]);
+    expect(problems).toMatchObject([{ code: 'config.file-unreadable' }]);
+  });
+
   it('lets rules that wait for a person wait across a restart, and applies them then', async () => {
     const start = async (copiesAtStake = () => 5) => {
       const input = {

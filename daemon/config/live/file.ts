@@ -1,6 +1,6 @@
 // The configuration file and its previous version, as texts. It is read again each time, because a person may edit it.
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isBlank } from '../file-outline.ts';
 import type { ConfigInput } from '../input.ts';
@@ -30,8 +30,10 @@ export class ConfigFile {
 
   /** Returns `undefined` if the file cannot be read. Loading it reports why. */
   read(path = this.path): string | undefined {
-    if (this.path === '' || !existsSync(path)) return '';
+    if (this.path === '') return '';
     try {
+      // `existsSync` would also deny a file in a directory that this user may not enter.
+      if (statSync(path, { throwIfNoEntry: false }) === undefined) return '';
       return this.#input.readFile(path);
     } catch {
       return undefined;
