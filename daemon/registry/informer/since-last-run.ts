@@ -5,7 +5,7 @@ import { unescape } from 'node:querystring';
 import { instanceKey } from '../codec/instance-fields.ts';
 import type { RegistryChange, RegistryMemory } from '../driver.ts';
 import type { Cache } from './cache.ts';
-import { newerThanKept } from './markers.ts';
+import { hasKept, newerThanKept } from './markers.ts';
 import type { ServerHistory } from './source.ts';
 
 export type Kept = Pick<RegistryChange, 'kept' | 'doubted' | 'unbroken'>;
@@ -34,13 +34,16 @@ export function judgeSinceLastRun<Data>(
   if (course === 'went-back') return {};
   const doubted = newerThanKept(
     witnesses.filter((each) => !historyPattern.test(each)),
-    (marker) => caches.some((cache) => cache.hasKept(marker)),
+    (marker) =>
+      caches.some((cache) => cache.hasKept(marker)) ||
+      hasKept(marker, (key) => server.history?.ended?.get(key)),
   );
   const isInUse =
     server.history?.lossless === true && caches.some((cache) => cache.listedNatives > 0);
   const isUnbroken =
     doubted === undefined
-      ? course === 'continued' && (isInUse || isStillFilled(exported, caches))
+      ? (course === 'continued' || server.history?.hasKeptServices === true) &&
+        (isInUse || isStillFilled(exported, caches))
       : course === 'continued' || server.isInMemory;
   if (isUnbroken) return { kept: true, doubted: [], unbroken: true };
   return doubted === undefined ? {} : { kept: true, doubted };

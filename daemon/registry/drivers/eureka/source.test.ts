@@ -4,7 +4,7 @@ import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
-import type { RegistryChange } from '../../driver.ts';
+import type { RegistryChange, RegistryMemory } from '../../driver.ts';
 import { Informer } from '../../informer/informer.ts';
 import { ToolFilter } from '../../informer/tool-filter.ts';
 import type { EurekaApi } from './api.ts';
@@ -33,11 +33,19 @@ function listing(actionType: string, endedMs: number, registeredMs = renewedMs):
 }
 
 /** Reads a server whose lists the test sets, and which finds no single instance. */
-async function started(peers: readonly string[] = [], compatibility = defaultLevel) {
+async function started(
+  peers: readonly string[] = [],
+  compatibility = defaultLevel,
+  before?: { readonly memory: RegistryMemory; readonly delta: Listing },
+) {
   const clock = new VirtualClock();
   const logger = silentLogger;
   const settings = eurekaSettings({ addresses: ['http://eureka:8761'] });
-  const server = { all: listing('ADDED', 0), delta: listing('ADDED', 0), fullReads: 0 };
+  const server = {
+    all: listing('ADDED', 0),
+    delta: before?.delta ?? listing('ADDED', 0),
+    fullReads: 0,
+  };
   const atPeer = new Map<string, unknown>();
   const api = {
     address: () => settings.addresses[0],
@@ -72,10 +80,13 @@ async function started(peers: readonly string[] = [], compatibility = defaultLev
   );
   const changes: RegistryChange[] = [];
   const states: string[] = [];
-  informer.start({
-    changed: (change) => changes.push(change),
-    condition: ({ state }) => states.push(state),
-  });
+  informer.start(
+    {
+      changed: (change) => changes.push(change),
+      condition: ({ state }) => states.push(state),
+    },
+    before?.memory,
+  );
   onTestFinished(() => informer.stop());
   await clock.advanceAsync(1_000);
   return { informer, server, clock, changes, states, atPeer };
@@ -88,6 +99,24 @@ it.each([
   const { deleted } = new Cursor().advance(listing('DELETED', endedMs).entries);
   expect(deleted).toEqual([{ key: 'ORDERS/a', deregistered, registration: `${renewedMs}` }]);
 });
+
+it.each([
+  ['remembers its deregistration', renewedMs + 20_000, 7, 'UP_1_', true],
+  ['has evicted it', renewedMs + 91_000, 7, 'UP_1_', undefined],
+  ['remembers only a later registration', renewedMs + 20_000, 8, 'UP_1_', undefined],
+  ['has a delta that does not fit its list', renewedMs + 20_000, 7, 'UP_2_', undefined],
+])(
+  'knows at a start whether the only instance has left if the server %s',
+  async (_name, endedMs, registeredMs, hash, kept) => {
+    const entries = listing('DELETED', endedMs, registeredMs).entries.map((each) => ({
+      ...each,
+      instance: { ...each.instance, id: 'old' },
+    }));
+    const memory = { known: 2, exported: ['ORDERS/old'], witnesses: ['7 ORDERS/old'] };
+    const { changes } = await started([], defaultLevel, { memory, delta: { hash, entries } });
+    expect(changes.slice(0, 1).map((each) => each.kept)).toEqual([kept]);
+  },
+);
 
 it('gives an owner twice the registered lease, because a renewal doubles it', async () => {
   const { informer } = await started();

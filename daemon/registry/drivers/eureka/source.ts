@@ -73,6 +73,9 @@ export function createSource(options: SourceOptions): Source<App> {
   /** The number of instances in the last answer. */
   let answerSize = 0;
   let lastTookMs = 0;
+  let hasLastRun = false;
+  /** Until the first report: the deregistrations that the server remembers. */
+  let ended: ReadonlyMap<string, string> | undefined;
 
   /** Whether the cache has this state of a copy. Every delta repeats it for three minutes. */
   const isRepeated = (copy: EurekaInstance): boolean => {
@@ -114,6 +117,19 @@ export function createSource(options: SourceOptions): Source<App> {
     if (delta.ok) choice.deltaSize = delta.value?.entries.length ?? 0;
     lastDeltaMs = clock.monotonicMs();
     return delta;
+  };
+
+  /** If all instances were replaced since the last run, only the delta shows that the server has kept its data. */
+  const readEnded = async (): Promise<typeof ended> => {
+    const delta = await region.delta();
+    // With another hash, it may be from another server than the list.
+    if (!delta.ok || delta.value?.hash !== cursor.hash) return undefined;
+    const cancelled = delta.value.entries.filter(
+      ({ action, instance }) => action === 'DELETED' && instance.cancelled === true,
+    );
+    return new Map(
+      cancelled.map(({ instance }) => [keyOf(instance), String(instance.registeredMs)]),
+    );
   };
 
   const readDelta = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
@@ -179,8 +195,15 @@ export function createSource(options: SourceOptions): Source<App> {
       const result = await (needsAll ? readAll(output) : readChanges(read, output));
       if (result.ok) lastReadMs = beganMs;
       lastTookMs = result.ok ? clock.monotonicMs() - beganMs : 0;
+      ended = result.ok && hasLastRun && !informer.synced ? await readEnded() : undefined;
       return result;
     },
+    start(memory) {
+      hasLastRun = (memory?.witnesses?.length ?? 0) > 0;
+    },
+    // The API does not tell the start of a server, so no run continues another.
+    history: () =>
+      informer.synced ? undefined : ended && { run: '', unbrokenSince: Infinity, ended },
     lookUp: createLookUp({
       api,
       clock,
