@@ -170,6 +170,7 @@ export function assembleDriver<Raw, Data = undefined>(
       identity: () => source.identity?.(),
       lastListedMs: (ref) => informer.lastListedMs(ref),
       checkServers: async () => (await parts.servers?.checkOnce()) ?? [],
+      writeIgnored: (agoMs) => parts.servers?.writeIgnored(agoMs),
       toolCopies: tools.copies,
       replication: parts.replication,
       scopeOf: parts.scopeOf,

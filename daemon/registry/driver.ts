@@ -191,7 +191,7 @@ export interface ReadLoad {
 /** One of a registry's servers that is of no use. */
 export interface BadServer {
   readonly address: string;
-  readonly kind: 'unreachable' | 'silent' | 'slow' | 'errors' | 'writes' | 'stale';
+  readonly kind: 'unreachable' | 'silent' | 'slow' | 'errors' | 'writes' | 'ignored' | 'stale';
   /** The error, if there was one. */
   readonly detail: string;
   /** The server was left for this reason, and nothing shows whether that still holds. */
@@ -357,6 +357,8 @@ export interface BuiltInFeatures {
   readonly lastListedMs: (ref: InstanceRef) => number | undefined;
   /** Tries every address once, and returns those that fail. For a driver that is not started. */
   readonly checkServers?: () => Promise<readonly BadServer[]>;
+  /** The registry has accepted a write that began this long ago, and a read shows that it has no effect. */
+  readonly writeIgnored?: (agoMs: number) => void;
   /** What other sync tools have written. It is in no `RegistryChange`. */
   readonly toolCopies: ToolCopies;
   /** Set for kinds whose consumers only find services in their own scope. */

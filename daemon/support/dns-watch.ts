@@ -11,6 +11,24 @@ const missesToRetire = 3;
 /** As in `net.connect`. */
 const hints = process.platform === 'win32' ? 0 : ADDRCONFIG;
 
+/** Returns the servers behind a name, if it has several. */
+export async function serversBehind(host: string): Promise<readonly LookupAddress[]> {
+  if (isLiteral(host)) return [];
+  return severalOf(await dns.lookup(host, { all: true, hints }).catch(() => []));
+}
+
+/** An IPv4 and an IPv6 address count as one server. */
+function severalOf(all: readonly LookupAddress[]): readonly LookupAddress[] {
+  const distinct = [...new Map(all.map((each) => [each.address, each])).values()];
+  return distinct.filter((one) =>
+    distinct.some((other) => other !== one && other.family === one.family),
+  );
+}
+
+function isLiteral(host: string): boolean {
+  return isIP(host.replace(/^\[|\]$/g, '')) !== 0;
+}
+
 export class DnsWatch {
   readonly #host: string;
   readonly #moved: (detail: string) => void;
@@ -19,12 +37,13 @@ export class DnsWatch {
   #known: readonly (LookupAddress & { readonly misses: number })[] = [];
   #resolving: Promise<Error | undefined> | undefined;
   #hasFailed = false;
+  #only: LookupAddress | undefined;
 
   /** `moved` is called when open connections may lead to the wrong server. A failed lookup changes nothing. */
   constructor(host: string, moved: (detail: string) => void, clock: Clock = systemClock) {
     this.#host = host;
     this.#moved = moved;
-    if (isIP(host.replace(/^\[|\]$/g, '')) !== 0) return;
+    if (isLiteral(host)) return;
     this.#timer = every(clock, intervalMs, () => void this.#resolve());
     void this.#resolve();
   }
@@ -33,9 +52,10 @@ export class DnsWatch {
   readonly lookup: LookupFunction = (_host, { all }, done) => {
     const isKnown = this.#known.length > 0 && !this.#hasFailed;
     void Promise.resolve(isKnown ? undefined : this.#resolve()).then((error) => {
-      const [first] = this.#known;
+      const known = this.#only === undefined ? this.#known : [this.#only];
+      const [first] = known;
       if (first === undefined) done(error ?? new Error(`${this.#host} has no address`), '');
-      else if (all === true) done(null, [...this.#known]);
+      else if (all === true) done(null, [...known]);
       else done(null, first.address, first.family);
     });
   };
@@ -45,9 +65,13 @@ export class DnsWatch {
     this.#hasFailed = true;
   }
 
-  /** Whether the name has several servers. An IPv4 and an IPv6 address count as one. */
+  /** The address that connections try first. */
+  get first(): string | undefined {
+    return this.#known[0]?.address;
+  }
+
   get hasSeveral(): boolean {
-    return new Set(this.#known.map(({ family }) => family)).size < this.#known.length;
+    return severalOf(this.#known).length > 0;
   }
 
   /** Goes on to the name's next server. Returns false if it has only one. */
@@ -57,6 +81,12 @@ export class DnsWatch {
     this.#known = [...rest, first];
     this.#moved(`${this.#host} fails at ${first.address}`);
     return true;
+  }
+
+  /** Leads all further connections to this address alone, for a check of that server. */
+  pin(only: LookupAddress): void {
+    this.#only = only;
+    this.#moved(`${this.#host} is tried at ${only.address}`);
   }
 
   stop(): void {

@@ -17,6 +17,7 @@ export const failures = [
   'is slow',
   'answers errors',
   'answers nonsense',
+  'answers writes with a page',
   'hangs on writes',
   'fails writes',
   'is stale',
@@ -62,7 +63,8 @@ export async function httpProxy(
     if (failure === 'hangs' || (isWrite && failure === 'hangs on writes')) return undefined;
     if (failure === 'answers errors' || (isWrite && failure === 'fails writes'))
       return reply.writeHead(500).end('broken');
-    if (failure === 'answers nonsense') return reply.end('<h1>Welcome</h1>');
+    if (failure === 'answers nonsense' || (isWrite && failure === 'answers writes with a page'))
+      return reply.end('<h1>Welcome</h1>');
     if (failure === 'is slow') await wait(slowMs);
     const key = `${url} ${body.toString()}`;
     const last = failure === 'is stale' && !isWrite ? lastAnswers.get(key) : undefined;

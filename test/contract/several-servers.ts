@@ -116,7 +116,9 @@ export function describeSeveralServers(
   };
 
   describe.concurrent('goes on at a sound server', () => {
-    it.for(failures)('if the one in use %s', (failure, test) => expectFailover(test, failure));
+    // ZooKeeper speaks no HTTP.
+    const possible = failures.filter((each) => kind !== 'zookeeper' || !each.endsWith('a page'));
+    it.for(possible)('if the one in use %s', (failure, test) => expectFailover(test, failure));
 
     it('if one address of its name hangs', { tags: 'linux' }, async (test) => {
       const bad = await proxyOf(test, () => cluster.urls[0]);

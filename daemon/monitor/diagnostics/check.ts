@@ -90,6 +90,8 @@ export interface CheckContext {
    * Asks the registry through its driver. `undefined` for a ServiceCenter, which is asked for its version.
    */
   readonly askDriver: ((signal: AbortSignal) => Promise<RegistryProbe>) | undefined;
+  /** Counts the registry's servers, with each address of a name. */
+  readonly countServers?: () => Promise<number>;
   /** Tries every address of the registry, and returns those that fail. */
   readonly checkServers?: () => Promise<readonly BadServer[]>;
   /** `undefined` in mode single, which needs no etcd. */

@@ -11,6 +11,7 @@ import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import type { Clock } from '../../support/clock.ts';
+import { serversBehind } from '../../support/dns-watch.ts';
 import { addressOrderAt } from '../../support/host-addresses.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
@@ -61,6 +62,7 @@ export function createCheckContext(
       config.registry.kind === 'servicecenter'
         ? undefined
         : (signal) => probeRegistryOnce(config, clock, signal),
+    countServers: () => countServers(config.registry.addresses),
     checkServers: () => checkServers(config, clock),
     etcd: config.mode === 'single' ? undefined : createEtcdContext(config.cluster),
     ...signInPart(config, clock),
@@ -115,6 +117,14 @@ export async function probeRegistryOnce(
   } finally {
     await driver.stop();
   }
+}
+
+async function countServers(addresses: readonly string[]): Promise<number> {
+  const hosts = addresses.map((each) => URL.parse(each)?.hostname ?? '');
+  const behind = await Promise.all(
+    hosts.map(async (host) => (host === '' ? [] : serversBehind(host))),
+  );
+  return behind.reduce((sum, { length }) => sum + Math.max(1, length), 0);
 }
 
 async function checkServers(

@@ -119,6 +119,30 @@ describe('the self-checks', () => {
     },
   );
 
+  it('warn of one bad address of the only name', async () => {
+    const { status } = await check('registry', {
+      running: { node: 'n', sync: syncStatus({}), members: [], etcd: undefined },
+      registryAddresses: ['http://a'],
+      countServers: async () => 2,
+      checkServers: async () => [
+        { address: 'http://a (10.0.0.2)', kind: 'unreachable', detail: '', isPast: false },
+      ],
+    });
+    expect(status).toBe('warn');
+  });
+
+  it('fail while the daemon gets invalid answers, although a probe gets none', async () => {
+    const sync = syncStatus({
+      condition: { state: 'unknown', reason: 'bad-answer', detail: 'a page' },
+    });
+    const { status, text } = await check('registry', {
+      running: { node: 'n', sync, members: [], etcd: undefined },
+      askDriver: async () => ({ address: 'http://a', version: '1', error: undefined, tookMs: 1 }),
+    });
+    expect(status).toBe('fail');
+    expect(renderText(text, createTranslator('en'), 0)).toContain('invalid: a page');
+  });
+
   it('fail while the servers behind an address differ', async () => {
     const detail = `the servers behind ${syncStatus().registry.address} seem to differ`;
     const sync = syncStatus({ condition: { state: 'unknown', reason: 'differing-nodes', detail } });

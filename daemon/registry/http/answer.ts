@@ -14,6 +14,9 @@ export type Answer =
     }
   | RegistryError;
 
+/** Turns a 2xx answer that is not the API's into a bad answer. */
+export type AnswerCheck = (answer: Extract<Answer, { kind: 'ok' }>) => RegistryError | undefined;
+
 /** How an API differs from plain JSON. */
 export interface AnswerFormat {
   /** Reads the body of a response that is not 2xx. By default, the message is the beginning of the body. */
@@ -47,6 +50,12 @@ export async function readAnswer(
   } catch {
     return badAnswer(`answer that is not JSON: ${text.slice(0, 100)}`);
   }
+}
+
+/** For APIs that answer some calls without JSON. Throws for the page of a firewall or a proxy. */
+export function withoutPage(text: string): string {
+  if (/^\s*</.test(text)) throw new SyntaxError('a page');
+  return text;
 }
 
 function parseJson(text: string): unknown {

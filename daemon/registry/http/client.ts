@@ -5,10 +5,10 @@ import { systemClock, type Clock } from '../../support/clock.ts';
 import type { Result } from '../result.ts';
 import type { ServerSet } from '../servers/server-set.ts';
 import { originOf, type HttpAddress } from './addresses.ts';
-import { readAnswer, type Answer, type AnswerFormat } from './answer.ts';
+import { readAnswer, type Answer, type AnswerCheck, type AnswerFormat } from './answer.ts';
 import { exchange, type ExchangeAnswer, type ExchangeRequest } from './exchange.ts';
 import { createFailover, type FailoverEvents } from './failover.ts';
-import { decoded } from './json.ts';
+import { decodedCall } from './json.ts';
 import { readConnections } from './load-balancer.ts';
 import { createHttpPools, type HttpPoolsOptions } from './pools.ts';
 
@@ -38,6 +38,8 @@ export interface HttpRequest<Address = string> {
   readonly address?: Address | undefined;
   /** Replaces `readAnswer`. */
   readonly read?: ((response: ExchangeAnswer, address: Address) => Promise<Answer>) | undefined;
+  /** Set by `decodedCall`. */
+  readonly check?: AnswerCheck | undefined;
 }
 
 export interface HttpClientOptions<Address, Request> extends AnswerFormat {
@@ -150,9 +152,12 @@ export function createHttpClient<
 
   const call = (request: Request): Promise<Answer> => {
     const use = useOf(request);
-    const attempt = (address: Address, silence?: AbortSignal): Promise<Answer> =>
-      intercept?.(request, address, (changed) => send(address, changed, silence)) ??
-      send(address, request, silence);
+    const attempt = async (address: Address, silence?: AbortSignal): Promise<Answer> => {
+      const answer = await (intercept?.(request, address, (changed) =>
+        send(address, changed, silence),
+      ) ?? send(address, request, silence));
+      return (answer.kind === 'ok' ? request.check?.(answer) : undefined) ?? answer;
+    };
     const only = request.address ?? (use === 'watch' ? servers.current : undefined);
     if (only !== undefined)
       return use === 'check' ? attempt(only) : failover.askOnly(only, attempt);
@@ -166,11 +171,11 @@ export function createHttpClient<
     },
     servers,
     call,
-    async json(request, decode) {
-      const answer = await call(request);
-      if (answer.kind !== 'ok') return { ok: false, error: answer };
-      return decoded(() => decode(answer.body));
-    },
+    json: (request, decode) =>
+      decodedCall(
+        (check) => call({ ...request, check }),
+        (body) => decode(body),
+      ),
     send: (address, request) => send(address, request),
     close() {
       servers.stop();

@@ -112,7 +112,8 @@ export function createFailover<A extends HttpAddress>(options: FailoverOptions<A
     async ask(purpose, send) {
       let failures: Map<A, RegistryError> | undefined;
       for (let address = servers.current; ;) {
-        const answer = await attempt(address, send);
+        const ended = purpose === 'write' ? servers.beginWrite(address) : undefined;
+        const answer = await attempt(address, send).finally(ended);
         if (!isServerError(answer)) {
           const atCurrent = failures?.get(servers.current);
           if (atCurrent !== undefined) servers.move(servers.current, address, faultOf(atCurrent));

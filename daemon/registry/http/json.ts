@@ -2,6 +2,7 @@
 
 import type { StringMap } from '../../model/service.ts';
 import { badAnswer, type Result } from '../result.ts';
+import type { Answer, AnswerCheck } from './answer.ts';
 
 /** Thrown for a JSON answer with wrong content. `message` names the place. */
 export class AnswerError extends Error {
@@ -18,6 +19,28 @@ export function decoded<T>(decode: () => T, call = ''): Result<T> {
     if (!(error instanceof AnswerError)) throw error;
     return { ok: false, error: badAnswer(`${call === '' ? '' : `${call}: `}${error.message}`) };
   }
+}
+
+/**
+ * Sends a call and decodes its answer. `send` passes `check` on in its request, so that an answer that cannot be decoded
+ * is a fault of the server that gave it.
+ */
+export async function decodedCall<T>(
+  send: (check: AnswerCheck) => Promise<Answer>,
+  decode: (body: unknown, answer: Parameters<AnswerCheck>[0]) => T,
+  call = '',
+): Promise<Result<T>> {
+  let last: { readonly answer: Answer; readonly result: Result<T> } | undefined;
+  const resultOf = (answer: Parameters<AnswerCheck>[0]): Result<T> => {
+    if (last?.answer !== answer)
+      last = { answer, result: decoded(() => decode(answer.body, answer), call) };
+    return last.result;
+  };
+  const answer = await send((each) => {
+    const result = resultOf(each);
+    return result.ok ? undefined : result.error;
+  });
+  return answer.kind === 'ok' ? resultOf(answer) : { ok: false, error: answer };
 }
 
 /** Returns a number above 0; `undefined` for anything else. */

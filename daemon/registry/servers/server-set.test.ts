@@ -40,7 +40,7 @@ function cluster(behaviours: Record<string, Behaviour>) {
   monitored.start();
   onTestFinished(() => servers.stop());
   const bad = () => monitored.bad().map(({ address, kind }) => `${address} ${kind}`);
-  return { clock, servers, moves, checked, bad };
+  return { clock, servers, moves, checked, bad, monitored };
 }
 
 const sound: Behaviour = (nowMs) => [
@@ -104,4 +104,53 @@ it('sends no checks to the only server', async () => {
   const { clock, checked } = cluster({ a: sound });
   await clock.advanceAsync(60_000);
   expect(checked).toEqual([]);
+});
+
+/** Writes for ten minutes, with a pause of 4 s. Returns the time of each move. */
+async function movesWhileWriting(tookMs: (address: string, nowMs: number) => number, atOnce = 1) {
+  const { clock, servers, moves, bad } = cluster({ a: sound, b: sound });
+  const beganMs = clock.monotonicMs();
+  const times: number[] = [];
+  let named: readonly string[] = [];
+  for (let nowMs = 0; nowMs < 590_000; nowMs = clock.monotonicMs() - beganMs) {
+    const ends = Array.from({ length: atOnce }, () => servers.beginWrite(servers.current));
+    const eachMs = tookMs(servers.current, nowMs);
+    // Eight connections serve them in turn.
+    while (ends.length > 0) {
+      await clock.advanceAsync(eachMs);
+      for (const end of ends.splice(0, 8)) end();
+    }
+    if (moves.length > times.length) {
+      times.push(clock.monotonicMs() - beganMs);
+      named = bad();
+    }
+    await clock.advanceAsync(4_000);
+  }
+  return { times, named };
+}
+
+it('leaves a server that is slow only on writes within 30 s, and names it', async () => {
+  const moved = await movesWhileWriting((address) => (address === 'a' ? 8_000 : 20));
+  expect(moved).toEqual({ times: [20_000], named: ['a slow'] });
+});
+
+it.each<[string, number, Parameters<typeof movesWhileWriting>]>([
+  ['all servers are slow', 1, [() => 8_000]],
+  ['they wait for our own earlier ones', 0, [() => 1_000, 160]],
+  ['the server pauses now and then', 0, [(_, nowMs) => (nowMs % 60_000 < 4_000 ? 6_000 : 20), 4]],
+  [
+    'the second server becomes slow later',
+    2,
+    [(address, nowMs) => ((address === 'a') === nowMs < 99_000 ? 8_000 : 20)],
+  ],
+])('does not flap if writes are slow because %s', async (_name, moves, how) => {
+  expect((await movesWhileWriting(...how)).times).toHaveLength(moves);
+});
+
+it('leaves a server that ignores writes, and does not blame the next one for them', async () => {
+  const { clock, moves, bad, monitored } = cluster({ a: sound, b: sound });
+  monitored.writeIgnored(50);
+  await clock.advanceAsync(11_000);
+  monitored.writeIgnored(12_000);
+  expect([moves, bad()]).toEqual([['b'], ['a ignored']]);
 });

@@ -2,10 +2,11 @@
 
 import type { LookupFunction } from 'node:net';
 import { systemClock, type Clock, type Timer } from '../../support/clock.ts';
-import { DnsWatch } from '../../support/dns-watch.ts';
+import { DnsWatch, serversBehind } from '../../support/dns-watch.ts';
 import type { BadServer } from '../driver.ts';
-import type { Fault } from './fault.ts';
+import { faultOf, type Fault } from './fault.ts';
 import { HealthChecks, type HealthCheck } from './health-checks.ts';
+import { WriteTimes } from './write-times.ts';
 
 /** The wait before a second move for the same kind of fault. It doubles with each further one. */
 const firstHoldMs = 10_000;
@@ -14,6 +15,10 @@ const moveMemoryMs = 600_000;
 const reportMs = 300_000;
 /** One failed write may be the fault of its content. */
 const writeErrorsToLeave = 2;
+/** The addresses of a name are checked one after the other, so none gets the whole timeout of a request. */
+const addressCheckMs = 4_000;
+const slowWrites: Fault = { kind: 'slow', detail: '' };
+const ignoredWrites: Fault = { kind: 'ignored', detail: '' };
 
 export interface ServerSetOptions<Address> {
   /** The first one is used first. */
@@ -31,7 +36,9 @@ export interface ServerSetOptions<Address> {
 export interface MonitoredServers {
   start(): void;
   bad(): readonly BadServer[];
-  /** Checks each server once, without `start`. */
+  /** See `BuiltInFeatures.writeIgnored`. */
+  writeIgnored(agoMs: number): void;
+  /** Checks each server once, and each address of its name. Only without `start`. */
   checkOnce(): Promise<readonly BadServer[]>;
 }
 
@@ -41,6 +48,9 @@ export class ServerSet<Address> {
   readonly #names = new Map<Address, DnsWatch>();
   /** Why and when calls have made us leave a server. */
   readonly #left = new Map<Address, { readonly fault: Fault; readonly atMs: number }>();
+  /** The same for the addresses of a name, by what people see of them. */
+  readonly #leftOfName = new Map<string, { readonly fault: Fault; readonly atMs: number }>();
+  readonly #writeTimes: WriteTimes<Address>;
   #moves: { readonly kind: Fault['kind']; readonly atMs: number }[] = [];
   #current: Address;
   #writeErrors = 0;
@@ -51,6 +61,7 @@ export class ServerSet<Address> {
   constructor(options: ServerSetOptions<Address>) {
     this.#options = options;
     this.#clock = options.clock ?? systemClock;
+    this.#writeTimes = new WriteTimes(this.#clock);
     [this.#current] = options.addresses;
   }
 
@@ -69,8 +80,12 @@ export class ServerSet<Address> {
   }
 
   /** Returns the server to try after a call has met this fault. None if such moves have not helped lately. */
-  replacementFor({ kind }: Fault): Address | undefined {
-    return this.#isOnHold(kind) ? undefined : this.others().find((each) => this.#hasPassed(each));
+  replacementFor(
+    { kind }: Fault,
+    isBetter: (address: Address) => boolean = () => true,
+  ): Address | undefined {
+    if (this.#isOnHold(kind)) return undefined;
+    return this.others().find((each) => this.#hasPassed(each) && isBetter(each));
   }
 
   /** Whether a call to this server, which is not in use, would only wait for its timeout. */
@@ -89,12 +104,26 @@ export class ServerSet<Address> {
   }
 
   /** A read or a connection has failed. The server's name may have other addresses. */
-  failed(address: Address, { kind }: Fault): void {
+  failed(address: Address, fault: Fault): void {
+    const { kind } = fault;
     const name = this.#names.get(address);
     name?.expire();
     // A connection tries all addresses of a name by itself.
     if (kind === 'unreachable' || this.#isOnHold(kind)) return;
-    if (name?.rotate() === true) this.#countMove(kind);
+    const former = name?.first;
+    if (name?.rotate() !== true) return;
+    this.#countMove(kind);
+    this.#leftOfName.set(this.#nameAt(address, former), { fault, atMs: this.#clock.monotonicMs() });
+    this.#leftOfName.delete(this.#nameAt(address, name.first));
+  }
+
+  /** Measures a write. Returns the function to call when it has ended in any way. */
+  beginWrite(address: Address): () => void {
+    const end = this.#writeTimes.begin(address);
+    return () => {
+      if (end(address === this.#current))
+        this.#leave(slowWrites, (each) => !this.#writeTimes.isSlow(each));
+    };
   }
 
   /** Takes the result of a write. It cannot be repeated to try another server, so that is chosen by its checks. */
@@ -103,14 +132,15 @@ export class ServerSet<Address> {
     this.#writeErrors = fault === undefined ? 0 : this.#writeErrors + 1;
     if (fault === undefined || (fault.kind !== 'silent' && this.#writeErrors < writeErrorsToLeave))
       return;
-    const ofWrites: Fault = { kind: 'writes', detail: fault.detail };
-    const next = this.replacementFor(ofWrites);
-    if (next === undefined) this.failed(address, ofWrites);
-    else this.move(address, next, ofWrites);
+    this.#leave({ kind: 'writes', detail: fault.detail });
   }
 
   /** Returns the `lookup` for connections to a server, whose name is followed in DNS from now on. */
   lookupOf(address: Address): LookupFunction {
+    return this.#watchOf(address).lookup;
+  }
+
+  #watchOf(address: Address): DnsWatch {
     let name = this.#names.get(address);
     if (name === undefined) {
       const { hostname } = new URL(this.#options.nameOf(address));
@@ -122,7 +152,7 @@ export class ServerSet<Address> {
       this.#names.set(address, name);
       if (this.#isStopped) name.stop();
     }
-    return name.lookup;
+    return name;
   }
 
   /** Adds the health check of a kind. Without one, servers are judged by calls alone. */
@@ -139,15 +169,12 @@ export class ServerSet<Address> {
     return {
       start: () => void run(),
       bad: () => this.#bad(),
-      checkOnce: async () => {
-        await checks.runRound();
-        return this.#options.addresses.flatMap((each) => {
-          const fault = checks.lastFaultOf(each);
-          return fault === undefined
-            ? []
-            : { address: this.#options.nameOf(each), ...fault, isPast: false };
-        });
+      writeIgnored: (agoMs) => {
+        // A write from before the last move may have gone to the former server.
+        const movedMs = this.#moves.at(-1)?.atMs ?? -Infinity;
+        if (this.#clock.monotonicMs() - agoMs >= movedMs) this.#leave(ignoredWrites);
       },
+      checkOnce: () => this.#checkOnce(check),
     };
   }
 
@@ -155,6 +182,56 @@ export class ServerSet<Address> {
     this.#isStopped = true;
     this.#timer?.cancel();
     for (const name of this.#names.values()) name.stop();
+  }
+
+  /** Leaves the server in use, or else the present address of its name. */
+  #leave(fault: Fault, isBetter?: (address: Address) => boolean): void {
+    const next = this.replacementFor(fault, isBetter);
+    if (next === undefined) this.failed(this.#current, fault);
+    else this.move(this.#current, next, fault);
+  }
+
+  async #checkOnce(check: HealthCheck<Address>): Promise<readonly BadServer[]> {
+    const { addresses, nameOf } = this.#options;
+    const behind = await Promise.all(
+      addresses.map((each) => serversBehind(new URL(nameOf(each)).hostname)),
+    );
+    const single = addresses.filter((_, at) => behind[at]?.length === 0);
+    const checks = new HealthChecks(single, check, this.#clock);
+    const round = checks.runRound();
+    const bad = addresses.map(async (address, at) => {
+      const faults = new Map<string, Fault | undefined>();
+      for (const each of behind[at] ?? []) {
+        this.#watchOf(address).pin(each);
+        faults.set(
+          this.#nameAt(address, each.address),
+          await this.#faultWithinLimit(check(address)),
+        );
+      }
+      await round;
+      faults.set(nameOf(address), checks.lastFaultOf(address));
+      return [...faults].flatMap(([name, fault]) =>
+        fault === undefined ? [] : { address: name, ...fault, isPast: false },
+      );
+    });
+    return (await Promise.all(bad)).flat();
+  }
+
+  #faultWithinLimit(checked: ReturnType<HealthCheck<Address>>): Promise<Fault | undefined> {
+    return new Promise((resolve) => {
+      const detail = `no answer within ${addressCheckMs} ms`;
+      const timer = this.#clock.after(addressCheckMs, () => resolve({ kind: 'silent', detail }));
+      void checked
+        .then(
+          (result) => resolve(result.ok ? undefined : faultOf(result.error)),
+          (error: unknown) => resolve({ kind: 'errors', detail: String(error) }),
+        )
+        .finally(() => timer.cancel());
+    });
+  }
+
+  #nameAt(address: Address, ip: string | undefined): string {
+    return `${this.#options.nameOf(address)} (${ip})`;
   }
 
   #actOn(checks: HealthChecks<Address>): void {
@@ -178,7 +255,10 @@ export class ServerSet<Address> {
     const { addresses, nameOf } = this.#options;
     // If all checks fail, the cause is not one server, and the registry's condition has it.
     const hasSound = addresses.some((each) => this.#hasPassed(each));
-    return addresses.flatMap((each): BadServer[] => {
+    const ofNames = [...this.#leftOfName].flatMap(([address, { fault, atMs }]): BadServer[] =>
+      this.#clock.monotonicMs() - atMs < reportMs ? [{ address, ...fault, isPast: true }] : [],
+    );
+    const ofServers = addresses.flatMap((each): BadServer[] => {
       const address = nameOf(each);
       const fault = this.#checks?.faultOf(each);
       if (fault !== undefined)
@@ -187,6 +267,7 @@ export class ServerSet<Address> {
       const isRecent = left !== undefined && this.#clock.monotonicMs() - left.atMs < reportMs;
       return isRecent ? [{ address, ...left.fault, isPast: true }] : [];
     });
+    return [...ofServers, ...ofNames];
   }
 
   #hasPassed(address: Address): boolean {

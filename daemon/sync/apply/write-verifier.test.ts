@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { Instance, Service } from '../../model/service.ts';
-import type { InstanceRef } from '../../registry/driver.ts';
+import type { BuiltInFeatures, InstanceRef } from '../../registry/driver.ts';
 import { done } from '../../registry/write-failure.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { WriteVerifier } from './write-verifier.ts';
@@ -16,16 +16,20 @@ const service = { serviceId: 's', name: 'orders' } as Service;
 
 let stored: Instance | undefined;
 let reported: unknown[];
+let ignored: number[];
 let isAlone: boolean;
 let clock: VirtualClock;
 let verifier: WriteVerifier;
 beforeEach(() => {
   [stored, reported, isAlone, clock] = [undefined, [], false, new VirtualClock()];
+  ignored = [];
+  const builtIn: Partial<BuiltInFeatures> = { writeIgnored: (agoMs) => void ignored.push(agoMs) };
   verifier = new WriteVerifier({
     clock,
     driver: {
       putInstance: () => Promise.resolve(done),
       removeInstance: () => Promise.resolve(done),
+      builtIn: builtIn as BuiltInFeatures,
       normalise: (instance) => instance,
       readInstance: () => Promise.resolve({ ok: true, value: stored }),
     },
@@ -63,6 +67,14 @@ it('reports a copy that the registry accepted and does not have', async () => {
   await put();
   await clock.advanceAsync(60_000);
   expect(reported).toEqual([['missing', [ref]]]);
+});
+
+it('tells the driver once the repetition of a write has no effect either', async () => {
+  await put();
+  await clock.advanceAsync(60_000);
+  expect(ignored).toEqual([]);
+  await put();
+  expect(ignored).toEqual([0]);
 });
 
 it('reports what the registry has if no reading has shown a write', async () => {

@@ -27,7 +27,7 @@ const maxIgnored = 200_000;
 interface WriteVerifierOptions {
   readonly driver: Pick<
     RegistryDriver,
-    'putInstance' | 'removeInstance' | 'readInstance' | 'normalise'
+    'putInstance' | 'removeInstance' | 'readInstance' | 'normalise' | 'builtIn'
   >;
   readonly clock: Clock;
   /** Whether the registry answers reads. */
@@ -131,11 +131,15 @@ export class WriteVerifier {
     const earlier = this.#awaited.get(key);
     // A watch may report the write before its answer arrives.
     const awaited = this.#await(key, ref, expected);
+    const beganMs = this.#options.clock.monotonicMs();
     try {
       const written = await write();
       const isDoubted = written.ok && this.#ignored.has(key);
       const result = isDoubted ? await this.#readBack(awaited, signal) : written;
-      if (result.ok) awaited.atMs = this.#options.clock.monotonicMs();
+      const nowMs = this.#options.clock.monotonicMs();
+      if (result.ok) awaited.atMs = nowMs;
+      else if (result.failure.code === 'ignored')
+        this.#options.driver.builtIn?.writeIgnored?.(nowMs - beganMs);
       awaited.isTimed = expected.type === 'put' && !awaited.isRepeat && this.#options.isAlone();
       return result;
     } finally {

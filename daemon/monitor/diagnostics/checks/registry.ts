@@ -30,14 +30,25 @@ export const registry: Check = {
       );
     }
     const finding = await checkRegistry(context, signal);
+    // A probe asks only for the version, which may be the one answer that is in order.
+    if (
+      finding.status === 'ok' &&
+      condition?.state === 'unknown' &&
+      condition.reason === 'bad-answer'
+    ) {
+      const { detail } = condition;
+      return fail('errors.registry.bad-answer.text', 'errors.registry.bad-answer.remedy', {
+        detail,
+      });
+    }
+    const servers = (await context.countServers?.()) ?? registryAddresses.length;
     // A driver's reads show the state of a single server. A ServiceCenter tells its version even without its database.
     const isRead = askDriver !== undefined || condition?.state === 'answering';
-    if (registryAddresses.length < 2 && (isRead || finding.status !== 'ok')) return finding;
+    if (servers < 2 && (isRead || finding.status !== 'ok')) return finding;
     const failing = ((await context.checkServers?.()) ?? []).filter(
-      ({ kind, detail }) =>
-        registryAddresses.length > 1 || kind === 'silent' || detail.startsWith('HTTP 5'),
+      ({ kind, detail }) => servers > 1 || kind === 'silent' || detail.startsWith('HTTP 5'),
     );
-    const areAllBad = failing.length >= registryAddresses.length;
+    const areAllBad = failing.length >= servers;
     if (areAllBad && finding.status === 'fail') return finding;
     // Only the daemon knows of failed writes and stale data.
     const known = (facts?.badServers ?? []).filter(

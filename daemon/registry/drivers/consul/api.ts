@@ -4,7 +4,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { StringMap } from '../../../model/service.ts';
 import type { HttpRequest } from '../../http/client.ts';
-import { decoded, listIn, objectOf, stringAt, stringsIn } from '../../http/json.ts';
+import { decoded, decodedCall, listIn, objectOf, stringAt, stringsIn } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { readAsText, isFiltered, type Client } from './client.ts';
 import type { ConsulSettings } from './options.ts';
@@ -162,9 +162,17 @@ export function createApi(
     call: Omit<HttpRequest, 'method'>,
     decode: (body: unknown, translates: boolean) => T,
   ): Promise<Result<Indexed<T>>> => {
-    const answer = await http.call({ method: 'GET', ...call });
-    if (answer.kind !== 'ok') return { ok: false, error: answer };
-    const { headers } = answer;
+    const answer = await decodedCall(
+      (check) => http.call({ method: 'GET', ...call, check }),
+      (body, { headers }) => {
+        // Other datacenters call instances at their WAN addresses (`translate_wan_addrs`).
+        const translates = headers['x-consul-translate-addresses'] === 'true';
+        return { headers, value: decode(body, translates) };
+      },
+      call.path,
+    );
+    if (!answer.ok) return answer;
+    const { headers, value } = answer.value;
     const error = incompleteness(headers);
     if (error !== undefined) return { ok: false, error };
     if (settings.credentials === undefined && headers['x-consul-default-acl-policy'] === 'deny') {
@@ -172,10 +180,7 @@ export function createApi(
       const token = await ownToken();
       if (!token.ok || token.value !== 'off') return { ok: false, error: tokenRequired };
     }
-    const index = indexIn(headers);
-    // Other datacenters call instances at their WAN addresses (`translate_wan_addrs`).
-    const translates = headers['x-consul-translate-addresses'] === 'true';
-    return decoded(() => ({ index, value: decode(answer.body, translates) }), call.path);
+    return { ok: true, value: { index: indexIn(headers), value } };
   };
   const watch = (path: string, query: StringMap, blocking: Blocking | undefined) =>
     blocking === undefined
@@ -256,17 +261,18 @@ export function createApi(
       return answer.ok ? { ok: true, value: answer.value.index } : answer;
     },
 
-    async servers(address) {
+    servers(address) {
       const path = url('/v1/status/peers');
-      const answer = await http.call({ method: 'GET', path, address });
-      if (answer.kind !== 'ok') return { ok: false, error: answer };
-      return decoded(() => decodeServers(answer.body), path);
+      return decodedCall(
+        (check) => http.call({ method: 'GET', path, address, check }),
+        decodeServers,
+        path,
+      );
     },
 
-    async agent() {
-      const answer = await http.call({ method: 'GET', path: '/v1/agent/self' });
-      if (answer.kind !== 'ok') return { ok: false, error: answer };
-      return decoded(() => decodeAgent(answer.body), '/v1/agent/self');
+    agent() {
+      const path = '/v1/agent/self';
+      return decodedCall((check) => http.call({ method: 'GET', path, check }), decodeAgent, path);
     },
 
     token: ownToken,
@@ -303,19 +309,21 @@ export function createApi(
     encode: (operation) => encodeOperation(operation, settings),
 
     async transact(operations, signal) {
-      const answer = await http.call({
-        method: 'PUT',
-        path: url('/v1/txn'),
-        body: encodeTransaction(operations),
-        read: readAsText,
-        signal,
-      });
-      if (answer.kind === 'ok') {
-        return decoded(
-          () => ({ done: true, index: decodeTransactionIndex(String(answer.body)) }),
-          '/v1/txn',
-        );
-      }
+      const written = await decodedCall(
+        (check) =>
+          http.call({
+            method: 'PUT',
+            path: url('/v1/txn'),
+            body: encodeTransaction(operations),
+            read: readAsText,
+            signal,
+            check,
+          }),
+        (body) => ({ done: true, index: decodeTransactionIndex(String(body)) }) as const,
+        '/v1/txn',
+      );
+      if (written.ok) return written;
+      const answer = written.error;
       if (answer.kind === 'failed' || answer.status !== 409) return { ok: false, error: answer };
       return decoded(
         () => ({ done: false, errors: decodeTransactionErrors(answer.message) }),

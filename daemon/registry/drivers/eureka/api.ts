@@ -1,7 +1,7 @@
 // Eureka's calls that the driver uses (docs/protocols/eureka.md), with parsed answers.
 
 import type { EurekaAddress, EurekaSettings } from './options.ts';
-import { decoded } from '../../http/json.ts';
+import { decodedCall } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import type { EurekaClient, EurekaRequest } from './client.ts';
 import { contentKeys } from '../../codec/metadata-keys.ts';
@@ -87,11 +87,8 @@ export function createApi(
       entries: entries.map((each) => ({ ...each, instance: withHost(each.instance) })),
     };
   };
-  const read = async <T>(call: EurekaRequest, decode: (body: unknown) => T): Promise<Result<T>> => {
-    const answer = await http.call(call);
-    if (answer.kind !== 'ok') return { ok: false, error: answer };
-    return decoded(() => decode(answer.body), `GET ${call.path}`);
-  };
+  const read = <T>(call: EurekaRequest, decode: (body: unknown) => T): Promise<Result<T>> =>
+    decodedCall((check) => http.call({ ...call, check }), decode, `GET ${call.path}`);
   const found = async (call: EurekaRequest): Promise<Result<boolean>> => {
     const answer = await http.call(call);
     if (answer.kind === 'ok') return { ok: true, value: true };

@@ -1,7 +1,7 @@
 // What Eureka adds to the shared HTTP client: a base path, basic authentication, the session cookie, and servers that
 // answer before they have any data.
 
-import { readAnswer, type Answer } from '../../http/answer.ts';
+import { readAnswer, withoutPage, type Answer } from '../../http/answer.ts';
 import { createHttpClient, type HttpClient, type HttpRequest } from '../../http/client.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
 import type { RegistryError } from '../../result.ts';
@@ -59,7 +59,8 @@ export function createClient(settings: EurekaSettings, events: FailoverEvents): 
         const cookies = [response.headers['set-cookie'] ?? []].flat().join('\n');
         const next = /^\w*SESSION\w*=[^;\n]*/im.exec(cookies)?.[0];
         if (next !== undefined) sessions.set(address.origin, next);
-        return readAnswer(response, expects === 'json' ? {} : { parse: (text) => text });
+        const parse = method === 'GET' ? String : withoutPage;
+        return readAnswer(response, expects === 'json' ? {} : { parse });
       },
     };
   };

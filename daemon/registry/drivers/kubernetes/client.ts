@@ -211,7 +211,9 @@ export function createClient(
       }
       if (method !== 'GET') await nextBatch();
       if (await shouldRetry(login.value, answer.status, answer.headers, tries, signal)) continue;
-      return readAnswer(answer, format);
+      const read = await readAnswer(answer, format);
+      const isForeign = read.kind === 'ok' && path.startsWith('/api') && !isApiObject(read.body);
+      return isForeign ? badAnswer(`${method} ${path} gave no object of the API`) : read;
     }
   };
   const exchanged = async (call: Call): Promise<Result<unknown>> =>
@@ -319,6 +321,10 @@ export function createClient(
       await Promise.all([...open.keys()].map(disconnect));
     },
   };
+}
+
+function isApiObject(body: unknown): boolean {
+  return typeof body === 'object' && body !== null && ('kind' in body || 'metadata' in body);
 }
 
 function resultOf(answer: Answer): Result<unknown> {

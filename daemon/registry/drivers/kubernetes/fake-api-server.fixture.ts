@@ -169,7 +169,7 @@ export class FakeApiServer {
       return;
     }
     if (url.pathname === '/apis/multicluster.x-k8s.io' && this.multiCluster) {
-      give(200, { preferredVersion: { version: 'v1alpha1' } });
+      give(200, { kind: 'APIGroup', preferredVersion: { version: 'v1alpha1' } });
       return;
     }
     const [, namespace, kind = '', name] = pathPattern.exec(url.pathname) ?? [];

@@ -2,7 +2,7 @@
 
 import type { Level } from '../../../../proto/compatibility.ts';
 import type { Consumer } from '../../driver.ts';
-import { decoded } from '../../http/json.ts';
+import { decodedCall } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import type { ReadDialect, PageQuery, ApiRequest, ServerState } from './read-dialects.ts';
 import { withChassisVersion } from './chassis-version.ts';
@@ -97,11 +97,13 @@ export function createApi(
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
 
-  const send = async <T>(request: ApiRequest<T>, options: ReadOptions = {}): Promise<Result<T>> => {
+  const send = <T>(request: ApiRequest<T>, options: ReadOptions = {}): Promise<Result<T>> => {
     const { call } = request;
-    const answer = await http.call({ ...call, ...options });
-    if (answer.kind !== 'ok') return { ok: false, error: answer };
-    return decoded(() => request.decode(answer.body), `${call.method} ${call.path}`);
+    return decodedCall(
+      (check) => http.call({ ...call, ...options, check }),
+      (body) => request.decode(body),
+      `${call.method} ${call.path}`,
+    );
   };
 
   const dialects = new Dialects(send);

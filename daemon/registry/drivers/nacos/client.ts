@@ -9,7 +9,7 @@ import type { NacosAddress, NacosSettings } from './options.ts';
 /** `path` lacks the context path and the query. */
 export interface Call extends Pick<
   HttpRequest<NacosAddress>,
-  'method' | 'path' | 'use' | 'signal' | 'address'
+  'method' | 'path' | 'use' | 'signal' | 'address' | 'check'
 > {
   /** The body of a POST, otherwise the query. */
   readonly form: URLSearchParams;

@@ -4,7 +4,7 @@
 import type { Instance, Schema, StringMap } from '../../../model/service.ts';
 import type { Consumer } from '../../driver.ts';
 import type { Answer } from '../../http/answer.ts';
-import { AnswerError, decoded, listIn, objectOf, stringAt } from '../../http/json.ts';
+import { AnswerError, decodedCall, listIn, objectOf, stringAt } from '../../http/json.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import { findBodies, noRevision, type AskedName } from './find-bodies.ts';
@@ -123,6 +123,7 @@ export interface ServiceCenterApi {
     path: string,
     body?: string,
     signal?: AbortSignal,
+    check?: Call['check'],
   ): Promise<Answer>;
 }
 
@@ -155,11 +156,21 @@ export function createApi(http: Client): ServiceCenterApi {
       : { ...answer, status: 400, code: codes.serviceGone };
   };
 
-  const get = (
+  const ask = <T>(
+    tenant: Tenant,
+    call: Omit<Call, 'domain'>,
+    decode: (body: unknown) => T,
+  ): Promise<Result<T>> =>
+    decodedCall(
+      (check) => send(tenant, { ...call, check }),
+      (body) => decode(body),
+    );
+  const get = <T>(
     tenant: Tenant,
     path: string,
-    more: Pick<Call, 'large' | 'repeats' | 'signal' | 'address' | 'anonymous'> = {},
-  ): Promise<Answer> => send(tenant, { method: 'GET', path, use: 'read', ...more });
+    more: Partial<Pick<Call, 'large' | 'repeats' | 'signal' | 'address' | 'anonymous' | 'use'>>,
+    decode: (body: unknown) => T,
+  ): Promise<Result<T>> => ask(tenant, { method: 'GET', path, use: 'read', ...more }, decode);
   const serviceAt = (serviceId: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}`;
   const listPath = '/registry/microservices?noCache=1';
@@ -173,11 +184,10 @@ export function createApi(http: Client): ServiceCenterApi {
     address,
   ) => {
     const path = `${serviceAt(serviceId)}/instances?noCache=1`;
-    const answer = await send(tenant, { method: 'GET', path, use, signal, address });
-    if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
-    return decodeAnswer(answer, (body) =>
+    const found = await get(tenant, path, { use, signal, address }, (body) =>
       decodeInstances(objectOf(body ?? {}, 'instances').instances),
     );
+    return isRefused(found, codes.serviceGone) ? { ok: true, value: undefined } : found;
   };
 
   const api: ServiceCenterApi = {
@@ -187,14 +197,14 @@ export function createApi(http: Client): ServiceCenterApi {
     async version(address) {
       const path = '/registry/version';
       // The token comes first, so that a login that fails is the error.
-      let answer = await get(home, path, { address });
-      if (isRefusal(answer, codes.noPermission))
-        answer = await get(home, path, { address, anonymous: true });
-      return decodeAnswer(answer, (body) => objectOf(body, 'version'));
+      const decode = (body: unknown) => objectOf(body, 'version');
+      const version = await get(home, path, { address }, decode);
+      if (!isRefused(version, codes.noPermission)) return version;
+      return get(home, path, { address, anonymous: true }, decode);
     },
-    async metrics(address) {
+    metrics(address) {
       const call = { path: '/metrics', domain: home.domain, address, anonymous: true, text: true };
-      return decodeAnswer(await http.call({ method: 'GET', use: 'read', ...call }), String);
+      return decodedCall(() => http.call({ method: 'GET', use: 'read', ...call }), String);
     },
     replicationHealth: (signal) =>
       http.call({
@@ -205,45 +215,39 @@ export function createApi(http: Client): ServiceCenterApi {
         anonymous: true,
         signal,
       }),
-    async listServices(tenant, address) {
-      const answer = await get(tenant, listPath, { large: true, address });
-      return decodeAnswer(answer, (body) => decodeServices(body, tenant));
-    },
-    async listAgain(tenant, isKnown) {
-      const repeats = isKnown ? 'again' : 'anew';
-      const answer = await get(tenant, listPath, { large: true, repeats });
-      if (answer.kind === 'ok' && answer.body === unchanged) return { ok: true, value: undefined };
-      return decodeAnswer(answer, (body) => decodeServices(body, tenant));
-    },
+    listServices: (tenant, address) =>
+      get(tenant, listPath, { large: true, address }, (body) => decodeServices(body, tenant)),
+    listAgain: (tenant, isKnown) =>
+      get(tenant, listPath, { large: true, repeats: isKnown ? 'again' : 'anew' }, (body) =>
+        body === unchanged ? undefined : decodeServices(body, tenant),
+      ),
     async service(tenant, serviceId, noCache, signal, use = 'read') {
       const path = `${serviceAt(serviceId)}${noCache ? '?noCache=1' : ''}`;
-      const answer = await send(tenant, { method: 'GET', path, use, signal });
-      if (isRefusal(answer, codes.serviceGone)) return { ok: true, value: undefined };
-      return decodeAnswer(answer, (body) =>
+      const found = await get(tenant, path, { use, signal }, (body) =>
         decodeService(objectOf(body, 'service answer').service, tenant),
       );
+      return isRefused(found, codes.serviceGone) ? { ok: true, value: undefined } : found;
     },
-    async batchFind(tenant, names, noCache) {
-      const answer = await send(tenant, {
+    batchFind(tenant, names, noCache) {
+      const call = {
         method: 'POST',
         path: `/registry/instances/action?type=query${noCache ? '&noCache=1' : ''}`,
         body: bodyOf(names),
         use: 'read',
         // With revisions, only changed names have content. Packing that costs both sides more than it saves.
         large: names.length > 1 && names[0]?.rev === noRevision,
-      });
-      return decodeAnswer(answer, (body) => decodeFound(body, names.length));
+      } as const;
+      return ask(tenant, call, (body) => decodeFound(body, names.length));
     },
     instances,
     async instance(tenant, serviceId, instanceId, signal, use = 'read') {
       const path = `${serviceAt(serviceId)}/instances/${encodeURIComponent(instanceId)}?noCache=1`;
-      const answer = await send(tenant, { method: 'GET', path, use, signal });
-      if (isRefusal(answer, codes.instanceGone) || isRefusal(answer, codes.serviceGone)) {
-        return { ok: true, value: undefined };
-      }
-      const one = decodeAnswer(answer, (body) =>
+      const one = await get(tenant, path, { use, signal }, (body) =>
         decodeInstance(objectOf(body, 'instance answer').instance),
       );
+      if (isRefused(one, codes.instanceGone) || isRefused(one, codes.serviceGone)) {
+        return { ok: true, value: undefined };
+      }
       if (!one.ok || one.value.instanceId === instanceId) return one;
       // The server returned another instance, whose id begins with this one (§5). So search the
       // list.
@@ -251,35 +255,22 @@ export function createApi(http: Client): ServiceCenterApi {
       if (!all.ok) return all;
       return { ok: true, value: all.value?.find((found) => found.instanceId === instanceId) };
     },
-    consumers: async (tenant, serviceId, signal) =>
-      decodeAnswer(
-        await get(tenant, `${serviceAt(serviceId)}/consumers`, { signal }),
-        decodeConsumers,
-      ),
-    tags: async (tenant, serviceId, signal) =>
-      decodeAnswer(
-        await get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }),
-        decodeTags,
-      ),
-    schemas: async (tenant, serviceId, ids, signal) =>
-      decodeAnswer(
-        await get(tenant, `${serviceAt(serviceId)}/schemas?withSchema=1&noCache=1`, {
-          large: true,
-          signal,
-        }),
-        (body) => decodeSchemas(body, ids),
-      ),
-    statistics: async (tenant, address) =>
-      decodeAnswer(
-        await get(tenant, '/govern/microservices?options=statistics', { address }),
-        decodeStatistics,
-      ),
-    dump: async (signal) =>
-      decodeAnswer(await get(home, '/admin/dump', { large: true, signal }), (body) =>
+    consumers: (tenant, serviceId, signal) =>
+      get(tenant, `${serviceAt(serviceId)}/consumers`, { signal }, decodeConsumers),
+    tags: (tenant, serviceId, signal) =>
+      get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }, decodeTags),
+    schemas(tenant, serviceId, ids, signal) {
+      const path = `${serviceAt(serviceId)}/schemas?withSchema=1&noCache=1`;
+      return get(tenant, path, { large: true, signal }, (body) => decodeSchemas(body, ids));
+    },
+    statistics: (tenant, address) =>
+      get(tenant, '/govern/microservices?options=statistics', { address }, decodeStatistics),
+    dump: (signal) =>
+      get(home, '/admin/dump', { large: true, signal }, (body) =>
         objectOf(objectOf(body, 'dump').cache, 'dump.cache'),
       ),
-    raw: (tenant, method, path, body, signal) =>
-      send(tenant, { method, path, use: 'write', body, signal }),
+    raw: (tenant, method, path, body, signal, check) =>
+      send(tenant, { method, path, use: 'write', body, signal, check }),
   };
   return api;
 }
@@ -289,10 +280,8 @@ export function isRefusal(answer: Answer | RegistryError, code: string): boolean
   return answer.kind === 'refused' && answer.code === code;
 }
 
-/** Decodes a successful answer. If its shape is wrong, the error is `bad-answer`. */
-export function decodeAnswer<T>(answer: Answer, decode: (body: unknown) => T): Result<T> {
-  if (answer.kind !== 'ok') return { ok: false, error: answer };
-  return decoded(() => decode(answer.body));
+export function isRefused(result: Result<unknown>, code: string): boolean {
+  return !result.ok && isRefusal(result.error, code);
 }
 
 function decodeFound(body: unknown, count: number): readonly FoundItem[] {

@@ -3,7 +3,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../../support/clock.ts';
-import { readAnswer, type Answer, type AnswerFormat } from '../../http/answer.ts';
+import { readAnswer, withoutPage, type Answer, type AnswerFormat } from '../../http/answer.ts';
 import { createHttpClient, type HttpRequest } from '../../http/client.ts';
 import type { ExchangeAnswer } from '../../http/exchange.ts';
 import type { FailoverEvents } from '../../http/failover.ts';
@@ -11,7 +11,10 @@ import type { ServerSet } from '../../servers/server-set.ts';
 import { createLogin } from './login.ts';
 import type { ServiceCenterSettings } from './options.ts';
 
-export interface Call extends Pick<HttpRequest, 'method' | 'path' | 'body' | 'signal' | 'address'> {
+export interface Call extends Pick<
+  HttpRequest,
+  'method' | 'path' | 'body' | 'signal' | 'address' | 'check'
+> {
   readonly domain: string;
   readonly use: 'read' | 'write' | 'check';
   /** Sends no token. 2.2.0 checks the rights of a token even on routes that need none. */
@@ -71,7 +74,7 @@ export function createClient(
   };
 
   const send = (call: Call, token?: string): Promise<Answer> => {
-    const { method, path, body, use, signal, address, repeats } = call;
+    const { method, path, body, use, signal, address, repeats, check } = call;
     // Headers consist of bytes, which the server reads as UTF-8.
     const domain = Buffer.from(call.domain).toString('latin1');
     const headers: Record<string, string> = { 'x-domain-name': domain };
@@ -80,7 +83,7 @@ export function createClient(
     let read: HttpRequest['read'];
     if (repeats !== undefined) read = (response, from) => readRepeated(call, response, from);
     else if (call.text === true) read = (response) => readAnswer(response, { parse: String });
-    return http.call({ method, path, headers, body, use, signal, address, read });
+    return http.call({ method, path, headers, body, use, signal, address, read, check });
   };
 
   const login =
@@ -124,7 +127,9 @@ export function isUnscoped(answer: Answer): answer is Extract<Answer, { kind: 'r
 
 function parse(text: string, headers: IncomingHttpHeaders): unknown {
   const isJson = text !== '' && headers['content-type']?.includes('json') === true;
-  return isJson ? JSON.parse(text) : undefined;
+  if (isJson) return JSON.parse(text);
+  withoutPage(text);
+  return undefined;
 }
 
 function errorOf(text: string): { readonly code: string; readonly message: string } {

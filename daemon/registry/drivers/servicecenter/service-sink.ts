@@ -19,10 +19,10 @@ import type { Logger } from '../../../support/logger.ts';
 import type { StoredServices } from '../../assemble.ts';
 import { defaultKey } from '../../codec/service-ids.ts';
 import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
-import { objectOf } from '../../http/json.ts';
+import { AnswerError, decodedCall, objectOf, stringAt } from '../../http/json.ts';
 import { conflict, done } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
-import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
+import { codes, isRefusal, isRefused, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { fitKey, fitService } from './codec.ts';
 import { equalMaps } from './content.ts';
@@ -67,17 +67,14 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       serviceName: key.name,
       version: key.version,
     });
-    const answer = await api.raw(
-      key,
-      'GET',
-      `/registry/existence?${query.toString()}`,
-      undefined,
-      signal,
+    const path = `/registry/existence?${query.toString()}`;
+    const id = await decodedCall(
+      (check) => api.raw(key, 'GET', path, undefined, signal, check),
+      serviceIdIn,
     );
-    if (isRefusal(answer, codes.serviceGone) || isRefusal(answer, codes.versionGone)) {
+    if (isRefused(id, codes.serviceGone) || isRefused(id, codes.versionGone)) {
       return { ok: true, value: undefined };
     }
-    const id = decodeAnswer(answer, (body) => String(objectOf(body, 'existence').serviceId));
     if (!id.ok) return id;
     const own = await api.service(key, id.value, true, signal);
     if (!own.ok) return own;
@@ -94,11 +91,13 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
   ): Promise<WriteResult<EnsuredService>> => {
     const what = `create service ${service.name}`;
     const body = encodeService(service, alias, service.properties);
-    const answer = await api.raw(service, 'POST', '/registry/microservices', body, signal);
-    const id = decodeAnswer(answer, (value) => String(objectOf(value, 'created').serviceId));
+    const id = await decodedCall(
+      (check) => api.raw(service, 'POST', '/registry/microservices', body, signal, check),
+      serviceIdIn,
+    );
     if (!id.ok) {
       // A full quota also refuses a service that exists (§4).
-      const found = answer.kind === 'refused' ? await find(service, signal) : undefined;
+      const found = id.error.kind === 'refused' ? await find(service, signal) : undefined;
       return found?.ok === true && found.value !== undefined
         ? existed(found.value)
         : failedBy(id.error, what);
@@ -251,4 +250,10 @@ function mayBlockBuild({ schemaIds, version }: ListedService): boolean {
 function existed({ serviceId, properties }: ListedService): WriteResult<EnsuredService> {
   const ours = readServiceStamp(properties) !== undefined;
   return { ok: true, value: { serviceId, created: false, ours } };
+}
+
+function serviceIdIn(body: unknown): string {
+  const id = stringAt(objectOf(body, 'the answer'), 'serviceId');
+  if (id === '') throw new AnswerError('an answer without serviceId');
+  return id;
 }

@@ -10,9 +10,9 @@ import type { InformerContext, Sink } from '../../assemble.ts';
 import type { InstanceRef, WriteResult } from '../../driver.ts';
 import { untilError } from '../../each-limited.ts';
 import type { Answer } from '../../http/answer.ts';
-import { listIn, objectOf } from '../../http/json.ts';
+import { decodedCall, listIn, objectOf } from '../../http/json.ts';
 import { done, failedAs, tooLarge } from '../../write-failure.ts';
-import { codes, isRefusal, decodeAnswer, type ServiceCenterApi } from './api.ts';
+import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { isUnscoped } from './client.ts';
 import { fitKey } from './codec.ts';
@@ -306,19 +306,22 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     if (refs.length === 0) return { ok: true, value: [] };
     const pairs = refs.map(({ serviceId, instanceId }) => ({ serviceId, instanceId }));
     const body = JSON.stringify({ instances: pairs });
-    const answer = await api.raw(tenant, 'PUT', '/registry/heartbeats', body, signal);
-    if (isGone(answer)) return findMissing(tenant, refs, signal);
-    if (isUnscoped(answer)) {
+    const doubtful = await decodedCall(
+      (check) => api.raw(tenant, 'PUT', '/registry/heartbeats', body, signal, check),
+      (renewed) => erroredOf(renewed, refs),
+    );
+    if (!doubtful.ok && isGone(doubtful.error)) return findMissing(tenant, refs, signal);
+    if (!doubtful.ok && isUnscoped(doubtful.error)) {
       // At least one service is gone, and the server has renewed none of the instances.
       const missing = await findMissing(tenant, refs, signal);
       if (!missing.ok) return missing;
       const gone = new Set(missing.value);
-      if (gone.size === 0) return failedAs('server-error', `renew leases: ${answer.message}`);
+      if (gone.size === 0)
+        return failedAs('server-error', `renew leases: ${doubtful.error.message}`);
       const others = refs.filter((ref) => !gone.has(ref));
       const renewed = await renewChunk(tenant, others, signal);
       return renewed.ok ? { ok: true, value: [...gone, ...renewed.value] } : renewed;
     }
-    const doubtful = decodeAnswer(answer, (renewed) => erroredOf(renewed, refs));
     if (!doubtful.ok) return failedBy(doubtful.error, `renew ${refs.length} leases`);
     for (const { instanceId } of refs) defaults.renewed(instanceId);
     if (doubtful.value.length === 0) return { ok: true, value: [] };

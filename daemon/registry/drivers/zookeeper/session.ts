@@ -77,6 +77,7 @@ export class Session implements Calls, SessionState {
   readonly watchTree: Calls['watchTree'] = (path) => this.#open().watchTree(path);
   readonly write: Calls['write'] = async (...writes) => {
     const server = this.servers.current;
+    const ended = this.servers.beginWrite(server);
     try {
       const written = await this.#open().write(...writes);
       this.servers.wrote(server, undefined);
@@ -84,6 +85,8 @@ export class Session implements Calls, SessionState {
     } catch (error) {
       if (isOfServer(error)) this.servers.wrote(server, faultOf(registryErrorOf(error)));
       throw error;
+    } finally {
+      ended();
     }
   };
   readonly acl: Calls['acl'] = (path) => this.#open().acl(path);
