@@ -3,7 +3,7 @@
 
 import type { ExitCodeName } from '../../proto/errors.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
-import type { ActionOf } from './actions/command.ts';
+import type { ActionCommand } from './actions/action-command.ts';
 import type { Session } from './session.ts';
 
 export interface OptionSpec {
@@ -29,6 +29,14 @@ export const planOptions: readonly OptionSpec[] = [
 
 /** Option values by commander's camel-case names. */
 export type OptionValues = Readonly<Record<string, string | string[] | boolean | undefined>>;
+
+/** `isPlanned`: the command was given `--dry-run`, or several sites. */
+export type ActionOf = (
+  session: Session,
+  args: readonly string[],
+  options: OptionValues,
+  isPlanned: boolean,
+) => ActionCommand | Promise<ActionCommand>;
 
 export interface CommandSpec {
   readonly name: string;

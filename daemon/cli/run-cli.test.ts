@@ -117,7 +117,7 @@ it.each([
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['shanghai'] };
-  const view = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool as never);
+  const view = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool);
   onTestFinished(() => view.mockRestore());
   const { code, out, error } = await run(['expel', 'shanghai', '--remove-copies'], {
     terminal: true,

@@ -40,8 +40,15 @@ export const changeRule = ({ kind, direction, rule, sentence }: RuleChange) =>
       const preview = edits.length > 0 ? await daemon.previewRules({ rules }) : undefined;
       const problems: readonly ConfigProblem[] = preview?.problems ?? [];
       return {
-        ...{ site: name, version, rules, lockedBy, problems, index },
-        ...{ losses: [], effects: preview?.effects, changesImport: direction === 'import' },
+        site: name,
+        version,
+        rules,
+        lockedBy,
+        problems,
+        index,
+        losses: [],
+        effects: preview?.effects,
+        changesImport: direction === 'import',
         kept: edits.length > 0 ? list.length - same.length : undefined,
       };
     },

@@ -45,10 +45,12 @@ export interface Machine {
   readonly verdict: ValidateConfigResponse;
 }
 
+const reasons = ['unreached', 'withheld', 'own-keys', 'own-file'] as const;
+
 export interface SettingsPlan extends Consequences {
   readonly machines: readonly [Machine, ...Machine[]];
   /** The syncers that do not get all of the change, by the reason. */
-  readonly left: Readonly<Record<'unreached' | 'withheld' | 'own-keys', readonly string[]>>;
+  readonly left: Readonly<Partial<Record<(typeof reasons)[number], readonly string[]>>>;
 }
 
 export interface SettingsResult extends ApplyConfigResponse {
@@ -75,7 +77,7 @@ export function changeSettings(change: SettingsChange) {
       const [{ config, verdict }] = machines;
       const isSeveral = machines.length + Object.values(left).flat().length > 1;
       const at = (node: string) => (text: string) =>
-        isSeveral ? t('action.labelled', { label: node, text: text }) : text;
+        isSeveral ? t('action.labelled', { label: node, text }) : text;
       const problems = machines.flatMap((one) =>
         problemLines(one.verdict.problems, t).map(at(one.node)),
       );
@@ -89,7 +91,9 @@ export function changeSettings(change: SettingsChange) {
             .map((check) => at(node)(t('remote.check', { ...check }))),
         );
       const { lines, warnings, ...rest } = describeConsequences(plan, t);
-      const values = changes.map(({ key, valueJson }) => {
+      // A list of rules is too long for a line, and the warnings say what it loses.
+      const plain = changes.filter(({ key }) => !/^rules(?:\.(?:ex|im)port)?$/.test(key));
+      const values = plain.map(({ key, valueJson }) => {
         const before = entriesOf(config, key)[0]?.valueJson;
         return `${format(key, before)} → ${format(key, valueJson)}`;
       });
@@ -97,7 +101,7 @@ export function changeSettings(change: SettingsChange) {
       const harm = plan.losses.length > 0 ? undefined : 'harmless';
       return {
         ...rest,
-        lines: [...(plan.effects ? [] : values), ...lines],
+        lines: [...values, ...lines],
         notes: [
           ...checks(false),
           ...(isSeveral ? [t('action.settings.at', { nodes: listOf(nodesOf(machines), t) })] : []),
@@ -139,8 +143,8 @@ export function changeSettings(change: SettingsChange) {
       }
       const failed = nodesOf(others).filter((node) => !changed.includes(node));
       // With one site, a key of a machine means the syncer that answers.
-      const spared = site.rank === undefined ? [] : left['own-keys'];
-      const missing = [...new Set([...failed, ...left.unreached, ...left.withheld, ...spared])];
+      const counted = reasons.filter((why) => why !== 'own-keys' || site.rank !== undefined);
+      const missing = [...new Set([...failed, ...counted.flatMap((why) => left[why] ?? [])])];
       return { ...answer, changed, missing, replicas };
     },
     report({ problems, restartKeys, changed, missing }, t) {
@@ -207,14 +211,15 @@ async function planSettings(site: Site, change: SettingsChange): Promise<Setting
   };
 }
 
+/** An older daemon has no preview, and neither has one that is down. */
 function withoutPreview(error: unknown): undefined {
-  return codeOf(error) === 'control.not-running' ? undefined : unlessUnsupported(error);
+  if (codeOf(error) !== 'control.not-running') unlessUnsupported(error);
 }
 
 function leftLines(left: SettingsPlan['left'], t: Translate): readonly string[] {
-  return (['unreached', 'withheld', 'own-keys'] as const)
-    .filter((why) => left[why].length > 0)
-    .map((why) => t(`action.settings.${why}`, { nodes: listOf(left[why], t) }));
+  return reasons.flatMap((why) =>
+    left[why]?.length ? t(`action.settings.${why}`, { nodes: listOf(left[why], t) }) : [],
+  );
 }
 
 /** A change may name a section, or a part of an entry. */
@@ -251,9 +256,9 @@ function ruleValues({ entries }: ConfigState, changes: readonly ConfigChange[]) 
   return values;
 }
 
-/** Returns the text of the rules afterwards, if nothing else changes. */
+/** Returns the text of the rules afterwards, if they change. */
 function rulesAfter(config: ConfigState, changes: readonly ConfigChange[]): string | undefined {
-  const isOfRules = changes.length > 0 && changes.every(({ key }) => /^rules(?:\.\w+)?$/.test(key));
+  const isOfRules = changes.some(({ key }) => /^rules(?:\.\w+)?$/.test(key));
   return isOfRules ? JSON.stringify({ rules: ruleValues(config, changes) }) : undefined;
 }
 

@@ -26,7 +26,7 @@ export const undoChange = (
       const { daemon } = site;
       const config = await daemon.config({});
       const other = node === (await daemon.cluster({})).node ? undefined : node;
-      const { changes, rules, rollsBack } = deriveUndo(change, config, other);
+      const { changes, rollsBack } = deriveUndo(change, config, other);
       const inner = changeSettings({
         changes,
         expectedVersion: expected ?? config.version,
@@ -36,30 +36,23 @@ export const undoChange = (
             : send(at, { expectedVersion, changes }),
       });
       const plan = await inner.plan(site);
-      const [first, ...others] = plan.machines;
-      const effects =
-        rules === undefined
-          ? undefined
-          : (plan.effects ?? (await daemon.previewRules({ rules })).effects);
-      if (!rollsBack) return { ...plan, effects, inner };
+      const [first] = plan.machines;
+      if (!rollsBack) return { ...plan, inner };
       // Only the previous file of this syncer has the old secrets. Without them, the other values may not fit together.
       const only = { ...first, verdict: { ...first.verdict, problems: [] } };
-      const rest =
-        site.replicas && nodesOf(await syncersOf(site)).filter((one) => one !== first.node);
-      const left = { unreached: [], withheld: rest ?? nodesOf(others), 'own-keys': [] };
-      return { ...plan, effects, inner, machines: [only] as const, left };
+      const others = nodesOf(await syncersOf(site)).filter((one) => one !== first.node);
+      return { ...plan, inner, machines: [only] as const, left: { 'own-file': others } };
     },
     describe(plan, t) {
-      const { kind, notes = [], ...summary } = plan.inner.describe(plan, t);
+      const { typed, removes = 0 } = plan.inner.describe(plan, t);
+      // Its clients show the effects of rules in full, so the warnings leave them out.
+      const rest = plan.effects === undefined ? plan : { ...plan, effects: undefined, losses: [] };
+      const { kind, notes = [], ...summary } = plan.inner.describe(rest, t);
       const restarts = plan.machines[0].verdict.restartKeys.length > 0;
       return {
         ...summary,
-        // Its clients show the values and the effects of rules in full.
-        warnings:
-          plan.inner.describe(
-            { ...plan, ...(plan.effects && { effects: undefined, losses: [] }) },
-            t,
-          ).warnings ?? [],
+        typed,
+        removes,
         notes: [...notes, ...(restarts ? [t('ui.settings.restart-after')] : [])],
         kind: kind === 'harmless' ? undefined : kind,
       };

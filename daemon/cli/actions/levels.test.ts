@@ -20,7 +20,10 @@ const loss = { service: 'orders', cluster: 'shanghai', count: 2 };
 given.fleet = {
   managers: {
     list: () => [manager],
-    allow: ({ dryRun }: { dryRun: boolean }) => (dryRun || order('allow'), manager),
+    allow: ({ dryRun }: { dryRun: boolean }) => {
+      if (!dryRun) order('allow');
+      return manager;
+    },
     revoke: () => order('revoke'),
   },
 };
@@ -30,7 +33,7 @@ beforeEach(() => {
   let isOver = false;
   const restart = (text: string): void => {
     order(text);
-    given.identity.startedMs += 1;
+    given.identity.startedMs = backend.identity.startedMs + 1;
   };
   const endMove = async ({ dryRun }: { dryRun: boolean }) => {
     if (!dryRun) order('move');
@@ -54,7 +57,9 @@ beforeEach(() => {
   };
   Object.assign(given, {
     restart: () => restart('restart'),
-    rename: async (_name: string, dryRun: boolean) => void (dryRun || restart('rename')),
+    rename: async (_name: string, dryRun: boolean) => {
+      if (!dryRun) restart('rename');
+    },
     closeSite(_site: string, isOpen: boolean) {
       order(isOpen ? 'reopen' : 'close');
       isClosed = true;

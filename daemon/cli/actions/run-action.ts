@@ -1,6 +1,6 @@
 // Runs an action of proto/actions as a command at one site: prints its plan, asks, and prints the result.
 
-import type { Action, Replicas, Site } from '../../../proto/actions/action.ts';
+import type { Replicas, Site } from '../../../proto/actions/action.ts';
 import {
   applyAt,
   grownPlan,
@@ -12,30 +12,24 @@ import { hasChange, isLevel } from '../../../proto/compatibility.ts';
 import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { OptionValues } from '../command.ts';
+import type { ActionOf, CommandSpec, OptionValues } from '../command.ts';
 import { canAsk, isConfirmed } from '../confirm.ts';
 import { fetchManagedSites } from '../fleet/targets.ts';
 import type { Session } from '../session.ts';
+import type { ActionCommand } from './action-command.ts';
 
-/** What a command adds to its action: its JSON, its tables, and its exit codes. */
-export interface ActionCommand<Plan = unknown, Result = unknown> {
-  readonly action: Action<Plan, Result>;
-  /** The site that it is about. Among several, that one has nothing to do. */
-  readonly subject?: string | undefined;
-  /** For a plan that is not carried out. */
-  planJson(plan: Plan, isDryRun: boolean): unknown;
-  resultJson(result: Result, plan: Plan): unknown;
-  /** Takes the place of the summary's `lines`. */
-  printPlan?(plan: Plan): void;
-  /** Takes the place of the report. */
-  printResult?(result: Result): Promise<void> | void;
-  /** Prints why a plan is refused, and returns the exit code. */
-  refuse?(plan: Plan): number;
-  /** For a result that is incomplete. */
-  failure?(result: Result): number;
-  readonly question?: { readonly text: string; readonly answers?: readonly string[] };
-  /** Thrown if nobody agrees. */
-  readonly unconfirmed?: Error;
+export function atOneSite(actionOf: ActionOf): Pick<CommandSpec, 'run' | 'actionOf'> {
+  return {
+    actionOf,
+    run: async (session, args, options) =>
+      runAction(session, await actionOf(session, args, options, options.dryRun === true), options),
+  };
+}
+
+export function atAnySites(
+  actionOf: ActionOf,
+): ReturnType<typeof atOneSite> & { allowsSeveralSites: true } {
+  return { ...atOneSite(actionOf), allowsSeveralSites: true };
 }
 
 export async function runAction(

@@ -3,7 +3,8 @@
 import { changeCalls, type End } from '../../../proto/actions/calls.ts';
 import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import { actionCommand, atOneSite } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atOneSite } from '../actions/run-action.ts';
 import {
   dryRunOption,
   repeatedOption,

@@ -2,7 +2,8 @@
 
 import { accept } from '../../../proto/actions/accept.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { actionCommand, atOneSite } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atOneSite } from '../actions/run-action.ts';
 import type { CommandSpec } from '../command.ts';
 
 export const acceptCommand: CommandSpec = {

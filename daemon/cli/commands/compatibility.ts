@@ -6,7 +6,7 @@ import { levels } from '../../../proto/compatibility.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';
 import type { ConfigProblem } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { actionCommand } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
 import { runAction } from '../actions/run-action.ts';
 import { yesOption, type CommandSpec } from '../command.ts';
 import { sendConfirmed } from '../config/send-settings.ts';

@@ -2,7 +2,8 @@
 
 import { dismiss } from '../../../proto/actions/dismiss.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { actionCommand, atAnySites } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
 import { planOptions, type CommandSpec } from '../command.ts';
 
 export const dismissCommand: CommandSpec = {

@@ -2,10 +2,12 @@
 
 import { decideHeld, maxServices, type Selection } from '../../../proto/actions/held.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import { actionCommand, atAnySites, type ActionOf } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
 import {
   textOption,
   planOptions,
+  type ActionOf,
   type CommandSpec,
   type OptionSpec,
   type OptionValues,

@@ -2,7 +2,7 @@
 
 import { leave } from '../../../proto/actions/leave.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { actionCommand } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
 import { runAction } from '../actions/run-action.ts';
 import type { CommandSpec } from '../command.ts';
 import { durationOption } from '../duration.ts';

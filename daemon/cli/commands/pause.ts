@@ -3,7 +3,8 @@
 import { pause, resume } from '../../../proto/actions/pause.ts';
 import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
 import type { PauseResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { actionCommand, atAnySites } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
 import { textOption, planOptions, type CommandSpec } from '../command.ts';
 import { durationOption } from '../duration.ts';
 

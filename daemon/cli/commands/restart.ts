@@ -3,7 +3,8 @@
 import { restart } from '../../../proto/actions/restart.ts';
 import { nodesOf } from '../../../proto/actions/syncers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
-import { actionCommand, atAnySites } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
 import { planOptions, type CommandSpec } from '../command.ts';
 
 export const restartCommand: CommandSpec = {

@@ -6,8 +6,15 @@ import { reopen, retire } from '../../../proto/actions/retire.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { CloseSiteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { serviceTitle } from '../../model/service.ts';
-import { actionCommand, atAnySites, atOneSite, type ActionOf } from '../actions/command.ts';
-import { dryRunOption, yesOption, type CommandSpec, type OptionSpec } from '../command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites, atOneSite } from '../actions/run-action.ts';
+import {
+  dryRunOption,
+  yesOption,
+  type ActionOf,
+  type CommandSpec,
+  type OptionSpec,
+} from '../command.ts';
 import type { Session } from '../session.ts';
 
 /** Services that a plan names; `--json` has all. */

@@ -20,8 +20,8 @@ import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts
 import { lockedKeyError } from '../../config/live/errors.ts';
 import type { ConfigEdit, ConfigResult } from '../../config/live/types.ts';
 import { isOfRules } from '../../config/rule-values.ts';
-import { actionCommand, atOneSite } from '../actions/command.ts';
-import { runAction, type ActionCommand } from '../actions/run-action.ts';
+import { actionCommand, type ActionCommand } from '../actions/action-command.ts';
+import { atOneSite, runAction } from '../actions/run-action.ts';
 import {
   dryRunOption,
   textOption,
@@ -224,8 +224,12 @@ export const backCommand: CommandSpec = {
 async function undoOf(session: Session, id: string, given: OptionValues): Promise<ActionCommand> {
   const client = await session.connect();
   const { entries, missingReplicas } = await client.call('listActivity', {
-    ...{ cluster: '', service: '', instance: '', action: 'configured' },
-    ...{ beforeMs: (Number.parseInt(id, 36) || 0) + 1, limit: 20 },
+    cluster: '',
+    service: '',
+    instance: '',
+    action: 'configured',
+    beforeMs: (Number.parseInt(id, 36) || 0) + 1,
+    limit: 20,
   });
   const { change, node } = entries.find((entry) => entry.change?.id === id) ?? {};
   if (change === undefined) {
@@ -265,8 +269,8 @@ export const applyCommand: CommandSpec = {
     const client = await session.connect();
     const { file } = await client.call('getConfig', {});
     const overwrite = given.overwrite === true;
-    const send: SettingsChange['send'] = ({ daemon }, expectedVersion) =>
-      daemon.applyConfig({ expectedVersion, changes: [], ...{ overwrite } });
+    const send: SettingsChange['send'] = (_machine, expectedVersion) =>
+      client.call('applyConfig', { expectedVersion, changes: [], overwrite });
     const show = ({ version, restartKeys, problems }: ApplyConfigResponse): number => {
       if (session.json)
         session.printJson({ ok: problems.length === 0, version, restartKeys, problems });

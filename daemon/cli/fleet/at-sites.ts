@@ -5,9 +5,8 @@ import type { Target } from '../../../proto/control/transport.ts';
 import { asSyncerError, describeError, exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
-import type { ActionOf } from '../actions/command.ts';
-import type { ActionCommand } from '../actions/run-action.ts';
-import { repeatedOption, type CommandSpec, type OptionValues } from '../command.ts';
+import type { ActionCommand } from '../actions/action-command.ts';
+import { repeatedOption, type ActionOf, type CommandSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import type { Session } from '../session.ts';
 import { fetchManagedSites, parseTargets, targetName } from './targets.ts';
@@ -119,16 +118,17 @@ async function decide(
       row.open = undefined;
       // `--yes` also holds for a plan that has grown, which may go on growing.
       const isFinal = options.yes === true && rounds > 1;
-      let hasGrown = false;
+      const next: { of: 'planned' | 'result' } = { of: 'result' };
       const outcome = await row.attempt(async () => {
         const grown = isFinal ? undefined : await grownPlan(command.action, row.site, plan, t);
         if (grown === undefined) return carryOut(row.session, command, row.site, plan);
-        hasGrown = true;
+        next.of = 'planned';
         if (isFeasible(grown)) row.open = { command, plan: grown.plan };
         return printPlan(row.session, command, grown);
       });
-      row[hasGrown ? 'planned' : 'result'] = outcome;
-      print(session, outcome, hasGrown ? '' : outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ');
+      row[next.of] = outcome;
+      const mark = outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ';
+      print(session, outcome, next.of === 'result' ? mark : '');
     };
     await runAtSites(turn, step, true);
   }

@@ -3,7 +3,8 @@
 import { allowManager, revokeManager } from '../../../proto/actions/managers.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { actionCommand, atAnySites } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
 import {
   dryRunOption,
   textOption,

@@ -3,7 +3,8 @@
 import { endMove } from '../../../proto/actions/end-move.ts';
 import { isErrorCode, SyncerError } from '../../../proto/errors.ts';
 import type { MoveStep } from '../../../proto/gen/syncer/control/v1/move.ts';
-import { actionCommand, atOneSite } from '../actions/command.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atOneSite } from '../actions/run-action.ts';
 import { listOption } from '../command.ts';
 import { planJson, printPlan } from './plan-view.ts';
 
