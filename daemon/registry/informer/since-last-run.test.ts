@@ -30,8 +30,6 @@ it.each<[string, keyof typeof verdicts, string[], ServerHistory | undefined, ('i
   ['the same servers, emptied and partly filled', 'may be lost', ['a/2', 'a/1'], later],
   ['the same servers, filled with other services', 'may be lost', ['b/1', 'b/2', 'b/3'], later],
   ['restarted servers, with all replaced', 'may be lost', ['a/4', 'a/5', 'a/6'], { run: 'another' }],
-  ['servers that kept their services, with all replaced', 'has left', ['a/4', 'a/5', 'a/6'], { run: '', hasKeptServices: true }],
-  ['servers that kept their services, partly filled', 'may be lost', ['a/4'], { run: '', hasKeptServices: true }],
   ['restarted servers, without markers', 'may be lost', ['a/1'], { run: 'another' }, 'no markers'],
   ['an emptied registry without backups', 'may be lost', ['a/2', 'a/1'], undefined, 'in memory'],
 ])('what is missing at %s %s', async (_, verdict, listed, history, kind) => {

@@ -42,8 +42,7 @@ export function judgeSinceLastRun<Data>(
     server.history?.lossless === true && caches.some((cache) => cache.listedNatives > 0);
   const isUnbroken =
     doubted === undefined
-      ? (course === 'continued' || server.history?.hasKeptServices === true) &&
-        (isInUse || isStillFilled(exported, caches))
+      ? course === 'continued' && (isInUse || isStillFilled(exported, caches))
       : course === 'continued' || server.isInMemory;
   if (isUnbroken) return { kept: true, doubted: [], unbroken: true };
   return doubted === undefined ? {} : { kept: true, doubted };

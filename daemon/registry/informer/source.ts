@@ -55,8 +55,6 @@ export interface ServerHistory {
   readonly lossless?: boolean;
   /** The registrations whose end the server remembers, by key. It had them, so each counts like a marker that survived. */
   readonly ended?: ReadonlyMap<string, string>;
-  /** The exported services still have their registrations from before the last run ended, and all instances are newer. */
-  readonly hasKeptServices?: boolean;
 }
 
 /** Facts about a kind of registry that the proof of a removal depends on. */

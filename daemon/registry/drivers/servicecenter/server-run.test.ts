@@ -32,31 +32,3 @@ it.each([
     expect(run.history).toMatchObject({ unbrokenSince });
   },
 );
-
-it.each([
-  ['its service is the same', '90', '200', [], true],
-  ['its service was registered again', '190', '200', [], undefined],
-  ['an earlier instance is back', '90', '95', [], undefined],
-  ['its cache still has what is missing', '90', '200', [{ instanceId: 'old' }], undefined],
-])(
-  'tells whether a server that hides its start has kept its data if %s',
-  async (_name, timestamp, registered, instances, hasKeptServices) => {
-    const clock = new VirtualClock();
-    const raw = async (_tenant: unknown, _method: string, path: string) => {
-      const body = path.includes('/health')
-        ? {}
-        : { instances, services: [{ serviceId: 's', timestamp }] };
-      return { kind: 'ok', status: 200, headers: {}, body } as const;
-    };
-    const api = { raw, address: '', metrics: async () => ({ ok: true, value: '' }) as const };
-    const cache = Object.assign(new Cache<undefined>(), { markers: () => [`${registered} s/new`] });
-    const informer = { cacheOf: () => cache, afterGap: true, synced: false };
-    const run = new ServerRun({ api, informer, clock }, [
-      { domain: 'default', project: 'default' },
-    ]);
-    const endedByMs = clock.nowMs() - 20_000;
-    run.memory = { known: 1, exported: ['s/old'], witnesses: ['100 s/old'], endedByMs };
-    await run.update();
-    expect(run.history?.hasKeptServices).toBe(hasKeptServices);
-  },
-);

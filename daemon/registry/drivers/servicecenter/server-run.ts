@@ -32,7 +32,6 @@ export class ServerRun {
   #markers: readonly unknown[] = [];
   #run: string | undefined;
   #isRestored = false;
-  #hasKeptServices = false;
   #dueMs = -Infinity;
 
   constructor(options: ServerRunOptions, tenants: readonly Tenant[]) {
@@ -42,9 +41,7 @@ export class ServerRun {
 
   get history(): ServerHistory | undefined {
     const run = this.#run ?? this.#makerOfNewestId();
-    if (run !== undefined) return { run, unbrokenSince: this.#isRestored ? Infinity : 0 };
-    const isKept = this.#hasKeptServices && !this.#isRestored && this.memory !== undefined;
-    return isKept ? { run: '', unbrokenSince: Infinity, hasKeptServices: true } : undefined;
+    return run === undefined ? undefined : { run, unbrokenSince: this.#isRestored ? Infinity : 0 };
   }
 
   /** Runs after each poll. */
@@ -58,8 +55,6 @@ export class ServerRun {
     this.#markers = markers;
     this.#run = await this.#readRun();
     const awayMs = clock.nowMs() - (this.memory?.endedByMs ?? Infinity);
-    this.#isRestored = false;
-    this.#hasKeptServices = this.#run === undefined && (await this.#areServicesKept());
     this.#isRestored =
       this.history !== undefined &&
       (awayMs > cacheRebuildMs || (await this.#mayCacheHaveMissing()));
@@ -67,7 +62,8 @@ export class ServerRun {
 
   /** At a start, only an id from after the last run shows that its server has not ended in between. */
   #makerOfNewestId(): string | undefined {
-    const knownUntil = this.#knownUntil();
+    const known = (this.memory?.witnesses ?? []).map((each) => Number.parseInt(each, 10));
+    const knownUntil = Math.max(0, ...known);
     return this.#tenants
       .flatMap((tenant) => this.#options.informer.cacheOf(tenant).markers())
       .filter(
@@ -76,37 +72,6 @@ export class ServerRun {
           this.memory?.exported?.includes(each.split(' ')[1] ?? '') !== true,
       )
       .flatMap((each) => generatedId.exec(each)?.[1] ?? [])[0];
-  }
-
-  /** The second of the newest registration that the last run knew. */
-  #knownUntil(): number {
-    return Math.max(0, ...(this.memory?.witnesses ?? []).map((each) => Number.parseInt(each, 10)));
-  }
-
-  /**
-   * For a server that does not show its start. An emptied one has only newer services, and a backup brings back older
-   * instances.
-   */
-  async #areServicesKept(): Promise<boolean> {
-    const { api, informer } = this.#options;
-    const knownUntil = this.#knownUntil();
-    const ids = new Set(this.memory?.exported?.map((key) => key.split('/', 1)[0] ?? ''));
-    const markers = this.#tenants.flatMap((tenant) => informer.cacheOf(tenant).markers());
-    if (ids.size === 0 || markers.some((each) => Number.parseInt(each, 10) <= knownUntil))
-      return false;
-    for (const tenant of this.#tenants) {
-      const answer = await api.raw(tenant, 'GET', '/registry/microservices?noCache=1');
-      const { services } = ((answer.kind === 'ok' ? answer.body : undefined) ?? {}) as {
-        readonly services?: unknown;
-      };
-      for (const each of Array.isArray(services)
-        ? (services as (Record<string, unknown> | null)[])
-        : []) {
-        const second = Number(each?.timestamp);
-        if (second > 0 && second <= knownUntil) ids.delete(String(each?.serviceId));
-      }
-    }
-    return ids.size === 0;
   }
 
   async #readRun(): Promise<string | undefined> {
