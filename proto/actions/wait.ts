@@ -7,7 +7,7 @@ export interface Waiting {
   readonly clock?: { monotonicMs(): number };
 }
 
-export const restartTimeoutMs = 60_000;
+const restartTimeoutMs = 60_000;
 const intervalMs = 250;
 
 /** Asks until there is an answer. Returns `undefined` after the time, or after an interrupt. */

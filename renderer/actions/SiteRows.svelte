@@ -19,7 +19,10 @@
   } as const;
 
   function textsOf(status: Status<unknown, unknown>): readonly string[] {
-    if ('error' in status) return Object.values(describeFailure(status.error, t));
+    if ('error' in status) {
+      const { text, remedy } = describeFailure(status.error, t);
+      return [text, remedy];
+    }
     if (status.state === 'planned') return status.summary.lines;
     if (status.state === 'applied') return status.report.lines;
     if (status.state === 'running') return [status.text];
