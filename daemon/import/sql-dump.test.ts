@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { expectSampleDatabase, imported } from '../cli/import/crossing.fixture.ts';
 
 const read = (name: string): Buffer =>
-  readFileSync(new URL(`../../../test/fixtures/import/${name}.sql`, import.meta.url));
+  readFileSync(new URL(`../../test/fixtures/import/${name}.sql`, import.meta.url));
 const dump = read('default').toString();
 const errorOf = (code: string): unknown => expect.objectContaining({ code });
 
