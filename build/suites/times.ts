@@ -7,19 +7,22 @@ import recorded from './times.json' with { type: 'json' };
 /** Faster files are not listed. */
 export const slowSeconds = 2;
 const quickSeconds = 0.3;
+/** These start real servers or Electron, so one that is not listed has not been measured. */
+const withPeers = /^test\/(?:interop|desktop)\//;
+const assumedSeconds = 60;
 
 const times: Readonly<Record<string, number>> = recorded;
 
 export const slowFiles: readonly string[] = Object.keys(times);
 
 export function secondsOf(file: string): number {
-  return times[file] ?? quickSeconds;
+  return times[file] ?? (withPeers.test(file) ? assumedSeconds : quickSeconds);
 }
 
 /** Of `files`, those that were not measured keep their times. */
 export function recordTimes(files: readonly string[], measured: ReadonlyMap<string, number>): void {
   const rows = files.toSorted().flatMap((file) => {
-    const seconds = measured.get(file) ?? secondsOf(file);
+    const seconds = measured.get(file) ?? times[file] ?? 0;
     return seconds < slowSeconds ? [] : [[file, Math.round(seconds)] as const];
   });
   const text = JSON.stringify(Object.fromEntries(rows), undefined, 2);

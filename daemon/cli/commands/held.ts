@@ -125,6 +125,8 @@ export const heldCommand: CommandSpec = {
 function decision(method: 'approve' | 'keep'): ActionOf {
   return async (session, ids, options, isPlanned) => {
     const forMs = durationOption(options, 'for');
+    // Scripts get the error about a missing daemon before that about a missing selection.
+    await session.connect();
     const [origin = '', service = ''] = ['site', 'service'].map((name) =>
       textOption(options, name),
     );

@@ -134,7 +134,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await ops.run(page.take('config set'));
     await ops.run(page.take('restart'));
     expect(await lab.run('syncer config show')).toContain('log.level debug');
-    expect(await ops.run(page.take('held approve'))).toContain('Nothing to do');
+    expect(await ops.run(page.take('held approve'))).toContain('No removal waits');
   },
 
   async 'guides/held-removals.md'(page, add) {
