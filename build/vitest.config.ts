@@ -151,8 +151,8 @@ export default defineConfig({
       project('pool', [histories], {
         globalSetup: buildProgram,
         testTimeout: limitMs(900_000),
-        // A history mostly waits.
-        maxConcurrency: 8,
+        // A history mostly waits. But with more at once, replicas on two slow cores lose their lead while the pools start.
+        maxConcurrency: 4,
         sequence: { groupOrder: 5 },
       }),
       project('alone', alone, {

@@ -25,7 +25,7 @@ export const heavy = [
   'test/web/{flood,start}.test.ts',
 ];
 
-/** Saved histories of the pool test: one for each subject, and no more than run at once. */
+/** Saved histories of the pool test: one for each subject. */
 export const quickHistories = [
   'calls-after-withdrawal',
   'follower-matrix',
