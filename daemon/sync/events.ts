@@ -68,6 +68,9 @@ export class Events implements RegistryObserver {
 
   constructor(deps: EventDependencies) {
     this.#deps = deps;
+    // Copies at other sites depend on the kind, and those sites may connect before the first read.
+    const { kind, ignoresCase = false } = deps.driver;
+    deps.log.updateHealth({ registryNames: { kind, ignoresCase } });
     deps.exporter.onCondition((condition) => this.#conditionChanged(condition));
   }
 
@@ -121,11 +124,7 @@ export class Events implements RegistryObserver {
     }
     decisions.registry(condition);
     this.#deps.noteUnexported();
-    const { kind, ignoresCase = false } = this.#deps.driver;
-    this.#deps.log.updateHealth({
-      registryVersion: this.#deps.driver.facts().version,
-      registryNames: { kind, ignoresCase },
-    });
+    this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
     if (mayHaveEndedLeases(condition)) markers.revoke();
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (state.moves.hasLostNatives) dirty.markAll();

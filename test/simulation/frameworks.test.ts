@@ -165,3 +165,11 @@ it('passes an id on when its application changes the site', async () => {
   await site.offer('c', 'servicecenter', chassis);
   expect(site.copies()).toMatchObject(copyFrom('b'));
 });
+
+it('reports the kind of its registry before the first read, because the status of copies depends on it', async () => {
+  const { driverExtras, start } = setUp();
+  Object.assign(driverExtras, { kind: 'eureka', start: () => undefined });
+  const { exportSource } = await start();
+  expect(exportSource.ready).toBe(false);
+  expect(exportSource.health.registryNames).toMatchObject({ kind: 'eureka' });
+});

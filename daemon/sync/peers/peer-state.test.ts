@@ -37,6 +37,16 @@ function setUp() {
 }
 
 describe('PeerState', () => {
+  it('keeps the kind of a registry until the origin reports another', () => {
+    const { peer, snapshot, beat } = setUp();
+    const of = (kind: string) => ({ ...healthy, registryNames: { kind, ignoresCase: false } });
+    snapshot(at(1), [record(1)], of('eureka'));
+    beat(at(1), unknown);
+    expect(peer.registryKind).toBe('eureka');
+    beat(at(1), of('consul'));
+    expect(peer.registryKind).toBe('consul');
+  });
+
   it('treats what a healthy snapshot omits as absent', () => {
     const { peer, names, snapshot } = setUp();
     snapshot(at(2), [record(1), record(2)]);

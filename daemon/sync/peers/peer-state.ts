@@ -381,12 +381,14 @@ export class PeerState implements ImportSink {
   #setHealth(health: ExportHealth): boolean {
     const { state, reason, move, unexported, registryNames } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
-    this.#health = health;
+    // Up to 0.4.0, a syncer that has just started omits the kind of its registry.
+    const omitsKind = registryNames !== undefined && health.registryNames === undefined;
+    this.#health = omitsKind ? { ...health, registryNames } : health;
     if (isPausedReason(reason) && !isPausedReason(health.reason))
       this.resumed = new Moment(this.#clock);
     if (!isDeepStrictEqual(move, health.move)) return true;
     if ((unexported?.count ?? 0) !== (health.unexported?.count ?? 0)) return true;
-    if (!isDeepStrictEqual(registryNames, health.registryNames)) return true;
+    if (!isDeepStrictEqual(registryNames, this.#health.registryNames)) return true;
     return health.state !== state || (code !== undefined && code !== this.healthCode);
   }
 
