@@ -7,8 +7,8 @@ import recorded from './times.json' with { type: 'json' };
 /** Faster files are not listed. */
 export const slowSeconds = 2;
 const quickSeconds = 0.3;
-/** These start real servers or Electron, so one that is not listed has not been measured. */
-const withPeers = /^test\/(?:interop|desktop)\//;
+/** These start daemons, real servers or a browser, so one that is not listed has not been measured. */
+const withPeers = /^test\/(?:interop|desktop|ui|cluster|network|e2e)\//;
 const assumedSeconds = 60;
 
 const times: Readonly<Record<string, number>> = recorded;
