@@ -30,6 +30,7 @@ const defaults = { TEST_SEEDS: '15', ...defaultsOfScripts[process.env.npm_lifecy
 for (const [name, value] of Object.entries(defaults)) process.env[name] ??= value;
 
 const isNpmTest = process.env.npm_lifecycle_event === 'test';
+const isWatching = process.env.npm_lifecycle_event === 'test:watch';
 
 // These tests only talk to their own servers. Some of the others download programs, and need the machine's proxy.
 if (isNpmTest) {
@@ -96,6 +97,8 @@ function project(name: string, include: string[], options: Options): { test: Opt
       setupFiles: ['build/property-seed.ts'],
       // Shares loaded modules between the test files of a process, which saves a third to a half of the time.
       isolate: false,
+      // Node runs the sources as they are, in half the time. Only watching needs Vite's graph of the modules.
+      experimental: { viteModuleRunner: isWatching, nodeLoader: false },
       testTimeout: limitMs(240_000),
       hookTimeout: 120_000,
       // The default of one second is too little for a busy machine.

@@ -1,8 +1,10 @@
 // The network is simulated, because these addresses have the usual ports.
 
+import { syncBuiltinESMExports } from 'node:module';
+import net from 'node:net';
+import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { findRegistry } from '../../../proto/probes/find-registry.ts';
-import * as zookeeper from '../../../proto/probes/zookeeper-probe.ts';
 import { identifyRegistry } from './identify-registry.ts';
 
 const answers: Readonly<Record<string, unknown>> = {
@@ -15,9 +17,13 @@ const answers: Readonly<Record<string, unknown>> = {
 };
 
 beforeEach(() => {
-  vi.spyOn(zookeeper, 'askZooKeeper').mockImplementation(async (address) =>
-    /^http:\/\/(?:zk|mixed)(?::2181|\/|$)/.test(address) ? '3.8.0' : undefined,
-  );
+  vi.spyOn(net, 'connect').mockImplementation((target: unknown) => {
+    const { host, port } = target as { host: string; port: number };
+    const isZooKeeper = ['zk', 'mixed'].includes(host) && port === 2181;
+    const socket = new PassThrough().end(isZooKeeper ? 'Zookeeper version: 3.8.0' : '');
+    return Object.assign(socket, { setTimeout: vi.fn() }) as never;
+  });
+  syncBuiltinESMExports();
   vi.stubGlobal('fetch', async (url: string, { headers }: RequestInit) => {
     const { origin, hostname } = new URL(url);
     if (!Object.keys(answers).some((known) => known.startsWith(`${origin}/`)))
@@ -27,7 +33,10 @@ beforeEach(() => {
     return Response.json(answers[url] ?? null, { status: url in answers ? 200 : 404 });
   });
 });
-afterEach(() => void vi.unstubAllGlobals().restoreAllMocks());
+afterEach(() => {
+  vi.unstubAllGlobals().restoreAllMocks();
+  syncBuiltinESMExports();
+});
 
 async function settingsOf(addresses: string, given: object = {}, kind = '') {
   const own = Object.entries(given).map(([name, value]: [string, unknown]) => ({
