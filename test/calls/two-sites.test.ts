@@ -137,6 +137,8 @@ it('keeps the port and the consent when either site is renamed', async () => {
   await register(exporter.applications, 'orders', await listen(namedServer('orders')));
   await sites.inSync();
   await ask(importer, 'calls request shanghai --yes');
+  // Until then, the copy is UP at its own address.
+  await untilCopy(url, 'orders', 'DOWN');
   await expect.poll(() => ask(exporter, 'calls'), patiently).toContain('calls allow beijing');
   await ask(exporter, 'calls allow beijing --yes');
   const copy = await untilCopy(url, 'orders', 'UP');
