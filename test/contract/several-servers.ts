@@ -35,6 +35,13 @@ export interface Cluster {
   readonly options?: Readonly<Record<string, unknown>>;
 }
 
+/** Each returns the turn of a request. */
+const balancers: Readonly<Record<string, (request: number) => number>> = {
+  'in turn': (request) => request,
+  irregularly: (request) => Math.floor(request * Math.SQRT2),
+  'anew every 3 s': () => Math.floor(performance.now() / 3_000),
+};
+
 /** `start` passes what has to be stopped to `closeLater`. */
 export function describeSeveralServers(
   kind: string,
@@ -159,14 +166,13 @@ export function describeSeveralServers(
 
     // A session of ZooKeeper stays at one server, and each new connection is a failover.
     if (kind === 'zookeeper') return;
-    it.concurrent.for(['in turn', 'irregularly'])(
+    it.concurrent.for(Object.entries(balancers))(
       'behind a load balancer that chooses %s, and says so',
-      async (how, test) => {
+      async ([, choose], test) => {
         const ref = await register(cluster.stranger.native);
         const backends = [cluster.stranger.url];
-        let turn = 0;
-        const next = (): number => (how === 'in turn' ? turn++ : Math.floor(turn++ * Math.SQRT2));
-        const balancer = await proxyOf(test, () => backends[next() % backends.length]!);
+        let request = 0;
+        const balancer = await proxyOf(test, () => backends[choose(request++) % backends.length]!);
         const observed = await driverAt(test, [balancer.url]);
         await observed.until(() => observed.instance(ref));
         backends.push(cluster.urls[1]);

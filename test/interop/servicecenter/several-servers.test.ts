@@ -9,19 +9,22 @@ const skipped = skipNote(
   'missing' in serviceCenterBinary ? serviceCenterBinary.missing : undefined,
 );
 
+/** As in a release's own configuration. */
+const conf = { self_register: 1 };
+
 describe.skipIf(skipped !== '')(`two ServiceCenters on one etcd${skipped}`, () => {
   describeSeveralServers('servicecenter', async (closeLater) => {
-    const second = closeLater(await startServiceCenter({ etcdBeside: true }));
+    const second = closeLater(await startServiceCenter({ etcdBeside: true, conf }));
     const line = closeLater(await layLine(Number(new URL(second.etcd!.clientUrl).port)));
     const first = closeLater(
       await startServiceCenter({
         joins: second,
         // Otherwise it learns the etcd's own address, and bypasses the proxy.
-        conf: { auto_sync_interval: '0s' },
+        conf: { ...conf, auto_sync_interval: '0s' },
         etcdUrl: `http://127.0.0.1:${line.port}`,
       }),
     );
-    const { address: url } = closeLater(await startServiceCenter());
+    const { address: url } = closeLater(await startServiceCenter({ conf }));
     return {
       urls: [first.address, second.address],
       native: serviceCenterNative(second.address),

@@ -13,7 +13,7 @@ export interface Delta {
 }
 
 export class Cursor {
-  readonly #statuses = new Map<string, EurekaStatus>();
+  #statuses = new Map<string, EurekaStatus>();
   readonly #counts = new Map<EurekaStatus, number>();
   /** When the instances had registered that the last delta showed as removed. */
   #removed: ReadonlyMap<string, number> = new Map();
@@ -33,10 +33,13 @@ export class Cursor {
     return this.#statuses.get(key);
   }
 
-  reset(instances: readonly EurekaInstance[]): void {
-    this.#statuses.clear();
+  /** Returns the keys that are gone. */
+  reset(instances: readonly EurekaInstance[]): readonly string[] {
+    const before = this.#statuses;
+    this.#statuses = new Map();
     this.#counts.clear();
     for (const instance of instances) this.#set(keyOf(instance), instance);
+    return [...before.keys()].filter((key) => !this.has(key));
   }
 
   advance(delta: readonly DeltaEntry[]): Delta {

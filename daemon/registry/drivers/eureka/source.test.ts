@@ -137,6 +137,16 @@ it('does not bring an instance back if a delta has lost its removal, but does if
   expect(changes).toMatchObject([{ instances: [{ instanceId: 'a' }] }]);
 });
 
+it('waits for the owner of an instance that only the list lacks, because another server answers', async () => {
+  const { server, clock, changes, states } = await started();
+  const [entry] = server.all.entries;
+  const other = { ...entry!, instance: { ...entry!.instance, id: 'b' } };
+  server.all = server.delta = { ...server.all, entries: [other] };
+  await clock.advanceAsync(60_000);
+  expect(changes.flatMap(({ removedInstances }) => removedInstances)).toEqual([]);
+  expect(states.at(-1)).toBe('unknown');
+});
+
 it('limits full reads if the hash of the deltas stays wrong', async () => {
   const { server, clock } = await started();
   server.delta = { ...server.delta, hash: 'UP_2_' };

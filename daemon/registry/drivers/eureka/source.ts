@@ -88,6 +88,17 @@ export function createSource(options: SourceOptions): Source<App> {
     );
   };
 
+  /** A server's delta has each of its removals. One that knows nothing of a missing instance has never had it. */
+  const isOtherServer = async (missing: readonly string[]): Promise<boolean> => {
+    const nowMs = clock.monotonicMs();
+    const hasDeltas = nowMs >= noDeltasUntilMs && nowMs - lastReadMs <= deltaReachMs;
+    if (missing.length === 0 || informer.afterGap || !hasDeltas) return false;
+    const delta = await region.delta();
+    if (!delta.ok || delta.value === undefined) return false;
+    const changed = new Set(delta.value.entries.map(({ instance }) => keyOf(instance)));
+    return missing.some((key) => !changed.has(key));
+  };
+
   const readAll = async (output: PageOutput<App>): Promise<ListResult> => {
     const listing = await region.all();
     if (!listing.ok) return listing;
@@ -99,7 +110,10 @@ export function createSource(options: SourceOptions): Source<App> {
       const detail = `GET /apps: its hash is '${hash}', what it lists gives '${found}'`;
       return { ok: false, error: badAnswer(detail) };
     }
-    cursor.reset(instances);
+    if (await isOtherServer(cursor.reset(instances))) {
+      informer.contradicted('servers');
+      informer.interrupted('another server answers');
+    }
     output.emit({ entries: entriesOf(instances, options), complete: true });
     const renamed = informer.synced ? [] : instances.flatMap((each) => formerRefOf(each) ?? []);
     const remoteInCache = remote.flatMap((each) => cache.get(keyOf(each)) ?? []);

@@ -2,10 +2,12 @@
 
 import type { ServerHistory } from '../../assemble.ts';
 import { listIn, objectOf } from '../../http/json.ts';
+import { KnownServers } from '../../servers/known-servers.ts';
 import type { NacosApi } from './api.ts';
 import type { NacosAddress } from './options.ts';
+import type { ApiRequest, ReadDialect } from './read-dialects.ts';
 
-const historyTimeoutMs = 2_000;
+const answerTimeoutMs = 2_000;
 
 export class ClusterState {
   version: string | undefined;
@@ -15,15 +17,26 @@ export class ClusterState {
   history: ServerHistory | undefined;
   readonly #api: Pick<NacosApi, 'state' | 'members' | 'read'>;
   readonly #addresses: readonly NacosAddress[];
+  readonly #members: KnownServers;
   #isDue = true;
   #asking: Promise<void> | undefined;
 
   constructor(
     api: Pick<NacosApi, 'state' | 'members' | 'read'>,
     addresses: readonly NacosAddress[],
+    onReplaced: () => void,
   ) {
     this.#api = api;
     this.#addresses = addresses;
+    this.#members = new KnownServers(
+      async () => (await this.#readBriefly((dialect) => dialect.members())) ?? [],
+      onReplaced,
+    );
+  }
+
+  /** Whether the only address, as that of a load balancer, leads to another Nacos now. */
+  async isReplaced(): Promise<boolean> {
+    return this.#addresses.length === 1 && !this.isDirect && this.#members.areReplaced();
   }
 
   /** A server that does not report its state is asked once in each full read. After a gap, it may have another version. */
@@ -44,13 +57,17 @@ export class ClusterState {
   async readHistory(): Promise<void> {
     this.history = undefined;
     if (this.isClustered) return;
-    const run = await this.#api
-      .read(
-        (dialect) => ({ ...dialect.members(), decode: describedAt }),
-        AbortSignal.timeout(historyTimeoutMs),
-      )
-      .catch(() => undefined);
-    if (run?.ok === true && run.value !== undefined) this.history = { run: run.value };
+    const run = await this.#readBriefly((dialect) => ({
+      ...dialect.members(),
+      decode: describedAt,
+    }));
+    if (run !== undefined) this.history = { run };
+  }
+
+  async #readBriefly<T>(request: (dialect: ReadDialect) => ApiRequest<T>): Promise<T | undefined> {
+    const signal = AbortSignal.timeout(answerTimeoutMs);
+    const answer = await this.#api.read(request, signal).catch(() => undefined);
+    return answer?.ok === true ? answer.value : undefined;
   }
 
   async #ask(): Promise<void> {

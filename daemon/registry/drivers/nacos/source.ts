@@ -104,7 +104,11 @@ export class NacosSource implements Source<Listing> {
   constructor(options: SourceOptions) {
     const { api, informer, clock } = options;
     this.#options = options;
-    this.#state = new ClusterState(api, options.settings.addresses);
+    this.#state = new ClusterState(api, options.settings.addresses, () => {
+      this.stalls.interrupted(false);
+      informer.contradicted('servers');
+      informer.interrupted('another server answers');
+    });
     this.stalls = new Stalls({ ...options, isDirect: () => this.#state.isDirect });
     this.#servers = new ClusterReader({
       api,
@@ -135,7 +139,8 @@ export class NacosSource implements Source<Listing> {
   async list(read: Read, output: PageOutput<Listing>): Promise<ListResult> {
     if (read.scope !== 'all') return this.#listChanged(read, output);
     const result = await this.#listAll(output);
-    if (result.ok && this.#options.informer.afterGap) await this.#state.readHistory();
+    if (result.ok && this.#options.informer.afterGap)
+      await Promise.all([this.#state.readHistory(), this.#state.isReplaced()]);
     return result;
   }
 
@@ -143,7 +148,7 @@ export class NacosSource implements Source<Listing> {
     return this.#state.history;
   }
 
-  lookUp(
+  async lookUp(
     missing: readonly Cached<Listing>[],
     output: PageOutput<Listing>,
   ): Promise<Lookup<Listing>> {
@@ -153,7 +158,11 @@ export class NacosSource implements Source<Listing> {
       others: this.#others(),
       isBalanced: this.#isBalanced(),
     };
-    return lookUp(servers, missing, output);
+    const [found, isReplaced] = await Promise.all([
+      lookUp(servers, missing, output),
+      missing.some(({ origin }) => origin === undefined) && this.#state.isReplaced(),
+    ]);
+    return isReplaced ? { absent: [] } : found;
   }
 
   /** Subscribes to the cached services. If there are too many, those with applications come first. */

@@ -24,7 +24,7 @@ it.each([
     };
     const api = { raw, address: '', metrics: async () => ({ ok: true, value: '' }) as const };
     const informer = { cacheOf: () => new Cache<undefined>(), afterGap: true, synced: false };
-    const run = new ServerRun({ api, informer, clock }, [
+    const run = new ServerRun({ api, informer, clock, onReplaced: () => undefined }, [
       { domain: 'default', project: 'default' },
     ]);
     run.memory = { known: 2, exported: ['s/i'], endedByMs: clock.nowMs() - awayMs };

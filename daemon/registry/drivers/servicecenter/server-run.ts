@@ -5,6 +5,7 @@ import type { Clock } from '../../../support/clock.ts';
 import type { InformerContext, ServerHistory } from '../../assemble.ts';
 import type { RegistryMemory } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
+import { KnownServers } from '../../servers/known-servers.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import type { Tenant } from './options.ts';
 import { registeredIn } from './wire.ts';
@@ -22,11 +23,15 @@ interface ServerRunOptions {
   readonly api: Pick<ServiceCenterApi, 'raw' | 'metrics' | 'address'>;
   readonly informer: Pick<InformerContext, 'cacheOf' | 'afterGap' | 'synced'>;
   readonly clock: Clock;
+  /** Another database answers. */
+  readonly onReplaced: () => void;
 }
 
 export class ServerRun {
   /** What the last run knew, until the first read is reported. */
   memory: RegistryMemory | undefined;
+  /** By their registrations, oldest first. */
+  readonly servers: KnownServers;
   readonly #options: ServerRunOptions;
   readonly #tenants: readonly Tenant[];
   #markers: readonly unknown[] = [];
@@ -37,6 +42,11 @@ export class ServerRun {
   constructor(options: ServerRunOptions, tenants: readonly Tenant[]) {
     this.#options = options;
     this.#tenants = tenants;
+    const read = async (): Promise<string[]> => {
+      const own = (await this.#instancesAt(home, '/registry/health?noCache=1')) ?? [];
+      return own.map((each) => `${registeredIn(each)}/${String(each?.instanceId)}`).sort();
+    };
+    this.servers = new KnownServers(read, options.onReplaced);
   }
 
   get history(): ServerHistory | undefined {
@@ -75,11 +85,9 @@ export class ServerRun {
   }
 
   async #readRun(): Promise<string | undefined> {
+    await this.servers.areReplaced();
     // Only the newest counts, because a server that has ended stays listed for a lease.
-    const run = (await this.#instancesAt(home, '/registry/health?noCache=1'))
-      ?.map((each) => `${registeredIn(each)}/${String(each?.instanceId)}`)
-      .sort()
-      .at(-1);
+    const run = this.servers.names.at(-1);
     if (run !== undefined) return run;
     // The self-registration can be off. 1.4.8 has no metrics either, which leaves its ids.
     const { api } = this.#options;

@@ -103,6 +103,8 @@ export class ServiceCenterSource implements Source {
   readonly #probe: ChangeProbe;
   /** Set if another server may answer than the one that capabilities and revisions are from. */
   #mayBeReplaced = true;
+  /** That may show only after a read, when the cache has the other's markers. So they prove nothing about this gap. */
+  #isOtherDatabase = false;
   /** The services that the last run exported, until they are listed or known to be deleted. */
   #exported = new Set<string>();
   #exportedError: RegistryError | undefined;
@@ -122,7 +124,12 @@ export class ServiceCenterSource implements Source {
     });
     const catalogs = (this.#catalogs = this.#tenants.map(({ catalog }) => catalog));
     this.#serverCheck = new ServerCheck({ ...options, catalogs });
-    this.#serverRun = new ServerRun(options, tenantsOf(settings));
+    const onReplaced = (): void => {
+      this.#isOtherDatabase = true;
+      informer.contradicted('servers');
+      this.interrupted('another server answers');
+    };
+    this.#serverRun = new ServerRun({ ...options, onReplaced }, tenantsOf(settings));
     const { etcdAccess: access, auditMs: compareMs } = settings;
     this.#etcd = access && new EtcdFollower({ ...options, access, catalogs, compareMs });
     this.#probe = new ChangeProbe({ api, clock, etcd: this.#etcd });
@@ -165,6 +172,7 @@ export class ServiceCenterSource implements Source {
 
   async list(read: Read, output: PageOutput<undefined>): Promise<ListResult> {
     for (const catalog of this.#catalogs) catalog.prune();
+    this.#isOtherDatabase &&= this.#options.informer.afterGap;
     const { scope } = read;
     const error = await (typeof scope === 'string'
       ? this.#poll(read, output)
@@ -172,6 +180,7 @@ export class ServiceCenterSource implements Source {
     this.#noteFailure(error);
     if (error !== undefined) return { ok: false, error };
     if (typeof scope === 'string') await this.#serverRun.update();
+    if (this.#isOtherDatabase && scope === 'all') return { ok: true, keptData: false };
     const wasProbe = scope === 'changes' && this.#probe.intervalMs !== undefined;
     // A probe dates the next change, but is no evidence for a removal.
     return wasProbe ? { ok: true, coverage: 'partial', exhaustive: true } : { ok: true };
@@ -181,8 +190,12 @@ export class ServiceCenterSource implements Source {
     const { api, settings, informer, defaults } = this.#options;
     const lookups = this.#stateOf(missing[0]?.ref)?.lookups;
     if (lookups === undefined) return { absent: [] };
-    const { absent, error } = await lookups.instances(missing);
+    const [{ absent, error }, isReplaced] = await Promise.all([
+      lookups.instances(missing),
+      missing.some(({ deregistered }) => !deregistered) && this.#serverRun.servers.areReplaced(),
+    ]);
     this.#noteFailure(error);
+    if (isReplaced) return { absent: [], error };
     for (const { instanceId, deregistered } of absent) {
       if (!deregistered) defaults.lost(instanceId);
     }
