@@ -33,13 +33,7 @@ async function startPool() {
     env: { SYNCER_CALLS_PORTS: `${first}-${first + 9}` },
   }));
   onTestFinished(() => sites.close());
-  onTestFailed(() => {
-    for (const { cluster, daemon } of sites.all)
-      console.error(
-        cluster,
-        daemon.log.slice(-40).map(({ msg }) => msg),
-      );
-  });
+  onTestFailed(sites.printLogs);
   const [importer, exporter] = sites.all as [Site, Site];
   const { code } = JSON.parse(await ask(importer, 'invite --json')) as { code: string };
   await ask(exporter, `join ${code}`);

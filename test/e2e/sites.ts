@@ -36,6 +36,8 @@ export interface Sites {
   inSync(limitMs?: number): Promise<number>;
   /** Checks from now on that nothing disappears, unless it is released; `end` rejects if something did. */
   watchNothingGoes(): Promise<{ end(): Promise<void>; readonly release: InstanceWatch['release'] }>;
+  /** Prints the last messages of each daemon, for a test that has failed. */
+  readonly printLogs: () => void;
   close(): Promise<void>;
 }
 
@@ -106,6 +108,13 @@ export async function startSites(
     clock,
     inSync: (limitMs) => waitInSync(all, clock, limitMs),
     watchNothingGoes: () => watch(all, kind),
+    printLogs() {
+      for (const { cluster, daemon } of all)
+        console.error(
+          cluster,
+          daemon.log.slice(-40).map(({ msg }) => msg),
+        );
+    },
     close,
   };
 }

@@ -3,7 +3,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { exitCodes } from '../../proto/errors.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
@@ -51,6 +51,7 @@ it('says at one site what happened to the services of the other', async () => {
     index === 0 ? {} : { flags: ['--config', config] },
   );
   onTestFinished(() => sites.close());
+  onTestFailed(sites.printLogs);
   const [beijing, shanghai] = sites.all as [Site, Site];
   const { applications } = shanghai;
   const payments = await applications.service({ serviceName: 'payments' });
