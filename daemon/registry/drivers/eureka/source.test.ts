@@ -89,7 +89,7 @@ async function started(
   );
   onTestFinished(() => informer.stop());
   await clock.advanceAsync(1_000);
-  return { informer, server, clock, changes, states, atPeer };
+  return { informer, api, server, clock, changes, states, atPeer };
 }
 
 it.each([
@@ -138,7 +138,12 @@ it('does not bring an instance back if a delta has lost its removal, but does if
 });
 
 it('waits for the owner of an instance that only the list lacks, because another server answers', async () => {
-  const { server, clock, changes, states } = await started();
+  const { informer, api, server, clock, changes, states } = await started();
+  informer.context.answered();
+  api.instance = async () => {
+    informer.context.answered();
+    return { ok: true, value: undefined };
+  };
   const [entry] = server.all.entries;
   const other = { ...entry!, instance: { ...entry!.instance, id: 'b' } };
   server.all = server.delta = { ...server.all, entries: [other] };
