@@ -69,7 +69,10 @@ export function printReview(session: Session, review: ReviewHeldResponse): void 
   session.paragraph(t('cli.say.held-next', { more: review.total - review.services.length }));
 }
 
-export function printMissing(session: Session, { missing }: ReviewHeldResponse): void {
+export function printMissing(
+  session: Session,
+  { missing }: Pick<ReviewHeldResponse, 'missing'>,
+): void {
   if (missing === undefined) return;
   session.paragraph(session.renderText(missingText(missing)));
   for (const row of missing.services)

@@ -77,7 +77,7 @@ export interface Action<Plan, Result> {
   /** For an action whose request cannot be limited to its plan. If these have grown, the plan is shown again. */
   effects?(plan: NoInfer<Plan>): Effects;
   /** Resolves when it has taken effect. */
-  apply(site: Site, plan: Plan): Promise<Result>;
+  apply(site: Site, plan: NoInfer<Plan>): Promise<Result>;
   report(result: Result, t: Translate): Report;
 }
 

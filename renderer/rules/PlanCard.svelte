@@ -12,7 +12,7 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { applyRules } from './apply.ts';
+  import { applyChange } from '../settings/apply-change.ts';
   import { rulesDraft } from './draft.svelte.ts';
   import type { LivePreview } from './live-preview.svelte.ts';
   import type { Note } from './notes.ts';
@@ -106,7 +106,8 @@
     if (!isReady) return;
     const { base, text } = rulesDraft;
     busy = true;
-    const isDone = await applyRules(daemon, base?.version ?? '', text, effects);
+    const request = { expectedVersion: base?.version ?? '', rules: text };
+    const isDone = await applyChange(daemon.applyRules(request), effects);
     await reload();
     // Otherwise more was typed meanwhile.
     if (isDone && rulesDraft.text === text) rulesDraft.discard();

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
+  import { lockedText } from '../../proto/actions/rules.ts';
   import { directions } from '../../proto/rules/rules-text.ts';
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
@@ -17,7 +18,6 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import { changeWatch } from '../settings/change-watch.svelte.ts';
-  import { lockedText } from './apply.ts';
   import { countChanges } from './changes.ts';
   import { rulesDraft } from './draft.svelte.ts';
   import { LivePreview } from './live-preview.svelte.ts';
@@ -108,7 +108,7 @@
     />
   {/if}
   {#if lockedBy !== ''}
-    <Notice tone="off" word={t('ui.state.info')} text={lockedText(lockedBy)} />
+    <Notice tone="off" word={t('ui.state.info')} text={lockedText(lockedBy, t)} />
   {/if}
   {#if rulesDraft.isOutdated}
     <Notice

@@ -178,11 +178,9 @@
 </Card>
 
 {#if sharing !== undefined}
+  {@const { direction, site, share } = sharing}
   <SharingDialog
-    service={{ name: row.name, app: row.app, environment: row.environment }}
-    site={sharing.site}
-    share={sharing.share}
-    direction={sharing.direction}
+    sharing={{ direction, site, share, name: row.name, app: row.app, environment: row.environment }}
     onclose={() => (sharing = undefined)}
   />
 {/if}

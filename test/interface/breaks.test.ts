@@ -23,8 +23,8 @@ const breaks = [
   [
     'json stop-waiting .ended',
     'daemon/cli/commands/stop-waiting.ts',
-    'Json({ ended',
-    'Json({ over: ended',
+    /=> \(\{ ended(?:: false)?/g,
+    '=> ({ over: true',
   ],
   [
     'json status .figures.pausedAll',

@@ -65,6 +65,7 @@ beforeEach(() => {
       isClosed = true;
     },
   });
+  given.engine.stopWaiting = async () => (order('stop waiting'), true);
   given.engine.closing = () => (isClosed ? [] : [{ ...key, copies: 3, isRemoved: true }]);
   given.poolAdmin.view = () => pool;
   Object.assign(given.moves, {
@@ -87,6 +88,7 @@ const table: readonly [line: string, Released, notDone: object, done: object][] 
   ['restart', 'acts', {}, { node: 'bj-1', restarted: true }],
   ['held approve --all', 'acts', {}, { count: 1 }],
   ['held keep --all', 'acts', {}, { count: 1 }],
+  ['stop-waiting', 'acts', {}, { ended: true }],
   ['retire wuhan --undo', 'acts', {}, { reopened: true }],
   ['managers revoke ops', 'acts', {}, { revoked: 'ops' }],
   [
