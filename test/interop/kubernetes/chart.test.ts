@@ -10,7 +10,7 @@ import schema from '../../../build/helm/chart/values.schema.json' with { type: '
 import { application, metricsAddress } from '../../../build/package/headless/image.ts';
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };
-import { levels } from '../../../proto/compatibility.ts';
+import { levels, setupLevel } from '../../../proto/compatibility.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
@@ -121,12 +121,12 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     expect(schema.properties.compatibility.enum).toEqual(['', ...levels]);
   });
 
-  it('gives a site that joins with a Secret the newest level, unless another is chosen', async () => {
+  it('gives a site that joins with a Secret the level of setup, unless another is chosen', async () => {
     const setup = { secret: 'code', managedBy: 'ops' };
     const render = (values: object) =>
       site.helm(['template', 'a', chart, '-f', '-'], { ...required, ...values });
     const text = await render({ setup });
-    expect(text).toContain(`SYNCER_INITIAL_COMPATIBILITY, value: ${levels.at(-1)}`);
+    expect(text).toContain(`SYNCER_INITIAL_COMPATIBILITY, value: ${setupLevel}`);
     expect(text).not.toContain('SYNCER_COMPATIBILITY');
     expect(text).toMatch(/'@(\S+)\/invitation'.*"ops".*mountPath: \1 .*secretName: code/s);
     expect(await render({ setup, compatibility: '0.2.0' })).toContain('SYNCER_COMPATIBILITY');
