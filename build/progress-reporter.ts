@@ -1,5 +1,5 @@
 // The output of `npm test`, the same with and without a terminal: a line for each tenth of the files, failures in full,
-// and files that have become too slow for it.
+// and files that are too slow for it.
 
 import { DefaultReporter, type TestModule, type TestSpecification } from 'vitest/node';
 import { secondsOf, slowSeconds } from './suites/times.ts';
@@ -9,18 +9,22 @@ const steps = 10;
 const budgetSeconds = 5 * slowSeconds;
 
 export class ProgressReporter extends DefaultReporter {
+  readonly #rest: string;
   #total = 0;
   #done = 0;
 
-  constructor() {
+  /** `leftOut` are the slow files that `filters` match. */
+  constructor(leftOut: readonly string[], filters: readonly string[]) {
     super({ summary: false });
+    const command = ['npm run test:slow', ...(filters.length > 0 ? ['--', ...filters] : [])];
+    this.#rest = leftOut.length > 0 ? ` "${command.join(' ')}" runs ${leftOut.length} more.` : '';
   }
 
   override onTestRunStart(files: readonly TestSpecification[]): void {
     super.onTestRunStart(files);
     this.#total = files.length;
     this.#done = 0;
-    this.log(`Running ${files.length} test files …`);
+    this.log(`Running ${files.length} test files.${this.#rest}`);
   }
 
   protected override printTestModule(module: TestModule): void {

@@ -12,7 +12,7 @@ import { quickFiles } from './suites/quick.ts';
 import { ResultsReporter } from './suites/results.ts';
 import { find } from './suites/select.ts';
 import { sizes } from './suites/table.ts';
-import { slowFiles } from './suites/times.ts';
+import { slowAmong } from './suites/times.ts';
 import { testTags } from './test-tags.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -80,10 +80,20 @@ const units = [
   'test/{simulation,random-pool}/**/*.test.ts',
 ];
 /** The main simulation always belongs to `npm test`, with few seeds. */
-const slowUnits = find(units).filter(
-  (file) =>
-    slowFiles.includes(file) && ![histories, 'test/simulation/simulation.test.ts'].includes(file),
+const slowUnits = slowAmong(find(units)).filter(
+  (file) => ![histories, 'test/simulation/simulation.test.ts'].includes(file),
 );
+/** The paths after `npm test --`. */
+const filters = isNpmTest ? process.argv.slice(process.argv.indexOf('journey') + 1) : [];
+const isAsked = (file: string): boolean => filters.some((filter) => file.includes(filter));
+/** A slow file runs if nothing else was asked for. */
+const leftOut =
+  filters.length > 0 &&
+  find(units)
+    .filter(isAsked)
+    .every((file) => slowUnits.includes(file))
+    ? []
+    : slowUnits;
 
 function project(name: string, include: string[], options: Options): { test: Options } {
   return {
@@ -112,7 +122,7 @@ export default defineConfig({
   root,
   test: {
     projects: [
-      project('unit', units, { exclude: [histories, ...slowUnits], testTimeout: limitMs(120_000) }),
+      project('unit', units, { exclude: [histories, ...leftOut], testTimeout: limitMs(120_000) }),
       project('slow', slowUnits, { testTimeout: limitMs(120_000) }),
       project('node-sqlite', usingSqlite, {
         testTimeout: limitMs(120_000),
@@ -166,7 +176,9 @@ export default defineConfig({
     ],
     sequence: { sequencer: LongestFirst },
     reporters: [
-      isNpmTest ? new ProgressReporter() : 'default',
+      isNpmTest
+        ? new ProgressReporter(filters.length > 0 ? leftOut.filter(isAsked) : leftOut, filters)
+        : 'default',
       new SkipReporter(),
       ...(resultLog === undefined ? [] : [new ResultsReporter(resultLog)]),
     ],

@@ -28,7 +28,7 @@ const open = files.filter((file) => before.get(file)?.state !== 'passed');
 console.log(
   `Running ${open.length} of ${files.length} test files. After an interruption, add --resume.`,
 );
-if (open.length > 0 && runFiles(open, { log }) !== 'passed') process.exitCode = 1;
+if (open.length > 0 && (await runFiles(open, { log })) !== 'passed') process.exitCode = 1;
 
 const results = readResults(log);
 for (const [state, some] of Map.groupBy(files, (file) => results.get(file)?.state ?? 'not run')) {

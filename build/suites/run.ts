@@ -43,21 +43,20 @@ function parseMinutes(text: string): number {
   throw new InvalidArgumentError('Give a number above 0 and up to 10000, such as 5.');
 }
 
-function runSuites(names: readonly string[], size: keyof typeof sizes): void {
-  const results = names.map((name, at) => {
+async function runSuites(names: readonly string[], size: keyof typeof sizes): Promise<void> {
+  const results: string[] = [];
+  for (const [at, name] of names.entries()) {
     console.log(`\n== ${name} (${at + 1} of ${names.length}: ${names.join(', ')})`);
     const startMs = performance.now();
-    const outcome = runFiles(
-      testFiles().filter((file) => suiteOf(file) === name),
-      { size: sizes[size] },
-    );
+    const files = testFiles().filter((file) => suiteOf(file) === name);
+    const outcome = await runFiles(files, { size: sizes[size] });
     if (outcome !== 'passed') process.exitCode = 1;
-    return `${name}: ${outcome} in ${Math.round((performance.now() - startMs) / 1000)} s`;
-  });
+    results.push(`${name}: ${outcome} in ${Math.round((performance.now() - startMs) / 1000)} s`);
+  }
   console.log(`\n${results.join('\n')}`);
 }
 
-function runWithin(minutes: number, files: readonly string[]): void {
+async function runWithin(minutes: number, files: readonly string[]): Promise<void> {
   const log = path.join(root, 'dist', `test-results-${process.pid}.jsonl`);
   for (let open = files; ;) {
     const limitMs = Math.floor(minutes * 60_000 - performance.now());
@@ -66,7 +65,7 @@ function runWithin(minutes: number, files: readonly string[]): void {
     console.log(
       `\n== ${batch.length} of ${open.length} files, ${Math.round(limitMs / 1_000)} s left`,
     );
-    if (runFiles(batch, { log, limitMs }) === 'failed') process.exitCode = 1;
+    if ((await runFiles(batch, { log, limitMs })) === 'failed') process.exitCode = 1;
     open = open.filter((file) => !batch.includes(file));
   }
   const results = readResults(log);
@@ -109,5 +108,5 @@ const chosen = named.length > 0 ? named : suitesFor(changedSince(since));
 
 if (options.json) console.log(JSON.stringify(chosen));
 else if (chosen.length === 0) console.log(`No change since ${since} calls for a longer suite.`);
-else if (named.length > 0 || options.full) runSuites(chosen, options.full ? 'full' : 'short');
-else runWithin(options.minutes, filesFor(changedSince(since)));
+else if (named.length > 0 || options.full) await runSuites(chosen, options.full ? 'full' : 'short');
+else await runWithin(options.minutes, filesFor(changedSince(since)));

@@ -1,8 +1,9 @@
+import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { heavy, quickFiles, quickHistories, quickSets } from './quick.ts';
 import { covers, filesFor, find, fitting, suiteOf, suitesFor, testFiles } from './select.ts';
 import { suites } from './table.ts';
-import { secondsOf, slowFiles } from './times.ts';
+import { secondsOf, slowAmong, slowFiles } from './times.ts';
 
 it('has a suite for every test file, and test files in every suite', () => {
   const files = testFiles();
@@ -62,6 +63,18 @@ it('orders test files by their distance from the change', () => {
   ];
   expect(files.filter((file) => order.includes(file))).toEqual(order);
   expect(files).not.toContain('test/ui/pages.test.ts');
+});
+
+it('checks the references after a change of a message', () => {
+  expect(filesFor(['proto/locales/en.json'])).toContain('build/references/pages.test.ts');
+});
+
+it('leaves no folder without a test in npm test', () => {
+  const units = find(['{daemon,proto,build,renderer,main}/**/*.test.ts']);
+  const slow = slowAmong(units);
+  const foldersOf = (files: readonly string[]) => new Set(files.map((file) => dirname(file)));
+  expect(slow.length).toBeGreaterThan(0);
+  expect(foldersOf(units.filter((file) => !slow.includes(file)))).toEqual(foldersOf(units));
 });
 
 it('fills a time budget from the front, without files that are longer than it', () => {

@@ -60,8 +60,8 @@ export const suites: Readonly<Record<string, Suite>> = {
     ],
   },
   manual: {
-    tests: ['test/interop/manual/**'],
-    paths: ['docs/{start,guides}', 'docs/zh-CN/{start,guides}', 'daemon/cli', 'proto/locales'],
+    tests: ['test/interop/manual/**', 'test/docs/**', 'build/references/**'],
+    paths: ['docs', 'daemon/{cli,config/schema.ts}', 'proto/{control,locales}'],
   },
   replicas: {
     tests: ['test/interop/cluster/**', 'test/cluster/**'],

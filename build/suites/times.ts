@@ -2,13 +2,14 @@
 // which files start first, and how many fit into a time budget. `npm run test:all -- --record` measures it again.
 
 import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import recorded from './times.json' with { type: 'json' };
 
 /** Faster files are not listed. */
 export const slowSeconds = 2;
 const quickSeconds = 0.3;
-/** These start daemons, real servers or a browser, so one that is not listed has not been measured. */
-const withPeers = /^test\/(?:interop|desktop|ui|cluster|network|e2e)\//;
+/** These start real servers or Electron, so one that is not listed has not been measured. */
+const withPeers = /^test\/(?:interop|desktop)\//;
 const assumedSeconds = 60;
 
 const times: Readonly<Record<string, number>> = recorded;
@@ -17,6 +18,14 @@ export const slowFiles: readonly string[] = Object.keys(times);
 
 export function secondsOf(file: string): number {
   return times[file] ?? (withPeers.test(file) ? assumedSeconds : quickSeconds);
+}
+
+/** Returns the slow ones of these files. Each folder keeps its fastest. */
+export function slowAmong(files: readonly string[]): readonly string[] {
+  const sorted = files.toSorted((a, b) => secondsOf(a) - secondsOf(b));
+  return [...Map.groupBy(sorted, (file) => path.dirname(file)).values()]
+    .flatMap(([, ...others]) => others)
+    .filter((file) => file in times);
 }
 
 /** Of `files`, those that were not measured keep their times. */
