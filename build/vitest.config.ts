@@ -135,7 +135,7 @@ export default defineConfig({
         globalSetup: buildProgram,
         exclude: ['test/{simulation,random-pool,ui,interop,desktop}/**', journey, ...alone],
         // More workers than cores, because these tests spend much of their time waiting.
-        maxWorkers: 8,
+        maxWorkers: 6,
         sequence: { groupOrder: 1 },
       }),
       project('browser', ['test/ui/**/*.test.ts'], {

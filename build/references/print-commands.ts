@@ -1,5 +1,5 @@
 // Prints the facts of all commands for json.ts. It is a process of its own, because finding the code of a command needs
-// the untransformed source, which a test does not run.
+// the untransformed source, which `test:watch` does not run.
 
 import type { CommandSpec } from '../../daemon/cli/command.ts';
 import { loadCommands } from '../../daemon/cli/commands.ts';

@@ -26,7 +26,7 @@ export function runSyncer(dataDir: string, words: readonly string[]): Promise<Sy
 
 /** Runs a command within this process, for tests that ask often: a process takes half a second of CPU time. */
 export async function askSyncer(dataDir: string, words: readonly string[]): Promise<SyncerRun> {
-  // Past vitest, which would take seconds to transform and load the sources, in every worker.
+  // The bundle, because loading the sources takes seconds in every worker.
   const { runCli } = createRequire(import.meta.url)(
     testProgram('command-line.ts'),
   ) as typeof CommandLine;
