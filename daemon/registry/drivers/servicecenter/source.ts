@@ -103,7 +103,7 @@ export class ServiceCenterSource implements Source {
   readonly #probe: ChangeProbe;
   /** Set if another server may answer than the one that capabilities and revisions are from. */
   #mayBeReplaced = true;
-  /** That may show only after a read, when the cache has the other's markers. So they prove nothing about this gap. */
+  /** Another database has shown only after a read. So the cache has its markers, which prove nothing about this gap. */
   #isOtherDatabase = false;
   /** The services that the last run exported, until they are listed or known to be deleted. */
   #exported = new Set<string>();
@@ -125,7 +125,8 @@ export class ServiceCenterSource implements Source {
     const catalogs = (this.#catalogs = this.#tenants.map(({ catalog }) => catalog));
     this.#serverCheck = new ServerCheck({ ...options, catalogs });
     const onReplaced = (): void => {
-      this.#isOtherDatabase = true;
+      // A restart is known before the next read, so the markers still tell whether the data was kept.
+      this.#isOtherDatabase ||= !informer.afterGap;
       informer.contradicted('servers');
       this.interrupted('another server answers');
     };
