@@ -35,11 +35,24 @@ export interface Cluster {
   readonly options?: Readonly<Record<string, unknown>>;
 }
 
-/** Each returns the turn of a request. */
-const balancers: Readonly<Record<string, (request: number) => number>> = {
-  'in turn': (request) => request,
-  irregularly: (request) => Math.floor(request * Math.SQRT2),
-  'anew every 3 s': () => Math.floor(performance.now() / 3_000),
+/** Each makes a function that returns the turn of the next request. */
+const balancers: Readonly<Record<string, () => () => number>> = {
+  'in turn'(request = 0) {
+    return () => request++;
+  },
+  irregularly(request = 0) {
+    return () => Math.floor(request++ * Math.SQRT2);
+  },
+  // A turn that ends between a read and its confirmation leaves no trace, so a busy machine gets more time.
+  'anew every few seconds'() {
+    let turn = { number: 0, requests: 0, beganMs: performance.now() };
+    return () => {
+      const lengthMs = ++turn.requests > 100 ? 3_000 : 6_000;
+      if (performance.now() - turn.beganMs > lengthMs)
+        turn = { number: turn.number + 1, requests: 0, beganMs: performance.now() };
+      return turn.number;
+    };
+  },
 };
 
 /** `start` passes what has to be stopped to `closeLater`. */
@@ -168,14 +181,15 @@ export function describeSeveralServers(
     if (kind === 'zookeeper') return;
     it.concurrent.for(Object.entries(balancers))(
       'behind a load balancer that chooses %s, and says so',
-      async ([, choose], test) => {
+      async ([, makeTurns], test) => {
         const ref = await register(cluster.stranger.native);
         const backends = [cluster.stranger.url];
-        let request = 0;
-        const balancer = await proxyOf(test, () => backends[choose(request++) % backends.length]!);
+        let next = (): number => 0;
+        const balancer = await proxyOf(test, () => backends[next() % backends.length]!);
         const observed = await driverAt(test, [balancer.url]);
         await observed.until(() => observed.instance(ref));
         backends.push(cluster.urls[1]);
+        next = makeTurns();
         await observed.untilCondition('differing-nodes');
         await wait(15_000);
         const detail = `the servers behind ${balancer.url} seem to differ`;
