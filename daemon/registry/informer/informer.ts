@@ -402,6 +402,11 @@ export class Informer<Data = undefined> {
         this.#interrupt();
       },
       contradicted: (subject) => this.#contradictions.add(subject),
+      replaced: () => {
+        this.context.contradicted('servers');
+        this.context.interrupted('another server answers');
+        this.context.answered();
+      },
       hint: (group, withinMs) => (group === undefined ? this.wake() : this.#hint(group, withinMs)),
       notified: (unwatchedMs) => this.#store.reporter.times.notified(unwatchedMs),
       requestAll: () => this.#schedule.requestAll(),

@@ -303,6 +303,8 @@ export interface InformerContext<Data = undefined> {
   interrupted(detail?: string): void;
   /** Two answers about `subject` cannot both be from the same data. If that goes on, no removal is proven. */
   contradicted(subject: string): void;
+  /** The last answer was from another registry. That is a contradiction, and a gap that the running read sees. */
+  replaced(): void;
   /**
    * Something may have changed, in this group or anywhere. A lost hint costs time, never truth. The read of a group may
    * wait for `withinMs`, or while an import fills the group, but never longer than `maxWaitMs`.

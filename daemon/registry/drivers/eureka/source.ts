@@ -110,10 +110,7 @@ export function createSource(options: SourceOptions): Source<App> {
       const detail = `GET /apps: its hash is '${hash}', what it lists gives '${found}'`;
       return { ok: false, error: badAnswer(detail) };
     }
-    if (await isOtherServer(cursor.reset(instances))) {
-      informer.contradicted('servers');
-      informer.interrupted('another server answers');
-    }
+    if (await isOtherServer(cursor.reset(instances))) informer.replaced();
     output.emit({ entries: entriesOf(instances, options), complete: true });
     const renamed = informer.synced ? [] : instances.flatMap((each) => formerRefOf(each) ?? []);
     const remoteInCache = remote.flatMap((each) => cache.get(keyOf(each)) ?? []);

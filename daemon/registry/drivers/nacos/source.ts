@@ -106,8 +106,7 @@ export class NacosSource implements Source<Listing> {
     this.#options = options;
     this.#state = new ClusterState(api, options.settings.addresses, () => {
       this.stalls.interrupted(false);
-      informer.contradicted('servers');
-      informer.interrupted('another server answers');
+      informer.replaced();
     });
     this.stalls = new Stalls({ ...options, isDirect: () => this.#state.isDirect });
     this.#servers = new ClusterReader({

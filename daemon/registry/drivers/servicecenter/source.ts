@@ -127,8 +127,8 @@ export class ServiceCenterSource implements Source {
     const onReplaced = (): void => {
       // A restart is known before the next read, so the markers still tell whether the data was kept.
       this.#isOtherDatabase ||= !informer.afterGap;
-      informer.contradicted('servers');
-      this.interrupted('another server answers');
+      this.#mayBeReplaced = true;
+      informer.replaced();
     };
     this.#serverRun = new ServerRun({ ...options, onReplaced }, tenantsOf(settings));
     const { etcdAccess: access, auditMs: compareMs } = settings;
