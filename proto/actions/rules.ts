@@ -95,6 +95,15 @@ export const changeRule = ({ kind, direction, rule, sentence }: RuleChange) =>
     },
   });
 
+/** Replaces all rules of a site. The page of rules shows their effects while a person edits them. */
+export const replaceRules = (version: string, rules: string) => ({
+  ...applying,
+  async plan({ name, daemon }: Site): Promise<RulesPlan> {
+    const { problems, effects } = await daemon.previewRules({ rules });
+    return { site: name, version, rules, lockedBy: '', problems, losses: [], effects };
+  },
+});
+
 /** Starts or stops sharing one service with one site. The daemon writes the rule. */
 export const shareService = (sharing: Sharing) => {
   const { direction, share, site, name: service } = sharing;

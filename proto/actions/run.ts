@@ -83,7 +83,7 @@ export async function runAtSites<Row extends { readonly site: Site }>(
   }
 }
 
-function exceeds(now: Effects, shown: Effects): boolean {
+export function exceeds(now: Effects, shown: Effects): boolean {
   const allowed = new Map(shown);
   return now.some(([subject, amount]) => amount > (allowed.get(subject) ?? 0));
 }

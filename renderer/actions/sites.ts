@@ -1,7 +1,7 @@
 // The sites at which the window runs an action.
 
-import type { Action, Site } from '../../proto/actions/action.ts';
-import { applyAt, ownRank, rankOf } from '../../proto/actions/run.ts';
+import type { Action, Effects, Site } from '../../proto/actions/action.ts';
+import { applyAt, exceeds, ownRank, rankOf } from '../../proto/actions/run.ts';
 import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
 import { SyncerError } from '../../proto/errors.ts';
@@ -69,5 +69,21 @@ export async function perform<Plan, Result>(
   } catch (error) {
     noteFailure(error, t);
     return false;
+  }
+}
+
+/** Runs an action whose effects the page itself shows. Returns `undefined` after an error, which it notes. */
+export async function applyShown<Plan, Result>(
+  action: Pick<Action<Plan, Result>, 'plan' | 'effects' | 'apply'>,
+  daemon: DaemonClient,
+  shown: Effects,
+): Promise<Result | 'grown' | undefined> {
+  try {
+    const site = shownAsSite(daemon);
+    const plan = await action.plan(site);
+    return exceeds(action.effects?.(plan) ?? [], shown) ? 'grown' : await action.apply(site, plan);
+  } catch (error) {
+    noteFailure(error, t);
+    return undefined;
   }
 }

@@ -10,7 +10,7 @@
   import ActionDialog from '../actions/ActionDialog.svelte';
   import { language } from '../lib/language.svelte.ts';
   import PlanEffects from '../rules/PlanEffects.svelte';
-  import { watchChange } from '../settings/apply-change.ts';
+  import { watchChange } from '../settings/change-watch.svelte.ts';
   import ValueChanges from './ValueChanges.svelte';
 
   interface Props {

@@ -4,7 +4,7 @@
   import ActionDialog from '../actions/ActionDialog.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
-  import { watchChange } from '../settings/apply-change.ts';
+  import { watchChange } from '../settings/change-watch.svelte.ts';
   import type { CallsAction } from './view.ts';
   import Switch from '../components/Switch.svelte';
   import { daemonAt } from '../lib/host.ts';

@@ -1,8 +1,11 @@
 <!-- What the draft would change, and the buttons that apply or discard it. -->
 <script lang="ts">
+  import { replaceRules } from '../../proto/actions/rules.ts';
+  import { amountsOf, problemLines } from '../../proto/actions/settings-effects.ts';
   import { fingerprint } from '../../proto/rules/pairing.ts';
   import { confirmationOf, planParts } from '../../proto/rules/plan-text.ts';
   import { directions } from '../../proto/rules/rules-text.ts';
+  import { applyShown } from '../actions/sites.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
@@ -12,7 +15,8 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { applyChange } from '../settings/apply-change.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
+  import { watchChange } from '../settings/change-watch.svelte.ts';
   import { rulesDraft } from './draft.svelte.ts';
   import type { LivePreview } from './live-preview.svelte.ts';
   import type { Note } from './notes.ts';
@@ -106,8 +110,14 @@
     if (!isReady) return;
     const { base, text } = rulesDraft;
     busy = true;
-    const request = { expectedVersion: base?.version ?? '', rules: text };
-    const isDone = await applyChange(daemon.applyRules(request), effects);
+    const shown = effects;
+    const action = replaceRules(base?.version ?? '', text);
+    const result = await applyShown(action, daemon, amountsOf({ losses: [], effects: shown }));
+    const refusals =
+      result === 'grown' ? [t('action.grown')] : result && problemLines(result.problems, t);
+    const isDone = refusals?.length === 0;
+    if (isDone) watchChange(shown);
+    else if (refusals !== undefined) toasts.failed(refusals.join(' '), '');
     await reload();
     // Otherwise more was typed meanwhile.
     if (isDone && rulesDraft.text === text) rulesDraft.discard();

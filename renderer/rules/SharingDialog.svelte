@@ -6,7 +6,7 @@
   import ActionDialog from '../actions/ActionDialog.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
-  import { watchChange } from '../settings/apply-change.ts';
+  import { watchChange } from '../settings/change-watch.svelte.ts';
   import PlanEffects from './PlanEffects.svelte';
 
   const { sharing, onclose }: { sharing: Sharing; onclose: () => void } = $props();

@@ -1,11 +1,11 @@
 <!-- Stays in view while there are changes: discards them, or reviews and applies them. -->
 <script lang="ts">
-  import type { SettingsResult } from '../../proto/actions/settings.ts';
+  import { changeSettings, type SettingsResult } from '../../proto/actions/settings.ts';
   import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { applyShown } from '../actions/sites.ts';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { noteFailure } from '../lib/order.ts';
   import ApplyDialog from './ApplyDialog.svelte';
   import { draftsOf } from './drafts.svelte.ts';
 
@@ -31,9 +31,10 @@
 
   async function confirm(): Promise<void> {
     busy = true;
-    const request = daemon.applyConfig({ expectedVersion: version, changes: [...drafts.changes] });
-    const answer = await request.catch((error: unknown) => noteFailure(error, t));
-    await onapplied(answer ? { ...answer, changed: [], missing: [], replicas: [] } : undefined);
+    const action = changeSettings({ changes: [...drafts.changes], expectedVersion: version });
+    const result = await applyShown(action, daemon, []);
+    if (result === 'grown') asking = true;
+    else await onapplied(result);
     busy = false;
   }
 </script>

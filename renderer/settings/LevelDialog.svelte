@@ -6,7 +6,7 @@
   import ActionDialog from '../actions/ActionDialog.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { watchChange } from './apply-change.ts';
+  import { watchChange } from './change-watch.svelte.ts';
   import PlanEffects from '../rules/PlanEffects.svelte';
 
   interface Props {

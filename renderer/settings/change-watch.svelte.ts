@@ -54,6 +54,13 @@ class ChangeWatch {
 
 export const changeWatch = new ChangeWatch();
 
+/** Offers Undo for a change that has come into force. */
+export function watchChange(effects?: RuleEffects): void {
+  changeWatch.begin(effects);
+  // The note with Undo is at the top of the page.
+  document.querySelector('main')?.scrollTo(0, 0);
+}
+
 /** Restarts the syncer through the program that started it. Returns whether that has worked. */
 export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const { t } = language;
