@@ -8,13 +8,15 @@ import type { ClusterOperations, ClusterView } from '../../ha/operations.ts';
 import type { ControlBackend } from './ports.ts';
 
 /** Returns the operations of cluster mode. Throws `cluster.single-mode`. */
-export function replicasOf(backend: ControlBackend): ClusterOperations {
+export function replicasOf(backend: Pick<ControlBackend, 'replicas'>): ClusterOperations {
   if (backend.replicas === undefined) throw new SyncerError('cluster.single-mode');
   return backend.replicas;
 }
 
 /** Returns the state of the cluster, or only the mode and identity of a single syncer. */
-export function viewCluster(backend: ControlBackend): ClusterState {
+export function viewCluster(
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'clock' | 'replicas'>,
+): ClusterState {
   const { cluster, node } = backend.identity;
   const { role } = backend.engine.status();
   const view = backend.replicas?.view();

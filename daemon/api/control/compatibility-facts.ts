@@ -14,7 +14,13 @@ import type { LevelFacts } from './compatibility-plan.ts';
 import type { ControlBackend } from './ports.ts';
 
 /** `wanted` is empty for the newest level. Rejects with the first problem of the configuration, if it has any. */
-export async function levelFacts(backend: ControlBackend, wanted: string): Promise<LevelFacts> {
+export async function levelFacts(
+  backend: Pick<
+    ControlBackend,
+    'identity' | 'engine' | 'sites' | 'poolAdmin' | 'config' | 'poolView'
+  >,
+  wanted: string,
+): Promise<LevelFacts> {
   const { engine, config, identity } = backend;
   const target = wanted === '' ? newestLevel : wanted;
   if (!isLevel(target)) throw wrongArgument('level', wanted, levels.join(', '));

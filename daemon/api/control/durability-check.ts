@@ -77,7 +77,10 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
 }
 
 /** Stores what waits. Rejects if the disk refuses that, or has no room for what a stop and a start write. */
-export async function prepareRestart({ storage, identity }: ControlBackend): Promise<void> {
+export async function prepareRestart({
+  storage,
+  identity,
+}: Pick<ControlBackend, 'identity' | 'storage'>): Promise<void> {
   const reason = await storage.flush();
   if (reason !== undefined) throw new SyncerError('store.restart-unsaved', { reason });
   const disk = await statfs(identity.dataDirectory).catch(() => undefined);

@@ -25,7 +25,7 @@ const pageSize = 500;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'sites' | 'pool' | 'poolAdmin' | 'lookup'>,
   request: QueryRequest,
 ): Promise<QueryResponse> {
   if (backend.pool === undefined) throw new SyncerError('control.no-pool');
@@ -80,7 +80,10 @@ export async function runQuery(
 }
 
 /** Returns the sites of a closed pool that are expected and not connected. Gossip may not even list them. */
-function missingSites({ sites, poolAdmin }: ControlBackend): readonly string[] {
+function missingSites({
+  sites,
+  poolAdmin,
+}: Pick<ControlBackend, 'sites' | 'poolAdmin'>): readonly string[] {
   const { standing, sites: admitted } = poolAdmin.view();
   if (standing !== 'closed') return [];
   const status = sites.status();
@@ -94,7 +97,7 @@ function missingSites({ sites, poolAdmin }: ControlBackend): readonly string[] {
  * out of its answer, but we have those that are offered to us.
  */
 function withOffered(
-  { engine }: ControlBackend,
+  { engine }: Pick<ControlBackend, 'engine'>,
   answer: ClusterAnswer,
   { service, instance }: QueryRequest,
   limit: number,
@@ -120,7 +123,7 @@ interface Answered {
 }
 
 async function completeAnswer(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup'>,
   answered: Answered,
   request: QueryRequest,
 ): Promise<ClusterAnswer> {
@@ -151,7 +154,7 @@ async function completeAnswer(
 }
 
 async function fetchRecords(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup'>,
   site: string,
   request: QueryRequest,
   limit: number,

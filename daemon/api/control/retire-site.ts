@@ -8,7 +8,7 @@ const actions: readonly string[] = ['', 'plan', 'close', 'reopen'];
 
 /** `named` is empty for all copies. Throws if the site is unknown or connected. */
 export function closeSite(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'sites' | 'closeSite'>,
   named: string,
   action: string,
   by: Person,
@@ -28,7 +28,10 @@ export function closeSite(
   return { services, copies, closed: action === 'close' };
 }
 
-function requireClosable({ engine, sites, identity }: ControlBackend, site: string): void {
+function requireClosable(
+  { engine, sites, identity }: Pick<ControlBackend, 'identity' | 'engine' | 'sites'>,
+  site: string,
+): void {
   const { peers, retired = [] } = sites.status();
   const peer = peers.find((each) => each.cluster === site);
   if (peer?.link === 'connected')

@@ -355,7 +355,7 @@ function viewMembers(backend: ControlBackend): Members {
 }
 
 /** Returns the members of the pool: this one first, then by site and name. */
-export function listMembers(backend: ControlBackend): Member[] {
+export function listMembers(backend: Pick<ControlBackend, 'pool'>): Member[] {
   const { pool } = backend;
   if (pool === undefined) return [];
   const order = (member: Member): string =>

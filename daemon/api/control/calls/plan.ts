@@ -37,7 +37,23 @@ import { requestedBy, siteCalls } from './state.ts';
 
 const actions = ['request', 'cancel', 'allow', 'revoke'];
 
-export async function planCalls(backend: ControlBackend, change: CallsChange): Promise<CallsPlan> {
+export async function planCalls(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'compatibility'
+    | 'engine'
+    | 'sites'
+    | 'gateway'
+    | 'servesCalls'
+    | 'callPorts'
+    | 'dialFacts'
+    | 'config'
+    | 'replicas'
+    | 'replicaCalls'
+  >,
+  change: CallsChange,
+): Promise<CallsPlan> {
   const { action, site } = change;
   const begins = action === 'request' || action === 'allow';
   const siteName = action === 'request' || action === 'cancel' ? site : '';
@@ -143,7 +159,7 @@ function editsFor(
 }
 
 function missingPorts(
-  { engine, callPorts }: ControlBackend,
+  { engine, callPorts }: Pick<ControlBackend, 'engine' | 'callPorts'>,
   subjects: readonly RuleSubject[],
 ): number {
   const needed = subjects.flatMap((subject) => [...subject.instances()].flatMap(callableEndpoints));
@@ -172,7 +188,7 @@ async function wantedAmong(
   crossing: readonly RuleSubject[],
   rules: CompiledRules,
   { action, site, services, all }: CallsChange,
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'engine' | 'replicaCalls'>,
   inventory: RuleInventory,
 ): Promise<readonly RuleSubject[]> {
   const origin = action === 'allow' ? inventory.cluster : site;
@@ -202,7 +218,7 @@ async function wantedAmong(
 }
 
 async function addressesAllowed(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'dialFacts'>,
   change: CallsChange,
   rules: CompiledRules,
   subjects: readonly RuleSubject[],
@@ -255,7 +271,7 @@ function otherEffects(rules: CompiledRules, { service, cluster }: RuleSubject): 
 }
 
 /** A variable that sets the list must not prevent a revocation. */
-function isServeLocked({ config }: ControlBackend): boolean {
+function isServeLocked({ config }: Pick<ControlBackend, 'config'>): boolean {
   return config.view().values.some(({ key, locked }) => key === 'calls.serve' && locked);
 }
 

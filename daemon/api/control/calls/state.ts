@@ -17,7 +17,12 @@ const maxNames = 100;
 const replicaTimeoutMs = 1_000;
 
 /** Returns `undefined` if this site has no part in calls, and nobody asks it for any. */
-export function callFacts(backend: ControlBackend): CallFacts | undefined {
+export function callFacts(
+  backend: Pick<
+    ControlBackend,
+    'compatibility' | 'engine' | 'sites' | 'gateway' | 'servesCalls' | 'replicas'
+  >,
+): CallFacts | undefined {
   const { engine, gateway } = backend;
   const imported = engine.importedCalls();
   const requests = currentRequests(backend);
@@ -37,7 +42,11 @@ export function callFacts(backend: ControlBackend): CallFacts | undefined {
 }
 
 /** The leader hears all requests. What a follower has heard may have been cancelled at another replica since. */
-function currentRequests({ engine, replicas, sites }: ControlBackend): readonly CallRequest[] {
+function currentRequests({
+  engine,
+  replicas,
+  sites,
+}: Pick<ControlBackend, 'engine' | 'sites' | 'replicas'>): readonly CallRequest[] {
   const all = engine.callRequests();
   if (all.length === 0) return all;
   const admissions = sites.admissions();
@@ -53,7 +62,7 @@ function currentRequests({ engine, replicas, sites }: ControlBackend): readonly 
 
 /** Returns the ids of the services that a site requests. */
 export async function requestedBy(
-  { engine, replicaCalls }: ControlBackend,
+  { engine, replicaCalls }: Pick<ControlBackend, 'engine' | 'replicaCalls'>,
   site: string,
 ): Promise<string[]> {
   const leader = replicaCalls?.otherLeader();
@@ -119,7 +128,19 @@ export function viewCalls({
 }
 
 /** Returns the leader's paths and ports with the connections of all replicas. */
-export async function siteCalls(backend: ControlBackend): Promise<Calls> {
+export async function siteCalls(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'compatibility'
+    | 'engine'
+    | 'sites'
+    | 'gateway'
+    | 'servesCalls'
+    | 'replicas'
+    | 'replicaCalls'
+  >,
+): Promise<Calls> {
   const { replicaCalls, identity } = backend;
   const own = viewCalls(callFacts(backend));
   if (replicaCalls === undefined) return own;
@@ -133,7 +154,17 @@ export async function siteCalls(backend: ControlBackend): Promise<Calls> {
 
 /** Returns the connections that end with a site, which may be this one. */
 export async function openCallsWith(
-  backend: ControlBackend,
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'compatibility'
+    | 'engine'
+    | 'sites'
+    | 'gateway'
+    | 'servesCalls'
+    | 'replicas'
+    | 'replicaCalls'
+  >,
   name: string,
 ): Promise<number | undefined> {
   if (callFacts(backend) === undefined) return undefined;

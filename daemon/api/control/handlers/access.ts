@@ -12,7 +12,10 @@ import { viewToken } from '../row-view.ts';
 import { refusal, type Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
 
-export function accessHandlers(backend: ControlBackend, serve: Serve) {
+export function accessHandlers(
+  backend: Pick<ControlBackend, 'identity' | 'audit' | 'auth' | 'clock' | 'uiLink'>,
+  serve: Serve,
+) {
   const { auth } = backend;
   return {
     whoAmI: serve.unary((_request, _signal, by) => by),

@@ -8,7 +8,10 @@ export function requireText(argument: string, value: string): void {
 }
 
 /** At a workstation, an answer such as “nothing would be lost” would seem to be about the sites. */
-export function requireRegistry({ engine, identity }: ControlBackend): void {
+export function requireRegistry({
+  engine,
+  identity,
+}: Pick<ControlBackend, 'identity' | 'engine'>): void {
   if (isWorkstation(engine.status()))
     throw new SyncerError('control.workstation', { name: identity.cluster });
 }

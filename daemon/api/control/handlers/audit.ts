@@ -5,14 +5,19 @@ import type { Person } from '../../../model/person.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ControlBackend } from '../ports.ts';
 
-export function audit(backend: ControlBackend, by: Person, action: string, reason: Reason): void {
+export function audit(
+  backend: Pick<ControlBackend, 'audit' | 'clock'>,
+  by: Person,
+  action: string,
+  reason: Reason,
+): void {
   const timeMs = backend.clock.nowMs();
   backend.audit.append({ timeMs, action, cluster: '', service: '', instance: '', reason, by });
 }
 
 /** Applies a restriction and records it. A restriction is in force, and so recorded, even if it could not be stored. */
 export async function auditRestriction<Result>(
-  backend: ControlBackend,
+  backend: Pick<ControlBackend, 'audit' | 'clock'>,
   by: Person,
   action: string,
   reason: Reason,

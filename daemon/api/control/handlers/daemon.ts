@@ -31,7 +31,23 @@ import { isManager, type Person } from '../../../model/person.ts';
 import { prepareRestart } from '../durability-check.ts';
 import { checkAddresses } from '../fleet/address-checks.ts';
 
-export function daemonHandlers(backend: ControlBackend, serve: Serve) {
+export function daemonHandlers(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'compatibility'
+    | 'engine'
+    | 'storage'
+    | 'audit'
+    | 'config'
+    | 'clock'
+    | 'demo'
+    | 'shutdown'
+    | 'accept'
+    | 'restart'
+  >,
+  serve: Serve,
+) {
   const { config } = backend;
   return {
     getVersion: serve.unary((request) => ({

@@ -14,7 +14,10 @@ import { audit, auditRestriction } from './audit.ts';
 /** The reports of many sites about one event go out together. */
 const minIntervalMs = 250;
 
-export function fleetHandlers(backend: ControlBackend, serve: Serve) {
+export function fleetHandlers(
+  backend: Pick<ControlBackend, 'identity' | 'audit' | 'clock' | 'fleet'>,
+  serve: Serve,
+) {
   const { fleet, clock, identity } = backend;
   const inPool = (): Fleet => {
     if (fleet === undefined) throw new SyncerError('manage.no-pool');

@@ -13,7 +13,10 @@ import { pageOf } from '../page-request.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 
-export function heldHandlers(backend: ControlBackend, serve: Serve) {
+export function heldHandlers(
+  backend: Pick<ControlBackend, 'identity' | 'heldSources' | 'exportStatuses'>,
+  serve: Serve,
+) {
   const sources = backend.heldSources;
   return {
     reviewHeld: serve.unary((request) => ({

@@ -12,7 +12,10 @@ import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
 
-export function invitationHandlers(backend: ControlBackend, serve: Serve) {
+export function invitationHandlers(
+  backend: Pick<ControlBackend, 'identity' | 'poolAdmin' | 'audit' | 'clock' | 'replicas'>,
+  serve: Serve,
+) {
   const atAllSyncers = async (ask: (node: string) => Promise<OpenInvitation[]>) => {
     const { parts, missingReplicas } = await gather(backend, await ask(backend.identity.node), ask);
     return { invitations: [...parts.values()].flat(), missingReplicas };

@@ -6,7 +6,13 @@ import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 import { requireRegistry } from './arguments.ts';
 
-export function moveHandlers(backend: ControlBackend, serve: Serve) {
+export function moveHandlers(
+  backend: Pick<
+    ControlBackend,
+    'identity' | 'engine' | 'sites' | 'clock' | 'importStatuses' | 'moves' | 'moveFacts'
+  >,
+  serve: Serve,
+) {
   const { moves } = backend;
   const reportWithout = (except: string[]) => (from: string, to: string) =>
     moveReport(backend, { from, to, text: '', states: [], except, offset: 0, limit: 1 });

@@ -19,7 +19,25 @@ import { listMembers } from '../state-view.ts';
 import { audit, auditRestriction } from './audit.ts';
 import { requireRegistry, requireText } from './arguments.ts';
 
-export function poolHandlers(backend: ControlBackend, serve: Serve) {
+export function poolHandlers(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'engine'
+    | 'sites'
+    | 'pool'
+    | 'poolAdmin'
+    | 'storage'
+    | 'audit'
+    | 'clock'
+    | 'replicas'
+    | 'guide'
+    | 'lookup'
+    | 'rename'
+    | 'leave'
+  >,
+  serve: Serve,
+) {
   const { storage } = backend;
   return {
     listMembers: serve.unary(({ status, cluster }) => ({
@@ -145,7 +163,7 @@ function absenceOf(forMs: number | undefined): number | undefined {
   throw wrongArgument('for_ms', String(forMs), '1s … 365d');
 }
 
-function poolOf(backend: ControlBackend): PoolAccess {
+function poolOf(backend: Pick<ControlBackend, 'pool'>): PoolAccess {
   if (backend.pool === undefined) throw new SyncerError('control.no-pool');
   return backend.pool;
 }

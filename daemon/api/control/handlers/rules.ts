@@ -33,7 +33,26 @@ interface RulesChange extends ApplyRulesRequest {
   readonly version?: string;
 }
 
-export function rulesHandlers(backend: ControlBackend, serve: Serve) {
+export function rulesHandlers(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'compatibility'
+    | 'engine'
+    | 'sites'
+    | 'gateway'
+    | 'servesCalls'
+    | 'callPorts'
+    | 'dialFacts'
+    | 'poolAdmin'
+    | 'config'
+    | 'clock'
+    | 'replicas'
+    | 'replicaCalls'
+    | 'poolView'
+  >,
+  serve: Serve,
+) {
   const { config } = backend;
   const planner = createPlanner(backend);
   const apply = async (

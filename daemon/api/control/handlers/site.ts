@@ -7,7 +7,10 @@ import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 import { requireText } from './arguments.ts';
 
-export function siteHandlers({ history, clock }: ControlBackend, serve: Serve) {
+export function siteHandlers(
+  { history, clock }: Pick<ControlBackend, 'history' | 'clock'>,
+  serve: Serve,
+) {
   return {
     getSiteHistory: serve.unary(({ site }) => {
       requireText('site', site);

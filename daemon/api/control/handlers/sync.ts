@@ -17,7 +17,21 @@ import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
 import { requireRegistry } from './arguments.ts';
 
-export function syncHandlers(backend: ControlBackend, serve: Serve) {
+export function syncHandlers(
+  backend: Pick<
+    ControlBackend,
+    | 'identity'
+    | 'engine'
+    | 'sites'
+    | 'heldSources'
+    | 'storage'
+    | 'clock'
+    | 'poolView'
+    | 'exportStatuses'
+    | 'closeSite'
+  >,
+  serve: Serve,
+) {
   const { engine, storage } = backend;
   return {
     listHeld: serve.unary(({ cluster }) => ({
@@ -88,14 +102,14 @@ function endOfPause(untilMs: number | undefined, nowMs: number): number | undefi
 }
 
 /** Throws for an unknown site, so that a typing mistake does not look like a success. */
-function knownPeer({ engine }: ControlBackend, site: string): string | undefined {
+function knownPeer({ engine }: Pick<ControlBackend, 'engine'>, site: string): string | undefined {
   if (site === '') return undefined;
   const status = engine.status();
   if (status.peers.some((peer) => peer.cluster === site)) return site;
   throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
 }
 
-function pausedNow({ engine }: ControlBackend, site: string): PauseResponse {
+function pausedNow({ engine }: Pick<ControlBackend, 'engine'>, site: string): PauseResponse {
   const status = engine.status();
   return {
     pausedAll: status.pausedAll,
@@ -105,7 +119,7 @@ function pausedNow({ engine }: ControlBackend, site: string): PauseResponse {
 }
 
 function parseSelection(
-  { heldSources }: ControlBackend,
+  { heldSources }: Pick<ControlBackend, 'heldSources'>,
   message: HeldSelectionMessage | undefined,
 ): HeldSelection {
   const which = message?.which;
