@@ -95,6 +95,26 @@ it('reports an error at the line that was typed, and notices a change made elsew
   await eventually(() => field.inputValue()).toContain('# new');
 });
 
+it('applies no rules whose effects have grown since the page showed them', async ({ open }) => {
+  const { page } = await open('calm', 'rules?tab=yaml');
+  // Until the click, the daemon seems to have no service that the rules concern.
+  await page.route('**/api/previewRules', async (route) => {
+    const json = await (await route.fetch()).json();
+    if (json.effects && !(await page.evaluate('window.isClicked'))) json.effects.changes = [];
+    await route.fulfill({ json });
+  });
+  await page.locator('textarea').fill('export: []\n');
+  await button(page, /^Apply/).evaluate((one) =>
+    one.addEventListener('click', () => Reflect.set(globalThis, 'isClicked', true)),
+  );
+  await button(page, /^Apply/).click();
+  await page.getByText('The plan has grown since it was shown, so nothing was done.').waitFor();
+  await page.getByText('lab-1 gains 2 services').waitFor();
+  expect(await button(page, 'Undo').count()).toBe(0);
+  await button(page, /^Apply/).click();
+  await button(page, 'Undo').waitFor();
+});
+
 it('takes a single copy out by a rule, after showing what goes', async ({ open }) => {
   const { page } = await open('loaded', 'instances?cluster=shanghai&text=orders');
   await page.locator('[role=row][data-index="1"]').click();
