@@ -111,6 +111,7 @@ it('applies no rules whose effects have grown since the page showed them', async
   await page.getByText('The plan has grown since it was shown, so nothing was done.').waitFor();
   await page.getByText('lab-1 gains 2 services').waitFor();
   expect(await button(page, 'Undo').count()).toBe(0);
+  await page.getByRole('region', { name: 'Plan' }).getByRole('textbox').fill('beijing');
   await button(page, /^Apply/).click();
   await button(page, 'Undo').waitFor();
 });
