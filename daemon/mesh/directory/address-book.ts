@@ -163,6 +163,7 @@ export class AddressBook {
       expelled: closedPool.roster.expelledSites,
       own,
       dialsOut: closedPool.dialsOut,
+      lastDialled: directory.lastDialled,
     });
     const alive = [...edges, ...dialled].filter(({ status }) => status === 'alive');
     const missing = closedPool.neighbours.filter(

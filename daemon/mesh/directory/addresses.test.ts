@@ -19,6 +19,16 @@ it('keeps the address of a load balancer beside the announced one, until the sit
   expect(updatedNeighbours(stored, { ...nothing, expelled: ['hub'] })).toEqual([]);
 });
 
+it('keeps the address that an edge has last dialled while that replica is away', () => {
+  const [first, second, third] = [at('hub', 'a'), at('hub', 'b'), at('hub', 'c')];
+  const edge = { ...nothing, dialsOut: true, lastDialled: ['a:2'] };
+  const all = [first, second, third];
+  expect(updatedNeighbours(all, { ...edge, neighbours: all })).toEqual(all);
+  expect(updatedNeighbours(all, { ...edge, neighbours: [second] })).toEqual([second, first]);
+  const moved = { ...edge, neighbours: [second], lastDialled: ['b:2'] };
+  expect(updatedNeighbours(all, moved)).toEqual([second]);
+});
+
 it('looks at our former address for the site whose address we have got, also after a start without network', () => {
   const own = ['a', '127.0.0.1', 'b', 'b'].reduce(withOwnHost, undefined);
   const missing = [at('hub', 'b'), at('away', 'c')];

@@ -20,23 +20,27 @@ interface Sighting {
   readonly own: Neighbour | undefined;
   /** Whether we do. */
   readonly dialsOut?: boolean;
+  readonly lastDialled?: readonly string[];
 }
 
 /** Returns the list to store. A site that is away keeps its addresses, and every site the one that has worked. */
 export function updatedNeighbours(
   stored: readonly Neighbour[],
-  { neighbours, edges, expelled, own, dialsOut }: Sighting,
+  { neighbours, edges, expelled, own, dialsOut, lastDialled = [] }: Sighting,
 ): readonly Neighbour[] {
   const seen = new Set([...neighbours.map(({ site }) => site), ...edges]);
   // Until another address is known, that of an expelled site may be an edge's only way back into the pool.
   const hasOther =
     dialsOut !== true ||
     [...neighbours, ...stored].some(({ site }) => site !== own?.site && !expelled.includes(site));
+  // A replica that restarts has left for a moment, and may be the only one that an edge can reach.
+  const isWayIn = (rpc: string): boolean =>
+    dialsOut === true && lastDialled.includes(rpc) && !neighbours.some((one) => one.rpc === rpc);
   const kept = stored.filter(
     ({ site, rpc, isReached }) =>
       !(hasOther && expelled.includes(site)) &&
       rpc !== own?.rpc &&
-      (isReached === true || !seen.has(site)),
+      (isReached === true || !seen.has(site) || isWayIn(rpc)),
   );
   return [...neighbours, ...kept];
 }

@@ -69,6 +69,7 @@ export class Directory {
   readonly onAdmissions = this.#admissionChanges.on;
   #gossiped: () => readonly PoolMember[] = () => [];
   #links: RoutingStatus | undefined;
+  #lastDialled: readonly string[] = [];
   /** Asked for every endpoint that might be probed, so it is kept until a member changes. */
   #hosts: ReadonlyMap<string, readonly string[]> | undefined;
   /** Kept until a member or the roster changes. */
@@ -259,8 +260,15 @@ export class Directory {
 
   reportLinks(links: RoutingStatus): void {
     this.#links = links;
+    const dialled = links.links.flatMap((link) => (link.direction === 'out' ? link.address : []));
+    if (dialled.length > 0) this.#lastDialled = dialled;
     // Whether we dial out is a part of our own entry.
     this.#announce(this.node);
+  }
+
+  /** The addresses of the links that we have dialled. Without any, those of the last ones. */
+  get lastDialled(): readonly string[] {
+    return this.#lastDialled;
   }
 
   /** Takes an address that has worked, although its site announces another one, or dials out. */
