@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { ConfigState, ValidateConfigResponse } from '../gen/syncer/control/v1/control.ts';
+import { textOf } from '../status/health.ts';
 import { createTranslator } from '../text/translate.ts';
 import type { AnyAction, Daemon, Site } from './action.ts';
 import { restart } from './restart.ts';
@@ -15,9 +16,16 @@ const entries = [
   { key: 'rpc.bind', field: {} },
   { key: 'guard.count', field: {}, live: true },
 ];
+const undone = { code: 'config-undone', text: textOf('ui.settings.apply') };
 
-/** `a` leads. A syncer that `hangs` never returns from a restart. */
-function siteOf({ down = '', hangs = '', trusted = ['a', 'b', 'c'] } = {}) {
+/** `a` leads. A syncer that `hangs` never returns from a restart, and one that `undoes` returns without its change. */
+function siteOf({
+  down = '',
+  status = 'failed',
+  hangs = '',
+  undoes = '',
+  trusted = ['a', 'b', 'c'],
+} = {}) {
   const sent: string[] = [];
   let nowMs = 0;
   const daemonOf = (node: string): Daemon => {
@@ -25,12 +33,13 @@ function siteOf({ down = '', hangs = '', trusted = ['a', 'b', 'c'] } = {}) {
     const replicas = ['a', 'b', 'c'].map((one) => ({
       node: one,
       self: one === node,
-      status: one === down ? 'failed' : 'alive',
+      status: one === down ? status : 'alive',
       etcd: 'started',
     }));
     return {
       cluster: async () => ({ mode: 'cluster', node, leader: 'a', replicas }),
       version: async () => ({ startedMs: starts() }),
+      state: async () => ({ summary: { conditions: node === undoes && starts() ? [undone] : [] } }),
       restart: async () => sent.push(`restart ${node}`),
       config: async () => ConfigState.fromPartial({ version: node, entries }),
       validateConfig: async () => ValidateConfigResponse.create(),
@@ -69,6 +78,14 @@ it('restarts no further replica after one has not returned', async () => {
   });
 });
 
+it('restarts no further replica after one has undone a change', async () => {
+  expect(await outcomeOf(restart(), siteOf({ undoes: 'c' }))).toMatchObject({
+    sent: ['restart c'],
+    isIncomplete: true,
+    text: expect.stringContaining(`${t('ui.settings.apply')} Not done at a, b.`),
+  });
+});
+
 it('gives the keys of the site to each syncer, and rules and the keys of a machine to one', async () => {
   const action = set('registry.addresses', 'rpc.bind', 'guard.count');
   expect(await outcomeOf(action, siteOf())).toMatchObject({
@@ -90,12 +107,14 @@ it('is not done with the key of a machine if the site is one of many', async () 
   });
 });
 
-it.each([restart(), set('registry.addresses')])('names a syncer that is down', async (action) => {
-  expect(await outcomeOf(action, siteOf({ down: 'b' }))).toMatchObject({
-    sent: { length: 2 },
-    isIncomplete: true,
-    text: expect.stringContaining('Not done at b.'),
-  });
+it.each(['failed', 'left'])('names a syncer that has %s', async (status) => {
+  for (const action of [restart(), set('registry.addresses')]) {
+    expect(await outcomeOf(action, siteOf({ down: 'b', status }))).toMatchObject({
+      sent: { length: 2 },
+      isIncomplete: true,
+      text: expect.stringContaining('Not done at b.'),
+    });
+  }
 });
 
 it.each([

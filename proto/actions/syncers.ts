@@ -1,5 +1,6 @@
 // The syncers of a site, for the actions that each of them has to carry out.
 
+import type { Replica } from '../gen/syncer/control/v1/control.ts';
 import type { Daemon, Site } from './action.ts';
 
 export interface Syncer {
@@ -17,7 +18,7 @@ export async function syncersOf({
   if (replicas === undefined)
     return [{ node: (await daemon.cluster({}).catch(() => undefined))?.node ?? '', daemon }];
   const { node, replicas: all } = await daemon.cluster({});
-  const others = all.filter(({ self, status }) => !self && status !== 'left');
+  const others = all.filter((one) => !one.self && !isRemoved(one));
   if (others.length === 0) return [{ node, daemon }];
   return [
     // Without its name, another replica would answer while this one restarts.
@@ -27,6 +28,11 @@ export async function syncersOf({
       daemon: one.status === 'alive' ? replicas.daemonOf(one.node) : undefined,
     })),
   ];
+}
+
+/** A replica that is only stopped has left the pool too, but is still a member of etcd. */
+export function isRemoved({ status, etcd }: Pick<Replica, 'status' | 'etcd'>): boolean {
+  return status === 'left' && etcd === 'none';
 }
 
 export function nodesOf(syncers: readonly Pick<Syncer, 'node'>[]): string[] {

@@ -149,7 +149,8 @@ it(
     onTestFinished(() => void other.close());
     await once(other, 'listening');
     await set({ 'rpc.bind': `127.0.0.1:${port}` });
-    await restart();
+    const { code, out } = await askSyncer(ops.dataDir, ['restart', '--at', 'lab']);
+    expect([code, out]).toEqual([78, expect.stringMatching(/could\s+not\s+start\s+with\s+it/)]);
     expect(await lastUndo()).toContain('could not start with it');
     expect((await entry('rpc.bind'))?.valueJson).toBe(JSON.stringify(lab.rpc));
     expect((await entry('registry.addresses'))?.valueJson).toContain(registry.url);

@@ -1,5 +1,6 @@
 // Asks all replicas of this site for their part of an answer.
 
+import { isRemoved } from '../../../proto/actions/syncers.ts';
 import type { ControlBackend } from './ports.ts';
 
 /** Returns the parts in the order of the replicas' names, so that every replica and every page breaks ties alike. */
@@ -8,10 +9,7 @@ export async function gather<Part>(
   own: Part,
   ask: (node: string) => Promise<Part>,
 ) {
-  // One that has left both the pool and etcd was removed for good.
-  const rows = (replicas?.view().replicas ?? []).filter(
-    ({ status, etcd }) => status !== 'left' || etcd !== 'none',
-  );
+  const rows = (replicas?.view().replicas ?? []).filter((one) => !isRemoved(one));
   const alive = new Set(rows.flatMap(({ node, status }) => (status === 'alive' ? node : [])));
   const nodes = [...new Set([identity.node, ...rows.map(({ node }) => node)])].sort();
   const answers = await Promise.all(

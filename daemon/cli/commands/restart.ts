@@ -22,7 +22,7 @@ export const restartCommand: CommandSpec = {
         const left = [missing ?? [], rest].flat();
         return { node, restarted: left.length === 0, nodes, left };
       },
-      failure: () => exitCodes.unavailable,
+      failure: ({ undone }) => (undone ? exitCodes.config : exitCodes.unavailable),
     }),
   ),
 };

@@ -7,6 +7,7 @@ import {
   type SettingsPlan,
   type SettingsResult,
 } from '../../../proto/actions/settings.ts';
+import { isRemoved } from '../../../proto/actions/syncers.ts';
 import { undoChange } from '../../../proto/actions/undo.ts';
 import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type {
@@ -208,9 +209,7 @@ export const backCommand: CommandSpec = {
       const isOfSite =
         session.target && !session.target.node && outcome.restartKeys.some(isSiteKey);
       const { replicas = [] } = isOfSite ? await client.call('getCluster', {}) : {};
-      const left = replicas.flatMap(({ node, self, status }) =>
-        self || status === 'left' ? [] : node,
-      );
+      const left = replicas.flatMap((one) => (one.self || isRemoved(one) ? [] : one.node));
       if (left.length > 0)
         session.io.error(`! ${session.t('action.left', { nodes: left.join(', ') })}\n`);
       return exitCode || (left.length > 0 ? exitCodes.failure : exitCodes.ok);
