@@ -226,9 +226,9 @@ export const changes = {
   'unattended-fails': {
     since: '0.5.0',
     about: {
-      en: 'Without a terminal and --yes, a command that would ask prints its plan, does nothing, and ends with 1. That includes expel, rename and config apply.',
+      en: 'Without a terminal and --yes, a command that would ask prints its plan, does nothing, and ends with 1. That includes expel, rename, config apply, and a config set that makes services visible.',
       'zh-CN':
-        '没有终端且未加 --yes 时，需要确认的命令只输出计划，不做任何更改，并以 1 退出。expel、rename 和 config apply 也是如此。',
+        '没有终端且未加 --yes 时，需要确认的命令只输出计划，不做任何更改，并以 1 退出。expel、rename、config apply，以及会使服务可见的 config set 也是如此。',
     },
   },
 } as const satisfies Readonly<Record<string, Change>>;

@@ -126,6 +126,24 @@ describe.each(levels)('at level %s', (level) => {
     expect(await outcomeOf(line)).toMatchObject({ code, isDone, json: isDone ? done : notDone });
   });
 
+  it.each([
+    ['has a warning', 'rules.export=[]', level !== '0.5.0'],
+    ['has none', 'guard.count=70', true],
+  ])('config set, unattended, with a plan that %s', async (_what, assignment, isDone) => {
+    const values = [
+      { key: 'rules.export', value: [{ deny: 'secret' }], source: 'file', live: true },
+    ];
+    const view = { ...given.config.view(), values };
+    given.config.view = () => view;
+    given.config.validate = () => ({ problems: [], restartKeys: [], losses: [] });
+    const { code, out } = await run(['config', 'set', assignment]);
+    expect([code, out]).toEqual(
+      isDone
+        ? [0, expect.stringContaining('is up to date')]
+        : [1, expect.stringContaining('Nothing was changed')],
+    );
+  });
+
   it.each(table)('%s --yes', async (line, _released, _notDone, json) => {
     expect(await outcomeOf(`${line} --yes`)).toMatchObject({ code: 0, isDone: true, json });
   });

@@ -43,7 +43,9 @@ export async function runAction(
   const managed = target && (await fetchManagedSites(session.at(undefined)));
   const site = await siteFor(session, managed ?? []);
   const isDryRun = options.dryRun === true;
-  const unattended = await unattendedAt(session, action, daemon.compatibility);
+  const isStrict =
+    action.unattended !== undefined && (await hasStrictLevel(session, daemon.compatibility));
+  const unattended = isStrict ? 'fail' : action.unattended;
   const goesAhead =
     options.yes === true ||
     unattended === undefined ||
@@ -53,11 +55,11 @@ export async function runAction(
 
   for (let planned = await planAt(action, site, t); ;) {
     const { plan, summary } = planned;
-    const asks = !goesAhead && summary.kind !== 'harmless';
+    const isHarmless = summary.kind === 'harmless' && !(isStrict && summary.warnings?.length);
+    const asks = !goesAhead && !isHarmless;
     if (isDryRun || !isFeasible(planned)) {
       const exitCode = printPlan(session, command, planned, isDryRun);
-      if (!json && isFeasible(planned) && summary.kind !== 'harmless')
-        session.line(t('cli.say.move-dry'));
+      if (!json && isFeasible(planned) && !isHarmless) session.line(t('cli.say.move-dry'));
       return exitCode;
     }
     if (!json) printPlan(session, command, planned);
@@ -75,18 +77,12 @@ export async function runAction(
   }
 }
 
-/** From level 0.5.0 on, at the site or at its manager, nothing that would ask goes ahead or passes for done. */
-async function unattendedAt(
-  session: Session,
-  { unattended }: ActionCommand['action'],
-  level: string | undefined,
-) {
-  if (unattended === undefined) return undefined;
+/** From level 0.5.0 on, at the site or at its manager, a plan with a warning asks, and nothing that asks goes ahead unanswered. */
+async function hasStrictLevel(session: Session, level: string | undefined): Promise<boolean> {
   const manager = session.target && (await session.at(undefined).connect()).daemon;
-  const isStrict = [level, manager?.compatibility].some(
+  return [level, manager?.compatibility].some(
     (one) => isLevel(one) && hasChange(one, 'unattended-fails'),
   );
-  return isStrict ? 'fail' : unattended;
 }
 
 /** Returns the site of a session. Only a manager reaches all its syncers. */
