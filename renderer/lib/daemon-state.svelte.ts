@@ -64,15 +64,25 @@ class DaemonState {
   /** Grows, at most once a second, after something has changed: lists ask again then. */
   pulse = $state(0);
   #pulse: { readonly dueMs: number; readonly timer: ReturnType<typeof setTimeout> } | undefined;
-  #close: (() => void) | undefined;
+  #stream: { readonly daemon: DaemonClient; close(): void } | undefined;
 
   /** Keeps the state up to date while the page is seen. Returns what ends it. */
   follow(daemon: DaemonClient): () => void {
     return whileVisible(() => {
       const isOld = this.state !== undefined && Date.now() - this.heardMs > silentMs;
       this.#listen(daemon, isOld ? silentAtFirstMs : silentMs);
-      return () => this.#close?.();
+      return () => {
+        this.#stream?.close();
+        this.#stream = undefined;
+      };
     });
+  }
+
+  /** Opens the stream again, after another syncer of the site was chosen. */
+  reconnect(): void {
+    if (this.#stream === undefined) return;
+    this.#stream.close();
+    this.#listen(this.#stream.daemon, silentMs);
   }
 
   #listen(daemon: DaemonClient, timeoutMs: number): void {
@@ -104,9 +114,12 @@ class DaemonState {
       }, ms);
     };
     expectMore(timeoutMs);
-    this.#close = () => {
-      clearTimeout(timer);
-      stop();
+    this.#stream = {
+      daemon,
+      close() {
+        clearTimeout(timer);
+        stop();
+      },
     };
   }
 

@@ -74,7 +74,7 @@ function managedDaemon(at: Target): DaemonClient {
     ...machine,
     // If that syncer goes away, another of the site is shown, unless a draft or a switch is meant for this one.
     watchState: clientFor(() =>
-      untrack(() => unsaved.settings || unsaved.switch) ? shownMachine() : at,
+      untrack(() => (unsaved.settings ? shownMachine() : { node: unsaved.switching, ...at })),
     ).watchState,
     async why(request) {
       const answer = await machine.why(request);

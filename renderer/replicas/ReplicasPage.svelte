@@ -59,9 +59,12 @@
   });
 
   // While this machine restarts for the switch, another one would be shown in its place.
+  const switching = $derived(
+    phase === 'ready' || phase === 'switching' ? cluster?.node : undefined,
+  );
   $effect(() => {
-    unsaved.switch = phase === 'ready' || phase === 'switching';
-    return () => void (unsaved.switch = false);
+    unsaved.switching = switching;
+    return () => void (unsaved.switching = undefined);
   });
 
   async function send<Answer>(order: Promise<Answer>, said: string): Promise<void> {
