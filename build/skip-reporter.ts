@@ -3,11 +3,17 @@
 // missing program, unless TEST_MAY_LACK names that program.
 
 import type { SerializedError } from 'vitest';
-import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
+import type { Reporter, TestCase, TestModule, TestSuite, Vitest } from 'vitest/node';
 import { missingPrograms } from '../test/support/missing.ts';
 import { skipReasonOf } from './test-tags.ts';
 
 export class SkipReporter implements Reporter {
+  #isFiltered = false;
+
+  onInit({ config }: Vitest): void {
+    this.#isFiltered = config.testNamePattern !== undefined;
+  }
+
   onTestRunEnd(
     modules: readonly TestModule[],
     unhandled: readonly { readonly message: string }[] = [],
@@ -43,8 +49,10 @@ export class SkipReporter implements Reporter {
             skipReasonOf(test.tags) ??
             reasonIn(test.fullName) ??
             (hasFailedHook(test.parent) ? 'a hook has failed' : undefined);
-          if (reason === undefined) silent.push(`${module.relativeModuleId}: ${test.fullName}`);
-          else skipped.set(reason, [...(skipped.get(reason) ?? []), test.fullName]);
+          if (reason !== undefined)
+            skipped.set(reason, [...(skipped.get(reason) ?? []), test.fullName]);
+          // With `-t`, those that do not match are skipped.
+          else if (!this.#isFiltered) silent.push(`${module.relativeModuleId}: ${test.fullName}`);
         }
       }
     }
