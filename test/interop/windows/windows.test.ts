@@ -63,10 +63,10 @@ describe.skipIf(unavailable !== undefined)(`on Windows${skipNote(unavailable)}`,
     expect(await demoFolders()).toEqual([]);
   });
 
-  it('Ctrl-C ends the demo of a checkout, which removes its folders', async () => {
+  it('Ctrl-C ends the demo of a checkout, which removes its folder', async () => {
     const demo = windows.node(['daemon/launch.mjs', 'demo']);
     await prints(demo, 'orders');
-    expect(await demoFolders()).toHaveLength(2);
+    expect(await demoFolders()).toHaveLength(1);
     demo.pressCtrlC();
     await succeeds(demo);
     expect(await demoFolders()).toEqual([]);
