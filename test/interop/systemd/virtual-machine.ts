@@ -27,6 +27,11 @@ export function machineUnavailable(): string | undefined {
   );
 }
 
+/** Some sandboxes have a /dev/kvm without the processor's support, with which Debian's kernel does not boot. */
+function accelerators(): string {
+  return /\b(?:vmx|svm)\b/.test(readFileSync('/proc/cpuinfo', 'utf8')) ? 'kvm:tcg' : 'tcg';
+}
+
 export class VirtualMachine {
   readonly #host: Host;
   readonly #image: string;
@@ -69,7 +74,7 @@ export class VirtualMachine {
     ];
     const [file, ...args] = commandOn(this.#host, [
       'qemu-system-x86_64',
-      ...['-nodefaults', '-display', 'none', '-machine', 'accel=kvm:tcg', '-m', '1536'],
+      ...['-nodefaults', '-display', 'none', '-machine', `accel=${accelerators()}`, '-m', '1536'],
       ...['-cpu', 'qemu64,+rdrand'],
       ...['-kernel', join(this.#image, 'kernel'), '-append', kernelOptions.join(' ')],
       ...['-drive', 'file=disk,format=raw,if=none,id=disk,cache=unsafe'],
