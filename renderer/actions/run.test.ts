@@ -92,6 +92,7 @@ it('tells a lost answer from a refusal, and restarts edges first and their relay
   const sites = all.map(({ name }) => ({ name, rank: rankOf(name, all) }));
   const run = await planned(restart(), sites, (site) => ({
     version: async () => ({ startedMs: order.length }),
+    state: async () => ({}),
     async restart() {
       order.push(site);
       if (site !== 'hub')
