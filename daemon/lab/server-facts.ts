@@ -79,7 +79,12 @@ export function registerOwnService(registry: Registry, facts: ServerFacts, url: 
     registry.context,
     tenant,
     facts.ownServiceId,
-    { hostName: hostname().slice(0, 64), endpoints: [`rest://${new URL(url).host}/`] },
+    {
+      hostName: hostname().slice(0, 64),
+      endpoints: [`rest://${new URL(url).host}/`],
+      // A real server renews its own lease.
+      healthCheck: { mode: 'push', interval: 86_400, times: 3 },
+    },
     who,
   );
 }
