@@ -93,6 +93,10 @@ export class ServerSet<Address> {
     return address !== this.#current && this.#checks?.hangs(address) === true;
   }
 
+  isStale(address: Address): boolean {
+    return this.#checks?.faultOf(address)?.kind === 'stale';
+  }
+
   /** Does nothing if `from` was left already, because many calls meet the same fault. */
   move(from: Address, to: Address, fault: Fault): void {
     if (from !== this.#current || from === to) return;

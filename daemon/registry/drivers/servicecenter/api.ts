@@ -114,6 +114,8 @@ export interface ServiceCenterApi {
     tenant: Tenant,
     address?: string,
   ): Promise<Result<{ readonly services: number; readonly instances: number }>>;
+  /** Returns the instance ids under which the registry's servers have registered themselves. */
+  serverIds(address: string): Promise<Result<readonly string[]>>;
   /** Returns the `cache` part of the dump, with all domains and projects. */
   dump(signal?: AbortSignal): Promise<Result<Readonly<Record<string, unknown>>>>;
   /** Sends any call below `/v4/{project}`. `path` begins with `/`. */
@@ -265,6 +267,12 @@ export function createApi(http: Client): ServiceCenterApi {
     },
     statistics: (tenant, address) =>
       get(tenant, '/govern/microservices?options=statistics', { address }, decodeStatistics),
+    serverIds: (address) =>
+      get(home, '/registry/health', { address }, (body) =>
+        listIn(objectOf(body, 'health').instances, 'instances').map((each) =>
+          String(objectOf(each, 'instance').instanceId),
+        ),
+      ),
     dump: (signal) =>
       get(home, '/admin/dump', { large: true, signal }, (body) =>
         objectOf(objectOf(body, 'dump').cache, 'dump.cache'),

@@ -59,6 +59,7 @@ export function createDriver(
       settings,
       random,
       connect,
+      isStale: (address) => client.servers?.isStale(address) === true,
     });
     const detailsWritten = source.detailsWritten.bind(source);
     const lacksService = (key: ServiceKey): boolean =>
@@ -71,11 +72,7 @@ export function createDriver(
     return {
       source,
       servers: client.servers?.monitoredBy(
-        createHealthCheck(
-          client,
-          tenantsOf(settings),
-          () => source.status().serversDiffer !== undefined,
-        ),
+        createHealthCheck(client, tenantsOf(settings), () => source.hasSeveralDatabases),
       ),
       replication: () => source.replication,
       sink: createSink({

@@ -14,7 +14,12 @@ const usualRead: Parameters<ServerCheck['run']>[0] = {
   run: (_step, work) => work(),
 };
 
-function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: object = {}) {
+function checkOf(
+  api: Partial<ServiceCenterApi>,
+  addresses: string[],
+  catalog: object = {},
+  stale = new Set<string>(),
+) {
   const clock = new VirtualClock();
   const check = new ServerCheck({
     api: { ...api, address: 'http://a' },
@@ -22,6 +27,7 @@ function checkOf(api: Partial<ServiceCenterApi>, addresses: string[], catalog: o
     catalogs: [
       { tenant, cache: { size: 0 }, names: new Map(), compareDump: () => undefined, ...catalog },
     ],
+    isStale: (address: string) => stale.has(address),
     clock,
     logger: silentLogger,
   } as unknown as ServerCheckOptions);
@@ -65,9 +71,14 @@ it('reads the dump only every `auditMs` while polls leave out groups', async () 
 });
 
 /** Compares two addresses twice. `listed` returns the services of each answer, which are counted. */
-async function difference(listed: (answer: number, address?: string) => readonly string[]) {
+async function compared(
+  listed: (answer: number, address?: string) => readonly string[],
+  serverIdsAt = (address: string) => [address],
+  stale = new Set<string>(),
+) {
   let answers = 0;
-  const api: Pick<ServiceCenterApi, 'dump' | 'listServices' | 'statistics'> = {
+  const api: Partial<ServiceCenterApi> = {
+    serverIds: async (address) => ({ ok: true, value: serverIdsAt(address) }),
     dump: async () => ({
       ok: false,
       error: { kind: 'refused', status: 404, code: '', message: '' },
@@ -80,20 +91,35 @@ async function difference(listed: (answer: number, address?: string) => readonly
     }),
     statistics: async () => ({ ok: true, value: { services: 0, instances: 0 } }),
   };
-  const { check, poll } = checkOf(api, ['http://a', 'http://b']);
+  const { check, poll } = checkOf(api, ['http://a', 'http://b'], {}, stale);
   await poll(10, 500);
   expect(answers).toBe(4);
-  return check.serversDiffer;
+  return check;
 }
 
 it('takes two addresses for one registry while services are created between two answers', async () => {
   const all = ['s0', 's1', 's2', 's3', 's4'];
-  expect(await difference((answer) => all.slice(0, answer))).toBeUndefined();
+  expect((await compared((answer) => all.slice(0, answer))).serversDiffer).toBeUndefined();
 });
 
+const differing = (_answer: number, address?: string) => (address === 'http://b' ? ['x'] : ['s0']);
+
 it('reports that two addresses differ in the same service twice', async () => {
-  const listed = (_answer: number, address?: string) => (address === 'http://b' ? ['x'] : ['s0']);
-  expect(await difference(listed)).toBe('http://b and http://a differ in 2 of their services');
+  expect(await compared(differing, undefined, new Set(['http://b']))).toMatchObject({
+    serversDiffer: 'http://b and http://a differ in 2 of their services',
+    hasSeveralDatabases: true,
+  });
+});
+
+it('leaves servers with one database to the health checks, and accepts a stale one that is not in use', async () => {
+  const stale = new Set<string>();
+  const check = await compared(differing, () => ['a', 'b'], stale);
+  expect(check.hasSeveralDatabases).toBe(false);
+  expect(check.serversDiffer).toBeDefined();
+  stale.add('http://a');
+  expect(check.serversDiffer).toBeDefined();
+  stale.add('http://b').delete('http://a');
+  expect(check.serversDiffer).toBeUndefined();
 });
 
 it('names tenants that have services and are not read', async () => {

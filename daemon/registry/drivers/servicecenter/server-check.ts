@@ -24,9 +24,14 @@ const confirmAfterMs = 1_500;
 const maxNamedTenants = 10;
 
 export interface ServerCheckOptions {
-  readonly api: Pick<ServiceCenterApi, 'address' | 'dump' | 'listServices' | 'statistics'>;
+  readonly api: Pick<
+    ServiceCenterApi,
+    'address' | 'dump' | 'listServices' | 'statistics' | 'serverIds'
+  >;
   readonly settings: Pick<ServiceCenterSettings, 'auditMs' | 'addresses'>;
   readonly catalogs: readonly Pick<ServiceCatalog, 'tenant' | 'names' | 'cache' | 'compareDump'>[];
+  /** Whether the health checks have found that. */
+  readonly isStale?: ((address: string) => boolean) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -35,11 +40,10 @@ interface Difference {
   /** The ids of the services that differ, or a word for the totals. */
   readonly subjects: readonly string[];
   readonly detail: string;
+  readonly addresses: readonly string[];
 }
 
 export class ServerCheck {
-  /** How the addresses differ. `undefined` if they do not, or if only one is configured. */
-  serversDiffer: string | undefined;
   readonly #options: ServerCheckOptions;
   readonly #dumpStep: Step;
   #running: Promise<void> | undefined;
@@ -54,6 +58,7 @@ export class ServerCheck {
   #compareAtMs: number;
   /** What differed in the last comparison. */
   #suspected: ReadonlySet<string> = new Set();
+  #confirmed: (Difference & { readonly hasOneDatabase: boolean }) | undefined;
 
   constructor(options: ServerCheckOptions) {
     const { auditMs } = options.settings;
@@ -66,6 +71,18 @@ export class ServerCheck {
       concurrent: true,
     };
     this.#compareAtMs = this.#now() + minDumpIntervalMs;
+  }
+
+  /** How the addresses differ. `undefined` if they do not, or only because a server that is not in use is stale. */
+  get serversDiffer(): string | undefined {
+    const { api, isStale } = this.#options;
+    const { detail, addresses = [], hasOneDatabase } = this.#confirmed ?? {};
+    const hasStale = addresses.some((each) => each !== api.address && isStale?.(each) === true);
+    return hasOneDatabase === true && hasStale ? undefined : detail;
+  }
+
+  get hasSeveralDatabases(): boolean {
+    return this.#confirmed?.hasOneDatabase === false;
   }
 
   get usesDump(): boolean {
@@ -163,13 +180,24 @@ export class ServerCheck {
   }
 
   async #compareServers(): Promise<void> {
-    const { subjects = [], detail } = (await this.#firstDifference()) ?? {};
+    const difference = await this.#firstDifference();
+    const subjects = difference?.subjects ?? [];
     // A service that differs once may have changed between the two lists, but not the same one twice.
     const isConfirmed = subjects.some((subject) => this.#suspected.has(subject));
     const isFirst = this.#suspected.size === 0 && subjects.length > 0;
-    this.serversDiffer = isConfirmed ? detail : undefined;
+    this.#confirmed =
+      difference && isConfirmed
+        ? { ...difference, hasOneDatabase: await this.#haveOneDatabase(difference.addresses) }
+        : undefined;
     this.#suspected = new Set(isFirst || isConfirmed ? subjects : []);
     this.#compareAtMs = this.#now() + (isFirst ? confirmAfterMs : this.#options.settings.auditMs);
+  }
+
+  /** Each server registers itself in its database. */
+  async #haveOneDatabase(addresses: readonly string[]): Promise<boolean> {
+    const answers = await Promise.all(addresses.map((each) => this.#options.api.serverIds(each)));
+    const [here = [], there = []] = answers.map((ids) => (ids.ok ? ids.value : []));
+    return here.some((id) => there.includes(id));
   }
 
   async #firstDifference(): Promise<Difference | undefined> {
@@ -187,6 +215,7 @@ export class ServerCheck {
   async #differenceTo(other: string, tenant: Tenant): Promise<Difference | undefined> {
     const { api } = this.#options;
     const { address } = api;
+    const addresses = [address, other];
     const lists = [await api.listServices(tenant, address), await api.listServices(tenant, other)];
     const [here, there] = lists.map(
       (list) => list.ok && new Set(list.value.map((each) => each.serviceId)),
@@ -196,6 +225,7 @@ export class ServerCheck {
     if (subjects.length > 0) {
       return {
         subjects,
+        addresses,
         detail: `${other} and ${address} differ in ${subjects.length} of their services`,
       };
     }
@@ -205,6 +235,6 @@ export class ServerCheck {
     const [own, foreign] = [ours.value.instances, theirs.value.instances];
     if (Math.abs(own - foreign) <= Math.max(5, own / 10)) return undefined;
     const detail = `${other} has ${foreign} instances, ${address} has ${own}`;
-    return { subjects: [`instances ${other}`], detail };
+    return { subjects: [`instances ${other}`], detail, addresses };
   }
 }

@@ -33,7 +33,7 @@ import { lookUpExported, Lookups } from './lookup.ts';
 import type { MongoDb } from './mongodb.ts';
 import { NameFinder } from './name-finder.ts';
 import { tenantsOf, type ServiceCenterSettings, type Tenant } from './options.ts';
-import { ServerCheck } from './server-check.ts';
+import { ServerCheck, type ServerCheckOptions } from './server-check.ts';
 import type { ServerDefaults } from './server-defaults.ts';
 import { ServerRun } from './server-run.ts';
 import { noRevision } from './find-bodies.ts';
@@ -61,7 +61,11 @@ const listWhileCreating = { afterLastMs: 500, atLeastEveryMs: 3_000 };
 /** Services per second whose details the sweep reads. If a dump shows changes, fewer are enough. */
 const sweepPerSecond = { withDump: 2, withoutDump: 20 };
 
-export interface SourceOptions extends DriverEnvironment, Pick<EtcdFollowerOptions, 'connect'> {
+export interface SourceOptions
+  extends
+    DriverEnvironment,
+    Pick<EtcdFollowerOptions, 'connect'>,
+    Pick<ServerCheckOptions, 'isStale'> {
   readonly api: ServiceCenterApi;
   readonly settings: ServiceCenterSettings;
   readonly informer: InformerContext;
@@ -248,6 +252,10 @@ export class ServiceCenterSource implements Source {
       expectsOneAnswer: true,
       error: this.#exportedError ?? forbidden?.lookups.error,
     };
+  }
+
+  get hasSeveralDatabases(): boolean {
+    return this.#serverCheck.hasSeveralDatabases;
   }
 
   history(): ServerHistory | undefined {
