@@ -1,13 +1,13 @@
 // Starts a lab registry: the model, the HTTP server, the faults and the history.
 
-import { sleep, systemClock, type Clock } from '../support/clock.ts';
+import { every, sleep, systemClock, type Clock } from '../support/clock.ts';
 import { systemRandom, type Random } from '../support/random.ts';
 import type { Dialect } from './context.ts';
 import { Faults, type FaultActions } from './faults.ts';
 import type { HistoryPage } from './history.ts';
 import type { QuotaLimits } from './quotas.ts';
 import { Registry } from './registry.ts';
-import { registerOwnService, serverFacts } from './server-facts.ts';
+import { registerOwnService, renewOwnInstance, serverFacts } from './server-facts.ts';
 import { LabServer } from './server.ts';
 import { Watches } from './watch.ts';
 
@@ -49,6 +49,7 @@ export interface LabRegistry {
  * contain them (servicecenter.md §12).
  */
 const noticeAfterPauseMs = 10;
+const ownRenewalMs = 30_000;
 
 /** Starts a registry that behaves like a ServiceCenter. Rejects if it cannot listen. */
 export async function startLabRegistry(options: LabOptions = {}): Promise<LabRegistry> {
@@ -128,6 +129,9 @@ export async function startLabRegistry(options: LabOptions = {}): Promise<LabReg
 
   await server.listen(options.host ?? '127.0.0.1', options.port ?? 0);
   noteStart();
+  const ownRenewals = facts.selfRegister
+    ? every(clock, ownRenewalMs, () => renewOwnInstance(registry, facts))
+    : undefined;
   // Keeps the process alive while the port is closed during a restart.
   const keepAlive = setInterval(() => undefined, 2 ** 30);
   return {
@@ -139,6 +143,7 @@ export async function startLabRegistry(options: LabOptions = {}): Promise<LabReg
     history: (since, limit) => registry.history.page(since, limit),
     async close() {
       clearInterval(keepAlive);
+      ownRenewals?.cancel();
       closed.abort(new Error('the lab was closed'));
       faults.clear();
       watches.close();

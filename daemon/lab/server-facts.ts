@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import { maxBodyBytes } from './http.ts';
-import { registerInstance } from './instances.ts';
+import { heartbeatBatch, registerInstance } from './instances.ts';
 import type { Registry } from './registry.ts';
 import { ownServiceName } from './govern.ts';
 import { createService } from './services.ts';
@@ -79,12 +79,13 @@ export function registerOwnService(registry: Registry, facts: ServerFacts, url: 
     registry.context,
     tenant,
     facts.ownServiceId,
-    {
-      hostName: hostname().slice(0, 64),
-      endpoints: [`rest://${new URL(url).host}/`],
-      // A real server renews its own lease.
-      healthCheck: { mode: 'push', interval: 86_400, times: 3 },
-    },
+    { hostName: hostname().slice(0, 64), endpoints: [`rest://${new URL(url).host}/`] },
     who,
   );
+}
+
+/** Does nothing after a loss of data. */
+export function renewOwnInstance(registry: Registry, facts: ServerFacts): void {
+  const own = { serviceId: facts.ownServiceId, instanceId: facts.ownInstanceId };
+  heartbeatBatch(registry.context, { domain: 'default', project: 'default' }, [own], 'registry');
 }
