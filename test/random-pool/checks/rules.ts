@@ -30,8 +30,17 @@ export function areRulesKept(
         // The rules keep the names with which they were written.
         { ...other, renamed: {} },
       );
-      const isShown = rule.via === 'pool' || rule.calls?.includes(name) === true;
-      return rule.action === 'exclude' || consent !== (isShown ? 'no' : 'yes');
+      const isShown = (each: string): boolean => {
+        const { via, calls } = ruleFor(shown, service, each);
+        return via === 'pool' || calls?.includes(each) === true;
+      };
+      // A command adds nothing where a rule has the site under its name before a rename.
+      const isInherited = (each: string): boolean =>
+        other.names.some(
+          (one) => other.renamed[one] === each && (isShown(one) || isInherited(one)),
+        );
+      if (rule.action === 'exclude') return true;
+      return isShown(name) ? consent !== 'no' : consent !== 'yes' || isInherited(name);
     });
   return site.decisions.some((decided) =>
     site.hasUsedCalls
