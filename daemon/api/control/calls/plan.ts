@@ -33,27 +33,13 @@ import {
 } from '../../../sync/rules/rules.ts';
 import type { ControlBackend } from '../ports.ts';
 import { exportedEndpoints, missingEntries, needlessEntries } from './serve-list.ts';
-import { requestedBy, siteCalls } from './state.ts';
+import { requestedBy, siteCalls, type CallsBackend } from './state.ts';
+
+export type PlanBackend = CallsBackend & Pick<ControlBackend, 'callPorts' | 'dialFacts' | 'config'>;
 
 const actions = ['request', 'cancel', 'allow', 'revoke'];
 
-export async function planCalls(
-  backend: Pick<
-    ControlBackend,
-    | 'identity'
-    | 'compatibility'
-    | 'engine'
-    | 'sites'
-    | 'gateway'
-    | 'servesCalls'
-    | 'callPorts'
-    | 'dialFacts'
-    | 'config'
-    | 'replicas'
-    | 'replicaCalls'
-  >,
-  change: CallsChange,
-): Promise<CallsPlan> {
+export async function planCalls(backend: PlanBackend, change: CallsChange): Promise<CallsPlan> {
   const { action, site } = change;
   const begins = action === 'request' || action === 'allow';
   const siteName = action === 'request' || action === 'cancel' ? site : '';

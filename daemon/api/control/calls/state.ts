@@ -12,6 +12,18 @@ import { consentOf, namesIn, type CallFacts } from '../../../monitor/health/call
 import { gather } from '../gather.ts';
 import type { ControlBackend } from '../ports.ts';
 
+export type CallsBackend = Pick<
+  ControlBackend,
+  | 'identity'
+  | 'compatibility'
+  | 'engine'
+  | 'sites'
+  | 'gateway'
+  | 'servesCalls'
+  | 'replicas'
+  | 'replicaCalls'
+>;
+
 const maxNames = 100;
 /** Each push of the state may wait this long for a frozen replica. */
 const replicaTimeoutMs = 1_000;
@@ -128,19 +140,7 @@ export function viewCalls({
 }
 
 /** Returns the leader's paths and ports with the connections of all replicas. */
-export async function siteCalls(
-  backend: Pick<
-    ControlBackend,
-    | 'identity'
-    | 'compatibility'
-    | 'engine'
-    | 'sites'
-    | 'gateway'
-    | 'servesCalls'
-    | 'replicas'
-    | 'replicaCalls'
-  >,
-): Promise<Calls> {
+export async function siteCalls(backend: CallsBackend): Promise<Calls> {
   const { replicaCalls, identity } = backend;
   const own = viewCalls(callFacts(backend));
   if (replicaCalls === undefined) return own;
@@ -154,17 +154,7 @@ export async function siteCalls(
 
 /** Returns the connections that end with a site, which may be this one. */
 export async function openCallsWith(
-  backend: Pick<
-    ControlBackend,
-    | 'identity'
-    | 'compatibility'
-    | 'engine'
-    | 'sites'
-    | 'gateway'
-    | 'servesCalls'
-    | 'replicas'
-    | 'replicaCalls'
-  >,
+  backend: CallsBackend,
   name: string,
 ): Promise<number | undefined> {
   if (callFacts(backend) === undefined) return undefined;

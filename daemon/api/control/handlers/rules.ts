@@ -20,7 +20,7 @@ import type {
   Requester,
 } from '../../../config/live/types.ts';
 import { because } from '../../../model/reason.ts';
-import { planCalls } from '../calls/plan.ts';
+import { planCalls, type PlanBackend } from '../calls/plan.ts';
 import { levelFacts } from '../compatibility-facts.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
 import { createPlanner } from '../planner.ts';
@@ -34,23 +34,7 @@ interface RulesChange extends ApplyRulesRequest {
 }
 
 export function rulesHandlers(
-  backend: Pick<
-    ControlBackend,
-    | 'identity'
-    | 'compatibility'
-    | 'engine'
-    | 'sites'
-    | 'gateway'
-    | 'servesCalls'
-    | 'callPorts'
-    | 'dialFacts'
-    | 'poolAdmin'
-    | 'config'
-    | 'clock'
-    | 'replicas'
-    | 'replicaCalls'
-    | 'poolView'
-  >,
+  backend: PlanBackend & Pick<ControlBackend, 'poolAdmin' | 'clock' | 'poolView'>,
   serve: Serve,
 ) {
   const { config } = backend;
