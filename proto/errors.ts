@@ -64,6 +64,7 @@ const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first'
 const addedParameters: Partial<Record<ErrorCode, MessageParameters>> = {
   'invite.unreachable': { proxy: 'unknown', cause: 'other' },
   'invite.other-site': { proxy: 'none' },
+  'pool.in-another': { failure: 'none' },
 };
 
 /** Returns what is wrong and what to do, in the translator's language. */

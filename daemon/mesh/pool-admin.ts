@@ -29,7 +29,7 @@ import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type Exchange } from './trust/exchange.ts';
 import { keepRing } from './trust/gossip-keys.ts';
 import type { InvitationKind } from './trust/invitations.ts';
-import { joinPool, locateInviter, type AdoptSettings } from './trust/join.ts';
+import { joinPool, locateInviter, type AdoptSettings, type Location } from './trust/join.ts';
 import type { Neighbour } from './trust/pool-file.ts';
 import { shareTokens, type TokenList } from './trust/shared-tokens.ts';
 import type { Statement } from './trust/statement.ts';
@@ -187,21 +187,21 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     pool?.roster.siteOf(pool.root) === self.site
       ? pool.roster.siteNames.filter((name) => name !== self.site)
       : [];
-  const findInviter = async (own: ClosedPool, code: string): Promise<Neighbour | undefined> => {
+  const findInviter = async (own: ClosedPool, code: string): Promise<Location> => {
     // The others may have expelled this site a moment ago.
-    const [inviter] = await Promise.all([
+    const [location] = await Promise.all([
       locateInviter(own, code, clock.nowMs()),
       exchange?.broadcast(),
     ]);
-    return inviter;
+    return location;
   };
   /** Throws `pool.in-another` unless the inviter is a member at a new address. */
-  const takeAddress = (inviter: Neighbour | undefined): JoinPoolResponse => {
+  const takeAddress = ({ inviter, failure = 'none' }: Location): JoinPoolResponse => {
     const isKnown = [...own(), ...(pool?.neighbours ?? [])].some(
       ({ site, rpc }) => site === inviter?.site && rpc === inviter.rpc,
     );
     if (inviter === undefined || isKnown) {
-      throw new SyncerError('pool.in-another', { sites: otherMembers().join(', ') });
+      throw new SyncerError('pool.in-another', { sites: otherMembers().join(', '), failure });
     }
     directory.reportReached(inviter);
     pool?.confirm();
@@ -278,9 +278,9 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       if (place.mode === 'own') {
         throw new SyncerError('pool.own-certificates', { key: 'tls.ca, tls.cert' });
       }
-      const inviter = pool && otherMembers().length > 0 ? await findInviter(pool, code) : undefined;
-      if (otherMembers().length > 0 && (inviter !== undefined || !leavePool))
-        return takeAddress(inviter);
+      const location = pool && otherMembers().length > 0 ? await findInviter(pool, code) : {};
+      if (otherMembers().length > 0 && (location.inviter !== undefined || !leavePool))
+        return takeAddress(location);
       const isReplica = config.mode === 'cluster' || asReplica !== undefined;
       const { site, sites } = await joinPool(
         code,

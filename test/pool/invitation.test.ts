@@ -10,6 +10,7 @@ import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
 import { createPool } from '../../daemon/mesh/trust/enrolment.ts';
 import { ClosedPool } from '../../daemon/mesh/trust/closed-pool.ts';
+import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
 import { callPool } from '../../daemon/mesh/trust/call.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
@@ -62,6 +63,13 @@ it('one code connects two sites over mutual TLS, and lets nobody else in', async
   // The code is spent.
   const again = await json<{ error: { code: string } }>(1, 'join', code);
   expect(again.error.code).toBe('pool.in-another');
+  // An unknown site that does not answer may be a member under a new name.
+  const addresses = [`127.0.0.1:${await freePort()}`];
+  const unanswered = writeCode({ ...readCode(code), addresses, root: 'ab'.repeat(12) });
+  expect((await json<{ error: object }>(1, 'join', unanswered)).error).toMatchObject({
+    code: 'pool.in-another',
+    text: expect.stringMatching(/could not be asked.*ECONNREFUSED/),
+  });
 
   const [host = '', port = ''] = sites[0]!.rpc.split(':');
   // Somebody with a certificate of another pool.

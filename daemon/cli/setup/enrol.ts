@@ -19,7 +19,7 @@ export function hasJoined(dataDir: string, code: string): boolean {
   if ([...roster.rootIds, ...roster.expelled.keys()].some((id) => id.startsWith(root))) return true;
   const others = roster.siteNames.filter((name) => name !== site);
   if (others.length === 0) return false;
-  throw new SyncerError('pool.in-another', { sites: others.join(', ') });
+  throw new SyncerError('pool.in-another', { sites: others.join(', '), failure: 'none' });
 }
 
 /** Returns the inviting site, or `undefined` if there was nothing to do. */

@@ -3,6 +3,7 @@
 import { ChannelCredentials, status, type ServiceError } from '@grpc/grpc-js';
 import { createSecureContext } from 'node:tls';
 import { fromServiceError } from '../../../proto/control/error-transport.ts';
+import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type {
   JoinResponse,
@@ -94,33 +95,40 @@ export async function joinPool(
   return { site: answer.site, sites };
 }
 
+/** Neither is set if the inviter is in another pool. */
+export interface Location {
+  readonly inviter?: Neighbour;
+  /** Why an unknown inviter could not be asked. It may be a member under a new name. */
+  readonly failure?: string;
+}
+
 /**
- * For a member: returns where the inviter is, or `undefined` if it is in another pool. The invitation stays unused, because
- * the inviter's certificate proves all that a member needs. Throws `invite.…`.
+ * For a member: returns where the inviter is. The invitation stays unused, because the inviter's certificate proves all that a
+ * member needs. Throws `invite.…`.
  */
 export async function locateInviter(
   pool: ClosedPool,
   typed: string,
   nowMs: number,
-): Promise<Neighbour | undefined> {
+): Promise<Location> {
   const invitation = readCode(typed);
   const isKnown = pool.roster.sites.some(({ members }) =>
     members.some(({ admits }) => admits?.id.startsWith(invitation.root)),
   );
   const found = findInviter(invitation, nowMs, isKnown ? retryTimeoutMs : 0);
-  const inviter = await (isKnown ? found : found.catch(() => undefined));
-  if (inviter === undefined) return undefined;
+  const inviter = await (isKnown ? found : found.catch(errorMessage));
+  if (typeof inviter === 'string') return { failure: inviter };
   const { address, root } = inviter;
   const exchange = (): Promise<void> => exchangeProofs(pool, address, [root.bytes]);
   await exchange();
   // If each had missed the admission of the other, it has only now learnt ours.
   if (pool.roster.siteOf(root.id) === undefined) await exchange();
   const site = pool.roster.siteOf(root.id);
-  if (site === undefined) return undefined;
+  if (site === undefined) return {};
   // The port of gossip is a guess until the site announces it.
   const { gossip = address } =
     pool.neighbours.find((one) => one.site === site) ?? pool.neighbours[0] ?? {};
-  return { site, rpc: address, gossip: otherPort(address, gossip) };
+  return { inviter: { site, rpc: address, gossip: otherPort(address, gossip) } };
 }
 
 /**

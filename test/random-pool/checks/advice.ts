@@ -7,6 +7,7 @@ import {
   hasReplicas,
   isEdge,
   isMember,
+  presentName,
   registriesOf,
   type Decisions,
 } from '../model/model.ts';
@@ -33,7 +34,7 @@ interface Advice {
 
 /** Whether the condition is about a name that a move has ended. */
 const isDecommissioned = ({ pool, condition }: Case): boolean =>
-  !pool.model.sites.flatMap(registriesOf).includes(condition.subject);
+  !pool.model.sites.flatMap(registriesOf).includes(presentName(pool.model, condition.subject));
 
 const memberDaemons = ({ pool }: Case) => pool.daemons(pool.model.sites.filter(isMember));
 
@@ -127,17 +128,17 @@ export function adviceFor(given: Case): (() => Promise<unknown>) | undefined {
   return undefined;
 }
 
-/** Returns whether the workstation has asked for the new address of a hub, and got it. */
+/** Returns whether the workstation has asked for an invitation of a hub with a new address or a new pool, and got it. */
 export async function reconnectWorkstation(pool: Pool): Promise<boolean> {
   const { syncer } = pool.workstation!;
   const hubs = pool.model.sites.filter((site) => isMember(site) && !isEdge(site));
-  const hub = pool.daemons(hubs).find(({ machine }) => machine.hasMoved);
+  const hub = pool.daemons(hubs).find(({ machine }) => machine.hasMoved || pool.isNew);
   if (hub === undefined) return false;
   const conditions: ShownCondition[] = (await syncer.ask('status')).json?.summary.conditions ?? [];
-  return (
-    conditions.some(({ remedy }) => remedy.includes(hubHasMoved.source)) &&
-    admit(hub.syncer, syncer)
-  );
+  if (!conditions.some(({ remedy }) => remedy.includes(hubHasMoved.source))) return false;
+  const join = pool.isNew ? 'join --leave-pool' : 'join';
+  pool.isNew = false;
+  return admit(hub.syncer, syncer, { join });
 }
 
 async function restart({ site, syncer }: Case): Promise<void> {
@@ -179,7 +180,12 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
   const { sites } = pool.model;
   sites.forEach(changeIdentity);
-  for (const one of sites) one.hasNewKey = true;
+  for (const one of sites) {
+    one.hasNewKey = true;
+    // A grant is for the key that the workstation had in the old pool.
+    decide(one, true, () => ({ isManaged: false }));
+  }
+  pool.isNew = true;
   site.machines[0]!.hasLostKey = false;
   for (const other of sites.filter((one) => one !== site)) {
     if (other.membership !== 'member') {

@@ -54,9 +54,12 @@ export async function lostDecisions(model: Model, view: View): Promise<readonly 
   // The two daemons share only rules and pauses.
   if (isSecond) return findings;
   const suffix = tokenSuffix(model, site, view.machine);
-  expect('tokens', tokens.tokens.map(({ name }) => name).sort(), (one) =>
-    one.tokens.filter((name) => name.endsWith(suffix)).sort(),
+  const isValidHere = (name: string): boolean => name.endsWith(suffix) || !name.includes('-at-');
+  // In a closed pool, a machine also has the tokens of those that it has joined through.
+  const listed = tokens.tokens.flatMap(({ name }) =>
+    model.isClosed && !isValidHere(name) ? [] : name,
   );
+  expect('tokens', listed.sort(), (one) => one.tokens.filter(isValidHere).sort());
   expect('withdrawal', state.figures?.withdrawn, ({ isWithdrawn }) => isWithdrawn);
 
   for (const other of model.sites) {

@@ -99,6 +99,8 @@ export interface Site {
   decisions: readonly Decisions[];
   /** The rules before the last change of a machine's file. */
   undo: { readonly machine: string; readonly rules: Partial<Decisions> } | undefined;
+  /** A manager has invited its replicas, so the first syncer accepts no token that was made at them. */
+  hasUntrustedReplicas?: boolean;
   hasUsedCalls: boolean;
   /** `calls.advertise` may be set. */
   hasAdvertised?: boolean;
@@ -273,12 +275,13 @@ export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean
 export const isHealthy = (site: Site): boolean =>
   !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
 
-/** In an open pool, each replica has its own tokens. Their names end with this. */
+/** Where replicas do not share all tokens, the names of those that were made at a machine end with this. */
 export const tokenSuffix = (
   { isClosed }: Model,
   site: Site,
   { name }: Pick<Machine, 'name'>,
-): string => (hasReplicas(site) && !isClosed ? `-at-${name}` : '');
+): string =>
+  hasReplicas(site) && (!isClosed || site.hasUntrustedReplicas === true) ? `-at-${name}` : '';
 
 /** Oldest first. */
 export const runningAt = ({ instances }: Model, { id }: Site): readonly Instance[] =>

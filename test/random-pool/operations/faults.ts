@@ -92,14 +92,20 @@ function withOwnTokens(
   { model, site, machine }: Place,
   former: readonly Pick<Decisions, 'tokens'>[],
 ): readonly Decisions[] {
-  if (model.isClosed) return site.decisions;
-  const isOwn = (name: string): boolean => name.endsWith(tokenSuffix(model, site, machine));
-  return site.decisions.flatMap((now) =>
+  const suffix = tokenSuffix(model, site, machine);
+  if (suffix === '') return site.decisions;
+  const isOwn = (name: string): boolean => name.endsWith(suffix);
+  const restored = site.decisions.flatMap((now) =>
     former.map(({ tokens }) => ({
       ...now,
-      tokens: [...now.tokens.filter((name) => !isOwn(name)), ...tokens.filter(isOwn)],
+      // In a closed pool, the others remember withdrawals.
+      tokens: model.isClosed
+        ? now.tokens.filter((name) => !isOwn(name) || tokens.includes(name))
+        : [...now.tokens.filter((name) => !isOwn(name)), ...tokens.filter(isOwn)],
     })),
   );
+  // A machine that joins again gets the tokens of its inviter, who may have had its own.
+  return model.isClosed ? [...site.decisions, ...restored] : restored;
 }
 
 /** Longer than a removal takes, and well within a lease. */

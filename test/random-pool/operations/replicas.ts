@@ -47,8 +47,11 @@ export const replicas: Operations = {
       return when(canInvite(place) && isReady && !model.sites.some(hasReplicas));
     },
     mustBeRefused: isMoving,
-    run: async ({ pool, site, syncer }) =>
-      (await addReplicas(pool, site, syncer)) ? 'done' : 'refused',
+    async run({ pool, site, syncer, real }) {
+      if (!(await addReplicas(pool, site, syncer))) return 'refused';
+      site.hasUntrustedReplicas = syncer !== real.syncer;
+      return 'done';
+    },
     apply({ site }) {
       site.machines.push(...replicaNames(site.id).map(createMachine));
       changeIdentity(site);

@@ -43,6 +43,8 @@ export class Pool {
   /** By the id of their site. */
   readonly routers = new Map<string, { readonly router: Router; readonly proxy?: string }>();
   workstation: RealMachine | undefined;
+  /** The hub has started a new pool, which the workstation has not joined yet. */
+  isNew = false;
   #deployment = Promise.resolve();
 
   constructor(model: Model, recorder: Recorder, clock: TestClock) {
