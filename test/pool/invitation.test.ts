@@ -68,7 +68,7 @@ it('one code connects two sites over mutual TLS, and lets nobody else in', async
   const unanswered = writeCode({ ...readCode(code), addresses, root: 'ab'.repeat(12) });
   expect((await json<{ error: object }>(1, 'join', unanswered)).error).toMatchObject({
     code: 'pool.in-another',
-    text: expect.stringMatching(/could not be asked.*ECONNREFUSED/),
+    text: expect.stringMatching(/could not be asked.*refused the connection/),
   });
 
   const [host = '', port = ''] = sites[0]!.rpc.split(':');
