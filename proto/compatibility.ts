@@ -231,6 +231,14 @@ export const changes = {
         '没有终端且未加 --yes 时，需要确认的命令只输出计划，不做任何更改，并以 1 退出。expel、rename、config apply，以及会使服务可见的 config set 也是如此。',
     },
   },
+  'single-etcd-warns': {
+    since: '0.5.0',
+    about: {
+      en: 'A single syncer with --etcd-addr warns if it cannot store its mapping there, which fails status --check and is sent to webhooks.',
+      'zh-CN':
+        '设置了 --etcd-addr 的单个同步器无法在其中保存映射时会发出警告，这会使 status --check 失败，并发送到 Webhook。',
+    },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

@@ -14,6 +14,7 @@ import type { Coordinator } from '../ha/coordinator.ts';
 import { because } from '../model/reason.ts';
 import { storedSuccessions } from '../mesh/directory/address-book.ts';
 import { Directory } from '../mesh/directory/directory.ts';
+import { createSingleWithEtcd } from '../ha/single-syncer-etcd.ts';
 import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { rememberOwnCa } from '../mesh/stay-closed.ts';
@@ -135,6 +136,10 @@ export async function openStores(context: StartContext, site: Site) {
     store: sqlite,
     sharedOrders: { flush: () => coordinator.flushOverrides() },
     markers,
+    mapping: () => {
+      const location = coordinator.mappingLocation?.();
+      return location && { ...location, addresses: config.cluster.etcd };
+    },
     isReplica: context.config.mode === 'cluster',
     restored: site.restored,
     clock,
@@ -152,12 +157,24 @@ async function createCoordinator(
   if (isWorkstation(config)) return createSingleCoordinator(auditOnly(sqlite));
   if (config.mode === 'single') {
     await endWithdrawalAfterGoSyncer(sqlite, goSyncer);
-    return awaitingReplicas(createSingleCoordinator(sqlite), {
-      clock,
-      logger: loggerOf('cluster'),
+    const parts = { clock, random, logger: loggerOf('cluster') };
+    if (config.cluster.etcd.length === 0)
+      return awaitingReplicas(createSingleCoordinator(sqlite), parts);
+    const { renamedFrom = [] } = security.pool?.roster.identities.get(cluster) ?? {};
+    const single = createSingleWithEtcd(sqlite, {
+      ...parts,
+      site: cluster,
+      node,
+      registry,
+      formerNames: [...renamedFrom, ...(config.move.succeeds ?? [])],
+      async connect() {
+        const { createEtcdEndpoints } = await import('../ha/etcd-member/endpoints.ts');
+        return createEtcdEndpoints(etcdAccess(config.cluster) ?? { endpoints: [] });
+      },
     });
+    return awaitingReplicas(single, parts);
   }
-  // Loaded only for a cluster: the client for etcd is large.
+  // Loaded on demand, here as above: the client for etcd is large.
   const { createReplica } = await import('../ha/replica.ts');
   return createReplica(sqlite, {
     cluster,

@@ -10,7 +10,7 @@ import type { Replication } from '../mesh/replication/replication.ts';
 import type { Transport } from '../mesh/transport/transport.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
 import type { LocalOverrides } from '../store/overrides.ts';
-import type { HeldRemoval } from '../store/ports.ts';
+import type { HeldRemoval, MappingLocation } from '../store/ports.ts';
 import type { LeaderValues } from '../store/leader-values.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import type { EngineCoordinator } from '../sync/role.ts';
@@ -35,6 +35,8 @@ export interface Coordinator extends EngineCoordinator {
    * if the overrides cannot be read or shared.
    */
   inherit?(held: readonly HeldRemoval[]): Promise<void>;
+  /** Missing if the mapping is only meant to be in SQLite. */
+  readonly mappingLocation?: () => MappingLocation;
   /** Returns where the history of the sites is kept. */
   openHistory(): Promise<LeaderValues>;
   /** Returns a driver that writes only while this syncer may. */

@@ -5,6 +5,9 @@ import type { EtcdGuard } from '../support/etcd/kv.ts';
 
 /** Names the leader. Bound to the leader's lease, and guards what the leader writes. */
 export const leaderKey = `${ownPrefix}leader`;
+export const nobodyLeads: EtcdGuard = { key: leaderKey, createdRevision: 0 };
+/** Has a key for each running replica. */
+export const replicaPrefix = `${ownPrefix}replicas/`;
 /** The cluster that the etcd serves. */
 export const clusterKey = `${ownPrefix}cluster`;
 /** The syncer in single mode that runs beside the replicas, or was running when last seen. */

@@ -255,6 +255,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     get replicaCalls() {
       return replicaCalls;
     },
+    mappingLocation: () => ({ isInEtcd: store.mapping.state === 'following' }),
     flushOverrides: () => overrides.flush(),
     async inherit(removals) {
       if ((await readSingleOverrides?.()) !== true) throw new Error('the pauses could not be read');

@@ -1,5 +1,5 @@
-// The interfaces for everything that is stored between runs. SQLite implements them by itself
-// (single mode) or as the cache of etcd (cluster mode). Everything is read once at the start.
+// The interfaces for everything that is stored between runs. SQLite implements them by itself,
+// or as the cache of etcd. Everything is read once at the start.
 // Writes are queued and reach the disk in transactions, some of them only after minutes. `flush` waits for them.
 
 import type { RecordedChange } from '../../proto/gen/syncer/control/v1/changes.ts';
@@ -29,6 +29,20 @@ export interface MappingStore {
   loadMappings(): Promise<readonly Mapping[]>;
   putMapping(mapping: Mapping): void;
   deleteMapping(mapping: Pick<Mapping, 'cluster' | 'originServiceId' | 'originInstanceId'>): void;
+}
+
+/** Of a syncer that should keep its mapping in etcd. */
+export interface MappingLocation {
+  /** Whether etcd gets each change. Otherwise only SQLite does. */
+  readonly isInEtcd: boolean;
+  /** Only of a single syncer: who else uses the keys, or etcd's `error`. */
+  readonly problem?:
+    | {
+        readonly reason: 'site' | 'replicas' | 'syncer' | 'go' | 'error';
+        readonly detail: string;
+        readonly sinceMs: number;
+      }
+    | undefined;
 }
 
 export interface ExportedKey {

@@ -10,12 +10,15 @@ const epochKey = 'writer-epoch';
 export class SingleSyncerRole implements Role {
   readonly name = 'leader';
   readonly #deps: RoleDependencies;
+  readonly #takeLateMappings: () => readonly Mapping[];
   #epoch = 0;
   /** Those of the last run, until they can be compared with the stamps. */
   #mappings: readonly Mapping[] = [];
 
-  constructor(deps: RoleDependencies) {
+  /** `takeLateMappings` is called once, and returns those that the store has got since the start. */
+  constructor(deps: RoleDependencies, takeLateMappings: () => readonly Mapping[] = () => []) {
     this.#deps = deps;
+    this.#takeLateMappings = takeLateMappings;
   }
 
   get epoch(): number {
@@ -36,7 +39,7 @@ export class SingleSyncerRole implements Role {
     } = this.#deps;
     // If the store was lost, stamps may have a later epoch than ours. It was our own, so we continue after it.
     if (view.newestEpoch > this.#epoch) this.#setEpoch(view.newestEpoch + 1);
-    rebuildMappings(store, this.#mappings, view);
+    rebuildMappings(store, this.#mappings.concat(this.#takeLateMappings()), view);
     this.#mappings = [];
   }
 

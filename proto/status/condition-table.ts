@@ -202,6 +202,7 @@ export const conditionTable = {
     'certificate-ended':  ['error',   'all', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
     'certificate-early':  ['error',   'all', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
     'state-lost':         ['warning', 'all', 'degrades', _,        _,       'own', ['diagnose']],
+    'mapping-not-in-etcd': ['warning', 'all', _,         _,        _,       _,     [{ key: 'cluster.etcd' }]],
     'certificate-ending': ['warning', 'all', 'degrades', _,        _,       'own', ['diagnose']],
     'state-restored':     ['info',    'all', _,          _,        _,       _,     [_, { section: 'people' }, 'sites']],
   }),

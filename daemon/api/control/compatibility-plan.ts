@@ -118,6 +118,8 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'pool-before-own-ca': ({ changesPool }) => (changesPool === true ? ['tls.ca'] : []),
   'unstable-leader': () => [],
   'unattended-fails': () => [],
+  'single-etcd-warns': ({ before: { mode, cluster } }) =>
+    mode === 'single' ? [...cluster.etcd] : [],
   'members-relay': reroutedMembers,
   'go-syncer-exchange': ({ goSites }) => [...goSites],
   'sign-in-matching': ({ before: { ui } }) =>

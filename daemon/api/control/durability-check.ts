@@ -24,6 +24,7 @@ export interface StorageOptions {
   readonly markers: StorageState['markers'];
   readonly isReplica?: boolean;
   readonly restored?: (() => StorageState['restored']) | undefined;
+  readonly mapping?: () => StorageState['mapping'];
   readonly clock: Clock;
 }
 
@@ -48,6 +49,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
       unsaved: unsaved(),
       lost: lost && { ...lost, atMs: started.dateMs },
       restored: parts.restored?.(),
+      mapping: parts.mapping?.(),
       markers,
       isReplica,
     }),

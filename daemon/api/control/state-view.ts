@@ -40,6 +40,7 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
   const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
   const calls = callFacts(backend);
+  const { mapping } = backend.storage.state();
   return {
     nowMs,
     identity: {
@@ -52,6 +53,7 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
       ...(replicas && viewTolerance(replicas)),
       dialsOut: routes.dialsOut,
       uplink: routes.uplink,
+      mappingEtcd: mapping && { addresses: [...mapping.addresses], current: mapping.isInEtcd },
     },
     summary: viewSummary(
       backend,
@@ -83,6 +85,7 @@ export function gatherConditions(
   const conditions = assess({
     nowMs,
     node: backend.identity.node,
+    level: backend.compatibility,
     outages: backend.engine.outages(),
     sync,
     ...sitesNotTaking(backend.exportStatuses()),

@@ -10,7 +10,7 @@ import { sleep, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { EtcdClient } from '../../support/etcd/client.ts';
 import { isSupportedEtcd } from '../etcd-member/version.ts';
-import { clusterKey } from '../keys.ts';
+import { clusterKey, replicaPrefix } from '../keys.ts';
 
 export interface Registrant {
   readonly cluster: string;
@@ -20,7 +20,6 @@ export interface Registrant {
   readonly isMember?: boolean;
 }
 
-const replicaPrefix = `${ownPrefix}replicas/`;
 const secretKey = `${ownPrefix}replica-secret`;
 const maxReplicas = 3;
 /** How long a dead replica keeps its slot. */

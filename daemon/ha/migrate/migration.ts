@@ -14,7 +14,7 @@ import { mappingDifference, type MappingDifference } from '../../store/etcd/mapp
 import type { MappingChange } from '../../store/sqlite/operations.ts';
 import { heldPrefix, heldWrites, readHeldEntries } from '../../store/etcd/held-value.ts';
 import type { HeldRemoval, Mapping } from '../../store/ports.ts';
-import { clusterKey, leaderKey } from '../keys.ts';
+import { clusterKey, leaderKey, nobodyLeads } from '../keys.ts';
 import { singleSyncerWrite } from '../single-syncer-watch.ts';
 
 export interface MigrationStore {
@@ -96,7 +96,6 @@ async function migrateHeld(
 
 /** Returns etcd as a store. It can only be written to while no replica leads, and only by its own cluster. */
 export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStore {
-  const nobodyLeads = { key: leaderKey, createdRevision: 0 };
   const refuse = async (count: number): Promise<void> => {
     const node = await leaderIn(etcd);
     if (node !== undefined) throw new SyncerError('cluster.leads', { node, count });
@@ -145,7 +144,6 @@ export function etcdMigrationStore(etcd: EtcdKv, cluster: string): MigrationStor
  * left. Rejects with `cluster.two-writers` if a replica leads already.
  */
 export async function announceSingle(etcd: EtcdKv, node: string): Promise<void> {
-  const nobodyLeads = { key: leaderKey, createdRevision: 0 };
   const { succeeded } = await orUnavailable(etcd.commit([nobodyLeads], [singleSyncerWrite(node)]));
   if (succeeded) return;
   const leader = await leaderIn(etcd);

@@ -2,6 +2,7 @@
 // state of joining. Missing measurements count neither as good nor as bad.
 
 import type { Condition as ConditionMessage } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { hasChange } from '../../../proto/compatibility.ts';
 import { textOfProblem } from '../../config/problems.ts';
 import { unreadExports } from './export-conditions.ts';
 import type { HealthInput } from './input.ts';
@@ -28,7 +29,7 @@ import { pauseConditions } from './pause-conditions.ts';
 import { linksBetween, peerConditions } from './peer-conditions.ts';
 import { poolConditions } from './pool-conditions.ts';
 import { privateCopiesConditions, withCause } from './route-conditions.ts';
-import { storageConditions } from './storage-conditions.ts';
+import { mappingConditions, storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
   backlogConditions,
@@ -90,6 +91,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       (input.view?.sharedRegistries ?? []).length > 0 || replication !== undefined,
     ),
     ...storageConditions(input.storage ?? {}, input.sync.storeProblem, input.nowMs),
+    ...mappingConditions(input.storage ?? {}, hasChange(input.level, 'single-etcd-warns')),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),

@@ -1,5 +1,6 @@
 // What the health of a site is assessed from.
 
+import type { Level } from '../../../proto/compatibility.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { Admission, Member, Routes } from '../../mesh/directory/types.ts';
@@ -28,6 +29,7 @@ export interface HealthInput {
   readonly nowMs: number;
   /** Our own node name. */
   readonly node: string;
+  readonly level?: Level | undefined;
   readonly sync: SyncStatus;
   /** The oldest first. */
   readonly outages?: readonly Outage[] | undefined;

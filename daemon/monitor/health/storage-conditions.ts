@@ -1,6 +1,7 @@
 // Problems of what is stored: decisions that the disk refuses, and state that was lost or restored.
 
 import { restoreShownMs } from '../../store/data-dir/restore.ts';
+import type { MappingLocation } from '../../store/ports.ts';
 import { condition, type Condition } from './condition.ts';
 
 /** When the data directory was found restored, and the tokens that are valid now. */
@@ -19,6 +20,8 @@ export interface StorageState {
     | { readonly atMs: number; readonly detail: string; readonly orders: string }
     | undefined;
   readonly restored?: RestoreReport | undefined;
+  /** Set if the mapping belongs in etcd. Replicas that run their own have no `addresses`. */
+  readonly mapping?: (MappingLocation & { readonly addresses: readonly string[] }) | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[] | undefined;
   /** A replica recovers from the loss of its data in another way. */
@@ -47,4 +50,17 @@ export function storageConditions(
     found.push(condition('state-restored', { subject: '', sinceMs, values }));
   }
   return found;
+}
+
+/** `mayWarn` is false at the levels of versions that ignored the etcd of a single syncer. */
+export function mappingConditions(
+  { mapping }: StorageState,
+  mayWarn: boolean,
+): readonly Condition[] {
+  if (mapping?.problem === undefined) return [];
+  const { sinceMs, ...values } = mapping.problem;
+  const subject = mapping.addresses.join(', ');
+  const found = condition('mapping-not-in-etcd', { subject, sinceMs, values });
+  // Replicas of this site run beside a single syncer during each switch of the mode.
+  return [mayWarn && values.reason !== 'replicas' ? found : { ...found, severity: 'info' }];
 }

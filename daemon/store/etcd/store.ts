@@ -22,6 +22,15 @@ const maxUnreadableShown = 1_000;
 /** In SQLite: the last revision of etcd that the mapping there includes. */
 const revisionStateKey = stateKeys.mappingRevision;
 
+export const mappingMapOptions = {
+  noun: 'a mapping',
+  prefix: factsPrefix,
+  codec: mappingCodec,
+  leaderOnly: true,
+  resyncMs,
+  read: readMappingSnapshot,
+};
+
 export interface EtcdStore extends Store {
   /** Starts following etcd, as soon as there is one. */
   attach(etcd: EtcdKv): void;
@@ -43,7 +52,7 @@ export interface MappingState {
   readonly unreadable: readonly string[];
 }
 
-/** Makes a later replica read the whole mapping from etcd, because a single syncer changes it only in SQLite. */
+/** Makes a later replica read the whole mapping from etcd, because a single syncer changes SQLite by itself. */
 export function forgetEtcd(sqlite: Store): void {
   sqlite.deleteState(revisionStateKey);
 }
@@ -54,11 +63,7 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
     new Map((await sqlite.loadMappings()).map((mapping) => [factsKey(mapping), mapping]));
   const map = new ReplicatedMap<Mapping>(
     {
-      noun: 'a mapping',
-      prefix: factsPrefix,
-      codec: mappingCodec,
-      leaderOnly: true,
-      resyncMs,
+      ...mappingMapOptions,
       cache: {
         load,
         set(key, mapping) {
@@ -71,7 +76,6 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
           save: (revision) => sqlite.putState(revisionStateKey, String(revision)),
         },
       },
-      read: readMappingSnapshot,
       beforeReplace({ entries }) {
         const original = [...entries.values()].filter((one) => one.revision === originalRevision);
         const counts = { mappings: entries.size, original: original.length };
@@ -91,7 +95,7 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
     return !map.leads;
   };
 
-  return {
+  return withOverrides<Omit<EtcdStore, keyof Store> & Partial<Store>>(sqlite, {
     attach: (etcd) => map.attach(etcd),
     lead: (guard) => map.lead(guard),
     flushed: (timeoutMs) => map.flushed(timeoutMs),
@@ -129,7 +133,18 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
       map.close();
       await sqlite.close();
     },
+  });
+}
 
+/** Returns a store that uses `sqlite` for everything that `own` lacks. */
+export function withOverrides<Own extends Partial<Store>>(sqlite: Store, own: Own): Store & Own {
+  const store: Store = {
+    putMapping: (mapping) => sqlite.putMapping(mapping),
+    deleteMapping: (key) => sqlite.deleteMapping(key),
+    loadMappings: () => sqlite.loadMappings(),
+    loadState: () => sqlite.loadState(),
+    flush: () => sqlite.flush(),
+    close: () => sqlite.close(),
     origin: sqlite.origin,
     audit: sqlite.audit,
     get writeError() {
@@ -147,4 +162,6 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
     putState: (key, value) => sqlite.putState(key, value),
     deleteState: (key) => sqlite.deleteState(key),
   };
+  // A spread would read the getters only once.
+  return Object.defineProperties(store, Object.getOwnPropertyDescriptors(own)) as Store & Own;
 }

@@ -407,7 +407,18 @@ export interface Identity {
     | boolean
     | undefined;
   /** The connection that this syncer keeps to another site of a closed pool, if it has opened one. */
-  uplink?: Uplink | undefined;
+  uplink?:
+    | Uplink
+    | undefined;
+  /** The etcd that stores the mapping, with SQLite as its cache. Absent: it is only stored in SQLite. */
+  mappingEtcd?: MappingEtcd | undefined;
+}
+
+export interface MappingEtcd {
+  /** Empty if the replicas run that etcd themselves. */
+  addresses: string[];
+  /** Whether that etcd is in use now. */
+  current: boolean;
 }
 
 export interface Uplink {
@@ -4885,6 +4896,7 @@ function createBaseIdentity(): Identity {
     toleranceUnknown: undefined,
     dialsOut: undefined,
     uplink: undefined,
+    mappingEtcd: undefined,
   };
 }
 
@@ -4919,6 +4931,9 @@ export const Identity: MessageFns<Identity> = {
     }
     if (message.uplink !== undefined) {
       Uplink.encode(message.uplink, writer.uint32(170).fork()).join();
+    }
+    if (message.mappingEtcd !== undefined) {
+      MappingEtcd.encode(message.mappingEtcd, writer.uint32(178).fork()).join();
     }
     return writer;
   },
@@ -5016,6 +5031,14 @@ export const Identity: MessageFns<Identity> = {
             message.uplink = Uplink.decode(reader, reader.uint32());
             continue;
           }
+          case 22: {
+            if (tag !== 178) {
+              break;
+            }
+
+            message.mappingEtcd = MappingEtcd.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5045,6 +5068,76 @@ export const Identity: MessageFns<Identity> = {
     message.uplink = (object.uplink !== undefined && object.uplink !== null)
       ? Uplink.fromPartial(object.uplink)
       : undefined;
+    message.mappingEtcd = (object.mappingEtcd !== undefined && object.mappingEtcd !== null)
+      ? MappingEtcd.fromPartial(object.mappingEtcd)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseMappingEtcd(): MappingEtcd {
+  return { addresses: [], current: false };
+}
+
+export const MappingEtcd: MessageFns<MappingEtcd> = {
+  encode(message: MappingEtcd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.addresses) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.current !== false) {
+      writer.uint32(16).bool(message.current);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MappingEtcd {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMappingEtcd();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.addresses.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.current = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<MappingEtcd>): MappingEtcd {
+    return MappingEtcd.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MappingEtcd>): MappingEtcd {
+    const message = createBaseMappingEtcd();
+    message.addresses = object.addresses?.map((e) => e) || [];
+    message.current = object.current ?? false;
     return message;
   },
 };

@@ -1,0 +1,122 @@
+// The mapping of a single syncer in etcd, in the format of the replicas. Unlike theirs, it is written to SQLite first, so
+// that nothing waits for etcd.
+
+import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
+import type { Mapping, Store } from '../ports.ts';
+import type { StoreContext } from '../sqlite/buffered-store.ts';
+import { mappingDifference } from './mapping-difference.ts';
+import { readMappings } from './mapping-snapshot.ts';
+import { factsKey, toWrite } from './mapping.ts';
+import { ReplicatedMap } from './replicated-map.ts';
+import { mappingMapOptions, withOverrides } from './store.ts';
+
+export class MappingMirror {
+  readonly store: Store;
+  readonly #sqlite: Store;
+  readonly #context: StoreContext;
+  #lock: { readonly etcd: EtcdKv; readonly guard: EtcdGuard } | undefined;
+  #map: ReplicatedMap<Mapping> | undefined;
+  #isVerified = false;
+  /** What a lost cache has got from etcd. `undefined` until then. */
+  #filled: readonly Mapping[] | undefined;
+
+  constructor(sqlite: Store, context: StoreContext) {
+    this.#sqlite = sqlite;
+    this.#context = context;
+    if (sqlite.origin.kind === 'opened') this.#filled = [];
+    this.store = withOverrides(sqlite, {
+      putMapping: (mapping) => {
+        sqlite.putMapping(mapping);
+        this.#map?.write(factsKey(mapping), mapping);
+      },
+      deleteMapping: (key) => {
+        sqlite.deleteMapping(key);
+        this.#map?.write(factsKey(key), undefined);
+      },
+    });
+  }
+
+  /** False before `begin`, and after the guard has failed. */
+  get hasLock(): boolean {
+    return this.#lock !== undefined && this.#map?.leads !== false;
+  }
+
+  /** Whether etcd has been compared with the cache, and gets each change. */
+  get isCurrent(): boolean {
+    return this.hasLock && this.#map?.state === 'following' && this.error === '';
+  }
+
+  /** Why etcd cannot be read or written, or empty. */
+  get error(): string {
+    const map = this.#map;
+    return map === undefined || map.state === 'reading' ? '' : map.error;
+  }
+
+  /** Uses etcd for as long as the guard holds. Rejects if a lost cache cannot be filled. */
+  async begin(etcd: EtcdKv, guard: EtcdGuard): Promise<void> {
+    this.end();
+    if (this.#filled === undefined) this.#fill((await readMappings(etcd)).mappings);
+    this.#lock = { etcd, guard };
+    this.#startWriting();
+  }
+
+  /** Drops the writes that wait. The next `begin` finds them by comparing. */
+  end(): void {
+    this.#map?.close();
+    this.#map = undefined;
+    this.#lock = undefined;
+  }
+
+  /**
+   * Says that the cache is being compared with the registry, so that it wins over etcd from now on. Returns the mappings
+   * that it has got from etcd, which need that comparison too.
+   */
+  verify(): readonly Mapping[] {
+    const filled = this.#filled ?? [];
+    this.#filled = [];
+    this.#isVerified = true;
+    this.#startWriting();
+    return filled;
+  }
+
+  async flushed(timeoutMs: number): Promise<void> {
+    if (this.isCurrent) await this.#map?.flushed(timeoutMs);
+  }
+
+  #fill(mappings: readonly Mapping[]): void {
+    if (this.#isVerified) return;
+    this.#filled = mappings;
+    for (const mapping of mappings) this.#sqlite.putMapping(mapping);
+    this.#context.logger.info({ mappings: mappings.length }, 'the mapping was read from etcd');
+  }
+
+  #startWriting(): void {
+    if (!this.#isVerified || this.#lock === undefined || this.#map !== undefined) return;
+    let cached: readonly Mapping[] = [];
+    const map: ReplicatedMap<Mapping> = new ReplicatedMap(
+      {
+        ...mappingMapOptions,
+        // Nothing that etcd reports changes the cache.
+        cache: {
+          load: async () => {
+            cached = await this.#sqlite.loadMappings();
+            return new Map();
+          },
+          set: () => undefined,
+          checkpoint: { revision: 0, save: () => undefined },
+        },
+        beforeReplace({ entries }) {
+          const inEtcd = Array.from(entries.values(), ({ value }) => value);
+          const writes = mappingDifference(cached, inEtcd).changes.map(toWrite);
+          cached = [];
+          // The map sends nothing while it lists, so each change since `load` is still pending.
+          for (const { key, value } of writes) if (!map.pending.has(key)) map.write(key, value);
+        },
+      },
+      this.#context,
+    );
+    this.#map = map;
+    map.lead(this.#lock.guard);
+    map.attach(this.#lock.etcd);
+  }
+}
