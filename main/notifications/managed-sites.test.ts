@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { settingsSchema } from '../../proto/ipc/settings.ts';
+import { FailingPool } from '../../proto/status/failing-pool.fixture.ts';
 import { holding, managedOf, missing, registryDown } from '../../proto/status/fleet.fixture.ts';
 import { fleetSites } from '../../proto/status/fleet.ts';
 import { asAway } from '../../proto/status/site-report.ts';
@@ -48,14 +49,28 @@ it('names the site that all others miss', () => {
     managedOf('b', missing('c')),
     asAway(managedOf('c')),
   ];
-  expect(notified([sites])).toEqual(['c needs you > all-sites']);
+  expect(notified([sites])).toEqual(['c is offline since 16:47 > all-sites']);
+});
+
+it.each([
+  ['dead', 'hub', ['hub is offline since 16:42, so 3 edges cannot reach each other > all-sites']],
+  ['stopped', 'hub', ['hub was stopped at 16:42, so 3 edges cannot reach each other > all-sites']],
+  ['stopped', 'lab-1', []],
+  ['paused', 'lab-1', []],
+] as const)('says at most one thing when a site is %s: %s', (kind, site, notices) => {
+  const pool = new FailingPool({ hubs: 1, edges: 3, isDialable: true }).inject({ kind, site });
+  expect(notified([pool.fleet().map(({ managed }) => managed!)])).toEqual(notices);
 });
 
 it('repeats nothing after this machine was cut off, and says nothing from an old report', () => {
   const [a, b] = [managedOf('a', holding), managedOf('b', holding)];
   const cutOff = [asAway(a), asAway(b)];
-  expect(notified([cutOff])).toEqual([]);
-  expect(notified([[a, b], cutOff, [a, asAway(b)], [a, b]])).toHaveLength(1);
+  const lost = 'This computer is cut off from all sites since 16:52 > all-sites';
+  expect(notified([cutOff])).toEqual([lost]);
+  expect(notified([[a, b], cutOff, [a, asAway(b)], [a, b]])).toEqual([
+    '2 sites need you > all-sites',
+    lost,
+  ]);
   expect(notified([[a], [managedOf('a')], [a]])).toHaveLength(2);
 });
 

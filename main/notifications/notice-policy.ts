@@ -5,12 +5,9 @@ import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import { causeKey } from '../../proto/status/causes.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
-import {
-  repeatsAny,
-  reportedConditions,
-  type Reported,
-} from '../../proto/status/fleet-incidents.ts';
-import { isAbsence, type FleetSite } from '../../proto/status/fleet.ts';
+import { groupFailures, type Failure } from '../../proto/status/fleet-failures.ts';
+import { reportedConditions, type Reported } from '../../proto/status/fleet-incidents.ts';
+import type { FleetSite } from '../../proto/status/fleet.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -23,6 +20,8 @@ export interface Cause {
   readonly conditions: readonly Condition[];
   /** Set if managed sites have it. Those that are away stay in it, so that their return is no news. */
   readonly reported?: readonly Reported[];
+  /** In place of both, if sites are offline or have lost a connection. */
+  readonly failures?: readonly Failure[];
 }
 
 /** Stands for the causes at managed sites that are too many for a notification each. */
@@ -60,10 +59,19 @@ export function causesOf(
 ): readonly Cause[] {
   const isDown = process.state === 'failed' || unordered.has(process.reason);
   const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
-  const reported = reportedConditions(fleet, 'last').filter((one) => !isOverruled(one, fleet));
-  const [isRepeated, own] = [repeatsAny(reported), fleet.find(({ isOwn }) => isOwn)?.name ?? ''];
+  causes.push(...failureCauses(fleet));
+  const reported = reportedConditions(fleet, 'last');
+  const own = fleet.find(({ isOwn }) => isOwn);
+  const isRepeated = ({ code, subject, severity }: Condition): boolean =>
+    own === undefined
+      ? code === 'workstation-cut-off' && fleet.some(({ failures }) => failures.length > 0)
+      : severity !== 'info' &&
+        !reported.some(
+          ({ site, condition }) =>
+            site === own && condition.code === code && condition.subject === subject,
+        );
   const here = Map.groupBy(
-    conditions.filter((one) => !isRepeated(one, own)),
+    conditions.filter((one) => !isRepeated(one)),
     causeKey,
   );
   const anywhere = Map.groupBy(reported, ({ condition }) => causeKey(condition));
@@ -73,9 +81,7 @@ export function causesOf(
     const category = first && categoryOf(first);
     if (category === undefined) continue;
     // Our own words say more, unless another site has something to add.
-    const known = [own, ...ours.filter(isAbsence).map(({ subject }) => subject)];
-    const isOurs =
-      ours.length > 0 && all.filter(isPresent).every((one) => known.includes(siteToVisit(one)));
+    const isOurs = ours.length > 0 && all.filter(isPresent).every(({ site }) => site === own);
     causes.push({ key, category, conditions: ours, ...(!isOurs && { reported: all }) });
   }
   return causes;
@@ -85,17 +91,28 @@ export function isPresent({ site }: Reported): boolean {
   return site.managed?.connected === true;
 }
 
-/** A site that has fallen silent needs a person, not those that say so. */
-export function siteToVisit({ site, condition }: Reported): string {
-  return site.problems.includes(condition) || !isAbsence(condition) ? site.name : condition.subject;
-}
-
-/** Whether an old report misses a site that reports now. It would hide the next outage of that site. */
-function isOverruled(one: Reported, fleet: readonly FleetSite[]): boolean {
-  if (isPresent(one) || !isAbsence(one.condition)) return false;
-  return fleet.some(
-    ({ name, managed }) => name === one.condition.subject && managed?.connected === true,
+/** A registry that fails is a condition of its site. A stop is intended, until it isolates sites or they warn of it. */
+function failureCauses(fleet: readonly FleetSite[]): Cause[] {
+  const warnedOf = new Set(
+    fleet.flatMap(({ managed }) => managed?.report?.conditions.map(({ subject }) => subject) ?? []),
   );
+  const reports = (name: string): boolean =>
+    fleet.some((site) => site.name === name && site.managed?.connected === true);
+  const worthTelling = groupFailures(fleet)
+    .flat()
+    .filter(({ kind, site, tone }) => {
+      if (kind === 'stopped') return tone === 'bad' || warnedOf.has(site);
+      return kind === 'registry' ? !reports(site) : kind !== 'paused';
+    });
+  const byKey = Map.groupBy(worthTelling, ({ kind, key, isolated }) =>
+    isolated.length > 0 ? key : kind,
+  );
+  return [...byKey].map(([key, failures]) => ({
+    key,
+    category: 'peers',
+    conditions: [],
+    failures,
+  }));
 }
 
 /** What to do with notifications. */
@@ -174,12 +191,10 @@ export function createNoticePolicy(): NoticePolicy {
   };
 }
 
-function subjectsOf({ conditions, reported }: Cause): string[] {
+function subjectsOf({ conditions, reported, failures }: Cause): string[] {
+  if (failures !== undefined) return failures.map(({ site }) => site);
   if (reported === undefined) return conditions.map(({ subject }) => subject);
-  const subjects = reported.map(({ site, condition }) =>
-    isAbsence(condition) ? condition.subject : `${site.name} ${condition.subject}`,
-  );
-  return [...new Set(subjects)];
+  return [...new Set(reported.map(({ site, condition }) => `${site.name} ${condition.subject}`))];
 }
 
 function dueMsOf({ startMs, changedMs, notified }: Followed): number {

@@ -16,9 +16,10 @@ import {
 } from '../../proto/status/verdict.ts';
 import { chooseAction, routeOfAction } from '../../proto/status/actions.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
+import { headlineOfGroup } from '../../proto/status/fleet-failures.ts';
 import { remedyOf, routeAt, type Reported } from '../../proto/status/fleet-incidents.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
-import { isPresent, siteToVisit, type Cause } from './notice-policy.ts';
+import { isPresent, type Cause } from './notice-policy.ts';
 
 interface Known {
   readonly process: DaemonProcess;
@@ -37,11 +38,18 @@ const maxTitle = 60;
 const maxBody = 300;
 
 export function chooseWords(
-  { key, conditions, reported }: Cause,
+  { key, conditions, reported, failures: [failure, ...further] = [] }: Cause,
   known: Known,
   t: Translate,
   nowMs: number,
 ): Words {
+  if (failure !== undefined) {
+    const title = renderText(headlineOfGroup([failure, ...further]), t, nowMs);
+    const names = [failure, ...further].map(({ site }) => site);
+    const body =
+      further.length > 0 ? nameSites(names, t, maxNamed) : renderText(failure.remedy, t, nowMs);
+    return { title, body };
+  }
   if (reported !== undefined) return reportedWords(reported.filter(isPresent), t, nowMs);
   const [first] = conditions;
   if (first?.text === undefined) {
@@ -110,12 +118,12 @@ function reportedWords(reported: readonly Reported[], t: Translate, nowMs: numbe
   const [first] = reported;
   if (first === undefined)
     return { title: t('desktop.notice.more'), body: t('desktop.notice.more-body') };
-  const names = [...new Set(reported.map(siteToVisit))];
+  const names = [...new Set(reported.map(({ site }) => site.name))];
   const { text = headlineOf(first.condition) } = first.condition;
   // Linux desktops read markup in a body, with links and pictures, and this text comes from another machine.
   const said = renderText(text, t, nowMs).replaceAll('<', '‹').slice(0, maxBody);
   return {
-    title: t('desktop.notice.sites', { count: names.length, site: siteToVisit(first) }),
+    title: t('desktop.notice.sites', { count: names.length, site: first.site.name }),
     body:
       names.length === 1
         ? said
@@ -135,7 +143,13 @@ function subjectsOf(conditions: readonly Condition[], t: Translate): string {
 }
 
 /** Returns the page that explains the problem and offers a solution. */
-export function routeOf({ category, conditions: [first, ...others], reported }: Cause): string {
+export function routeOf({
+  category,
+  conditions: [first, ...others],
+  reported,
+  failures,
+}: Cause): string {
+  if (failures !== undefined) return 'all-sites';
   if (reported !== undefined) {
     const [only, second] = reported.filter(isPresent);
     return only && !second ? routeAt(only.site, remedyOf(only.condition)) : 'all-sites';

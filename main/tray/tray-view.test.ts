@@ -21,7 +21,7 @@ it('shows the verdict, and up to six sites with one line each', () => {
   );
   expect([icon, tooltip]).toEqual(['in-sync', 'beijing: in sync with both sites']);
   expect(labelsOf(menu)).toEqual([
-    ...['beijing: in sync with both sites', 'Open the overview', '-'],
+    ...['beijing: in sync with both sites', 'Open the overview', 'Topology', '-'],
     ...['frankfurt, 84 ms', 'shanghai, 84 ms', '-'],
     ...['Pause', 'Stop this syncer', '-'],
     ...['Settings', 'More', 'Quit, and keep syncing'],
@@ -39,18 +39,19 @@ it('names problems among two hundred sites, puts the action first, and folds the
     stateOf({ peers, conditions: [conditionOf('peer-silent', 'singapore')] }),
   );
   expect(icon).toBe('holding');
-  expect(labelsOf(menu).slice(0, 9)).toEqual([
+  expect(labelsOf(menu).slice(0, 10)).toEqual([
     ...[
       'beijing: 180 removals from guangzhou wait for you',
       'Review removals …',
       'Open the overview',
+      'Topology',
       '-',
     ],
     ...['guangzhou, 180 removals held', 'singapore, silent for 4 min', 'lab-1, paused until 18:00'],
     ...['197 sites in sync', '-'],
   ]);
-  expect(menu[5]).toMatchObject({ icon: 'sign-silent', action: { page: 'site?name=singapore' } });
-  const folded = menu[7]?.kind === 'submenu' ? labelsOf(menu[7].entries) : [];
+  expect(menu[6]).toMatchObject({ icon: 'sign-silent', action: { page: 'site?name=singapore' } });
+  const folded = menu[8]?.kind === 'submenu' ? labelsOf(menu[8].entries) : [];
   expect([folded.length, folded.at(-1)]).toEqual([21, '177 more sites']);
 });
 

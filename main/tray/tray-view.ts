@@ -9,7 +9,7 @@ import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ip
 import { hasProblem, siteStates } from '../../proto/status/site-state.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
 import { judgeStatus } from '../../proto/status/verdict.ts';
-import { routeOfAction, type Action } from '../../proto/status/actions.ts';
+import { routeOfAction, topologyRoute, type Action } from '../../proto/status/actions.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 import { managedEntries } from './managed-entries.ts';
 import { pauseMenu } from './pause-menu.ts';
@@ -121,12 +121,15 @@ export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
   };
   const isFineHere = verdict !== undefined && !hasProblem(verdict) && process.state !== 'starting';
   const leading = fleet.length > 0 && isFineHere && (!isSite || hasProblem(whole)) ? ofAll : own;
+  const page = topologyRoute(fleet.length > 0 || !isSite);
+  const topology = item(t('ui.topology.title'), { do: 'open', page });
   const groups: readonly (readonly TrayEntry[])[] = [
     [
       ...(isSite || leading === own ? [own] : []),
       ...(action === undefined ? [] : [actionEntry(action, t)]),
       ...(isUp(process) ? [] : [item(t('desktop.tray.start'), { do: 'start' })]),
       ...(isSite ? [item(t('desktop.tray.overview'), { do: 'open', page: 'overview' })] : []),
+      ...(state === undefined ? [] : [topology]),
     ],
     fleet.length === 0 ? [] : [ofAll, ...managedEntries(fleet, t, nowMs)],
     state === undefined ? lastKnownEntries(known, t) : siteEntries(unmanaged, t, nowMs),

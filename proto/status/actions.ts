@@ -118,3 +118,8 @@ export function routeOfAction(action: Action): string {
       return 'overview';
   }
 }
+
+/** Returns the page with the topology: for a manager that of all sites, else that of its own site. */
+export function topologyRoute(isManager: boolean): string {
+  return `${isManager ? 'all-sites' : 'overview'}?view=topology`;
+}

@@ -49,3 +49,9 @@ export const preventsSync = having('effect', 'stops', 'doubts');
 export function concerns({ subject }: Coded, site: string): boolean {
   return subject === site || subject === '';
 }
+
+/** Whether the condition says that its subject is silent or stopped. */
+export function isAbsence(condition: Coded): boolean {
+  const { cause, siteState } = factsOf(condition);
+  return cause === 'outage' || siteState === 'stopped';
+}

@@ -3,8 +3,9 @@
 import type { Condition } from '../gen/syncer/control/v1/control.ts';
 import { chooseAction, routeOfAction, type Action } from './actions.ts';
 import { causeKey, type Group } from './causes.ts';
-import { factsOf } from './conditions.ts';
-import { presentReport, repeatsRegistry, type FleetSite } from './fleet.ts';
+import { factsOf, isAbsence } from './conditions.ts';
+import type { Failure } from './fleet-failures.ts';
+import type { FleetSite } from './fleet.ts';
 
 export interface Reported {
   readonly site: FleetSite;
@@ -17,24 +18,14 @@ export function reportedConditions(
   which: 'present' | 'last' = 'present',
 ): readonly Reported[] {
   const all = sites.flatMap((site) => {
-    const report = which === 'last' ? site.managed?.report : presentReport(site.managed);
-    return (report?.conditions ?? []).map((condition) => ({ site, condition }));
+    const isOld = which === 'last' && site.managed?.connected === false;
+    const old = site.managed?.report?.conditions.filter((one) => isOld && !isAbsence(one)) ?? [];
+    return [...site.problems, ...old].map((condition) => ({ site, condition }));
   });
-  const isRepeated = repeatsAny(all);
-  return all.filter(({ site, condition }) => !isRepeated(condition, site.name));
-}
-
-/** Returns a test of whether the condition of a site is only its view of a present one among `reported`. */
-export function repeatsAny(
-  reported: readonly Reported[],
-): (condition: Condition, site: string) => boolean {
-  const present = reported.filter(({ site }) => site.managed?.connected === true);
-  const bySite = new Map(present.map(({ site }) => [site.name, site.managed?.report?.conditions]));
-  const heldFrom = new Set(present.flatMap(({ condition }) => heldOrigins(condition)));
-  return (condition, site) =>
-    condition.code === 'held-there'
-      ? heldFrom.has(site)
-      : repeatsRegistry(condition, bySite.get(condition.subject));
+  const heldFrom = new Set(sites.flatMap(({ problems }) => problems.flatMap(heldOrigins)));
+  return all.filter(
+    ({ site, condition }) => condition.code !== 'held-there' || !heldFrom.has(site.name),
+  );
 }
 
 /** Returns the sites whose copies wait for a decision, if that is the condition. */
@@ -58,12 +49,29 @@ export function remedyOf(condition: Condition): Action | undefined {
   return { do: 'settings', site: '', query: { key: 'registry.addresses' } };
 }
 
-/** Returns the page of a site for an action, as it stands after `#/`. By default its overview. */
+/** Returns the page of a site, or of the manager, for an action, as it stands after `#/`. By default its overview. */
 export function routeAt(
-  { name, isOwn }: Pick<FleetSite, 'name' | 'isOwn'>,
+  site: Pick<FleetSite, 'name' | 'isOwn'> | undefined,
   action?: Action,
 ): string {
   const route = action === undefined ? 'overview' : routeOfAction(action);
-  if (isOwn) return route;
-  return `${route}${route.includes('?') ? '&' : '?'}${new URLSearchParams({ at: name }).toString()}`;
+  if (site === undefined || site.isOwn) return route;
+  return `${route}${route.includes('?') ? '&' : '?'}${new URLSearchParams({ at: site.name }).toString()}`;
+}
+
+/** Returns the page at which a person finds out more about a failure, or ends it, and the site that has that page. */
+export function firstStep(
+  { kind, site, others, affected }: Failure,
+  sites: readonly FleetSite[],
+): { readonly at: FleetSite | undefined; readonly action: Action } {
+  const reporting = sites.filter(({ managed }) => managed?.connected === true);
+  const find = (names: readonly string[]) => {
+    const found = reporting.filter(({ name }) => names.includes(name));
+    // A site that others connect to knows most about their connections.
+    return found.find(({ managed }) => managed?.report?.dialsOut === false) ?? found[0];
+  };
+  const at = find([site]) ?? find(others) ?? find(affected);
+  if (kind === 'paused') return { at, action: { do: 'resume', site: '' } };
+  const isKnown = at !== undefined && (kind === 'stopped' || kind === 'registry');
+  return { at, action: isKnown ? { do: 'site', site } : { do: 'diagnose', site: '' } };
 }

@@ -27,21 +27,30 @@ it.each<[string, string, ManagedSite[]]>([
   ['Both sites are in sync', 'good', [managedOf('a'), managedOf('b')]],
   ['No site reports a problem', 'off', [managedOf('a', { peers: [] })]],
   ['1 of 2 sites is unknown', 'unknown', [managedOf('a'), away('b')]],
-  ['No site reports to this machine', 'unknown', [away('a'), asAway(managedOf('b', holding))]],
-  ['1 of 2 sites needs you', 'warn', [managedOf('a', missing('b')), away('b')]],
   [
-    '1 of 2 sites needs you',
+    'This computer is cut off from all sites since 16:52',
+    'bad',
+    [away('a'), asAway(managedOf('b', holding))],
+  ],
+  ['b is offline since 16:47', 'bad', [managedOf('a', missing('b')), away('b')]],
+  [
+    'The registry of b does not answer',
     'bad',
     [managedOf('a', seesRegistryDown), managedOf('b', registryDown)],
   ],
-  ['2 of 2 sites need you', 'silent', [managedOf('a', missing('b')), managedOf('b', missing('a'))]],
   [
-    '1 of 3 sites needs you',
-    'warn',
-    [managedOf('a', missing('hub')), managedOf('b', missing('hub'))],
+    'The connection between a and b is down since 16:47',
+    'bad',
+    [managedOf('a', missing('b')), managedOf('b', missing('a'))],
   ],
   [
-    '1 of 2 sites has a pause',
+    'hub is offline since 16:47',
+    'bad',
+    [managedOf('a', missing('hub')), managedOf('b', missing('hub'))],
+  ],
+  ['1 of 2 sites needs you', 'held', [managedOf('a', holding), managedOf('b')]],
+  [
+    'a is paused',
     'paused',
     [
       managedOf('a', { conditions: [conditionOf('paused-all')] }),

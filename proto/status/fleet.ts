@@ -9,23 +9,25 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { compareVersions } from '../versions.ts';
-import { factsOf, having } from './conditions.ts';
+import { factsOf, isAbsence } from './conditions.ts';
+import { findCauses } from './fleet-causes.ts';
+import { describeCause, groupFailures, headlineOfGroup, type Failure } from './fleet-failures.ts';
 import { textOf } from './health.ts';
 import type { SiteTone } from './site-kinds.ts';
 import { asAway, siteReport } from './site-report.ts';
 import { compareNames, hasProblem, type SiteState } from './site-state.ts';
-import type { StatusVerdict } from './verdict.ts';
+import { warningHeadline, type StatusVerdict } from './verdict.ts';
 import { isWorkstation } from './workstation.ts';
 
 /** In the order of lists. */
 const standings = [
+  /** It does not report, and is offline or stopped. */
+  'missed',
   /** It reports a problem of its own. */
   'troubled',
-  /** It does not report, and other sites warn about it. */
-  'missed',
   'unknown',
   'paused',
-  /** Its verdict only repeats that another site is down or paused. */
+  /** It has no problem but the effects of a failure elsewhere. */
   'affected',
   'busy',
   'well',
@@ -46,6 +48,9 @@ const tones: readonly SiteTone[] = [
   'good',
 ];
 
+/** How many further failures the verdict names. */
+const maxAlso = 2;
+
 export interface FleetSite {
   readonly name: string;
   /** The manager itself, unless it is a workstation. */
@@ -54,9 +59,11 @@ export interface FleetSite {
   readonly managed: ManagedSite | undefined;
   readonly standing: Standing;
   readonly needsYou: boolean;
-  /** Of its own verdict. */
+  /** Of its own worst problem. */
   readonly tone: SiteTone;
   readonly text: Text;
+  /** Those that are mended here. A manager that is cut off has no site, so each one has that failure. */
+  readonly failures: readonly Failure[];
   /** Its present conditions, without those that have to be mended at another site. */
   readonly problems: readonly Condition[];
   /** Empty if it is not known. */
@@ -84,8 +91,17 @@ export function fleetSites(
   );
   const byName = new Map(all.map((one) => [one.name, one]));
   const names = [...new Set([...byName.keys(), ...(state ? sitesOfPool(state, all) : [])])];
-  const blamed = blameOthers(byName, new Set(names));
-  const missed = new Set([...blamed].map(({ subject }) => subject));
+  const evidence = { names, managed: byName, own: own?.name, members: state?.members };
+  const isConnecting = state?.summary?.conditions.some(
+    ({ code }) => code === 'workstation-connecting',
+  );
+  const causes = isOutdated || isConnecting === true ? [] : findCauses(evidence);
+  const failures = causes.map((cause, rank) => describeCause(cause, rank, evidence));
+  const atSite = Map.groupBy(failures, ({ site }) => site);
+  const worstAffecting = new Map(
+    failures.toReversed().flatMap((one) => one.affected.map((name) => [name, one] as const)),
+  );
+  const listed = new Set(names);
   const tagged = syncerVersions(state);
   const versionOf = (name: string) => byName.get(name)?.report?.version ?? tagged.get(name) ?? '';
   const newest = names.map(versionOf).sort(compareVersions).at(-1) ?? '';
@@ -94,9 +110,14 @@ export function fleetSites(
     .map((name): FleetSite => {
       const managed = byName.get(name);
       const report = presentReport(managed);
-      const problems = report?.conditions.filter((one) => !blamed.has(one)) ?? [];
-      const silent = managed === undefined ? 'unmanaged' : 'unknown';
-      const standing = report ? standingOf(report, problems) : missed.has(name) ? 'missed' : silent;
+      const problems = report?.conditions.filter((one) => !isEffect(one, listed, atSite)) ?? [];
+      const facts = {
+        managed,
+        problems,
+        own: atSite.get(name) ?? [],
+        cause: worstAffecting.get(name),
+      };
+      const { standing, tone, text } = report ? judgeReport(report, facts) : judgeSilence(facts);
       const version = versionOf(name);
       return {
         name,
@@ -104,8 +125,9 @@ export function fleetSites(
         managed,
         standing,
         needsYou: standing === 'troubled' || standing === 'missed',
-        tone: standing === 'unmanaged' ? 'off' : toneOf(report),
-        text: report?.verdict?.headline ?? silentText(managed, standing),
+        tone,
+        text,
+        failures: [...facts.own, ...(atSite.get('') ?? [])],
         problems,
         version,
         isBehind: version !== '' && compareVersions(version, newest) < 0,
@@ -115,6 +137,7 @@ export function fleetSites(
       (a, b) =>
         standings.indexOf(a.standing) - standings.indexOf(b.standing) ||
         tones.indexOf(a.tone) - tones.indexOf(b.tone) ||
+        rankOf(a) - rankOf(b) ||
         compareNames(a.name, b.name),
     );
 }
@@ -130,6 +153,23 @@ export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
   const [worst] = counted;
   if (worst === undefined)
     return { tone: 'off', headline: textOf('fleet.verdict.none'), detail: [] };
+  const failures = groupFailures(sites);
+  const [first, ...further] = failures;
+  const others = counted.filter(
+    ({ needsYou, failures: own }) => needsYou && !own.some(needsPerson),
+  );
+  const [other] = others;
+  const also = (groups: typeof failures): Text[] =>
+    groups.slice(0, maxAlso).map((group) => textOf('fleet.also', { text: headlineOfGroup(group) }));
+  if (first !== undefined && tones.indexOf(first[0].tone) <= tones.indexOf(other?.tone ?? 'good')) {
+    const rest = other && textOf('fleet.also-needs', { count: others.length, site: other.name });
+    const detail = [...also(further), ...(rest ? [rest] : [])];
+    return {
+      tone: first[0].tone,
+      headline: headlineOfGroup(first),
+      detail: detail.length > 0 || first.length > 1 ? detail : [first[0].remedy],
+    };
+  }
   const total = counted.length;
   const groups = Map.groupBy(sites, ({ standing }) =>
     standing === 'missed' ? 'troubled' : standing,
@@ -140,12 +180,22 @@ export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
         ? textOf(`fleet.verdict.${standing}`, { count, total, site: worst.name })
         : textOf('fleet.others', { standing, count }),
   );
-  const tone = worst.needsYou && !isAlarming(worst.tone) ? 'warn' : worst.tone;
-  if (counted.some(({ managed }) => managed?.connected === true)) {
-    // A site that is alone has no problem, but it is not in sync either.
-    return { tone, headline: tone === 'off' ? textOf('fleet.verdict.quiet') : headline, detail };
-  }
-  return { tone, headline: textOf('fleet.verdict.cut-off'), detail: [textOf('fleet.cut-off')] };
+  const { tone } = other ?? worst;
+  if (!counted.some(({ managed }) => managed?.connected === true))
+    return { tone, headline: textOf('fleet.verdict.cut-off'), detail: [] };
+  if (other !== undefined)
+    return {
+      tone: isAlarming(tone) ? tone : 'warn',
+      headline,
+      detail: first ? also(failures) : detail,
+    };
+  // A site that is alone has no problem, but it is not in sync either.
+  return {
+    tone,
+    headline:
+      worst.standing === 'well' && tone === 'off' ? textOf('fleet.verdict.quiet') : headline,
+    detail,
+  };
 }
 
 /** Gives each site that looks fine from here the state that it reports itself, if that is worse. */
@@ -202,43 +252,24 @@ function sitesOfPool({ pool }: State, all: readonly ManagedSite[]): readonly str
   return pool?.sites.filter((name) => followed.has(name)) ?? [];
 }
 
-/** Whether the condition says that its subject is silent or stopped. */
-export function isAbsence(condition: Condition): boolean {
-  const { cause, siteState } = factsOf(condition);
-  return cause === 'outage' || siteState === 'stopped';
-}
-
-/** Whether the condition only repeats a fault of a registry that is among those of its subject. */
-export function repeatsRegistry(
-  { code }: Condition,
-  ofSubject: readonly Condition[] = [],
+/** Whether the condition only repeats a failure. Each missing connection between two listed sites has one. */
+function isEffect(
+  condition: Condition,
+  listed: ReadonlySet<string>,
+  failures: ReadonlyMap<string, readonly Failure[]>,
 ): boolean {
-  return code === 'peer-origin-unknown' && ofSubject.some(having('area', 'registry'));
+  const { code, subject } = condition;
+  if (isAbsence(condition) || code === 'unknown-copies') return listed.has(subject);
+  const has = (...kinds: readonly Failure['kind'][]): boolean =>
+    failures.get(subject)?.some(({ kind }) => kinds.includes(kind)) === true;
+  if (code === 'peer-origin-unknown') return has('registry');
+  return (code === 'calls-down' || code === 'export-unread') && has('offline', 'stopped', 'link');
 }
 
-/**
- * Returns the conditions whose cause is at the site that they are about. When one machine is off, all others warn, but
- * only that one needs a person. If it still reports, the fault is on the way, and counts for whoever has it.
- */
-function blameOthers(
-  managed: ReadonlyMap<string, ManagedSite>,
-  names: ReadonlySet<string>,
-): ReadonlySet<Condition> {
-  const reports = [...managed.values()].flatMap((one) => presentReport(one) ?? []);
-  const warnings = reports
-    .flatMap(({ conditions }) => conditions)
-    .filter(
-      (one) => names.has(one.subject) && (isAbsence(one) || one.code === 'peer-origin-unknown'),
-    );
-  return new Set(
-    [...Map.groupBy(warnings, ({ subject }) => subject)].flatMap(([name, about]) => {
-      const site = managed.get(name);
-      if (site === undefined) return about.length >= Math.max(2, reports.length) ? about : [];
-      return about.filter(
-        (one) => !site.connected || repeatsRegistry(one, site.report?.conditions),
-      );
-    }),
-  );
+const needsPerson = ({ kind }: Failure): boolean => kind !== 'paused' && kind !== 'cut-off';
+
+function rankOf({ failures }: FleetSite): number {
+  return failures[0]?.rank ?? Number.MAX_SAFE_INTEGER;
 }
 
 function toneOf(report: SiteReport | undefined): SiteTone {
@@ -249,22 +280,59 @@ function isAlarming(tone: SiteTone): boolean {
   return tones.indexOf(tone) < tones.indexOf('unknown');
 }
 
-function standingOf(report: SiteReport, problems: readonly Condition[]): Standing {
-  const tone = toneOf(report);
-  const isAffected = problems.length < report.conditions.length;
-  const hasWork =
-    report.held + report.moreConditions > 0 || !problems.every(having('effect', 'delays'));
-  if (hasWork || (isAlarming(tone) && report.conditions.length === 0)) return 'troubled';
-  const sees = (kind: string) => report.peers.some(({ state }) => state === kind);
-  if (report.paused || sees('paused')) return 'paused';
-  if (tone === 'paused') return sees('paused-there') ? 'affected' : 'paused';
-  if (isAffected) return 'affected';
-  if (tone === 'unknown') return 'unknown';
-  return tone === 'good' || tone === 'off' ? 'well' : 'busy';
+interface SiteFacts {
+  readonly managed: ManagedSite | undefined;
+  readonly problems: readonly Condition[];
+  /** The failures at this site. */
+  readonly own: readonly Failure[];
+  /** The worst failure elsewhere that affects it. */
+  readonly cause: Failure | undefined;
 }
 
-function silentText(managed: ManagedSite | undefined, standing: Standing): Text {
-  if (standing === 'missed') return textOf('fleet.missed');
-  if (managed === undefined) return textOf('fleet.unmanaged');
-  return textOf('fleet.away', { was: managed.lastVerdict?.tone ?? 'unknown' });
+type Judgement = Pick<FleetSite, 'standing' | 'tone' | 'text'>;
+
+/** A site's own verdict may be about another site, so its own problem comes first here. */
+function judgeReport(report: SiteReport, { problems, own, cause }: SiteFacts): Judgement {
+  const said = {
+    tone: toneOf(report),
+    text: report.verdict?.headline ?? textOf('health.verdict.away'),
+  };
+  const failure = own.find(needsPerson);
+  if (failure !== undefined)
+    return { standing: 'troubled', tone: failure.tone, text: failure.state };
+  const isAffected = cause !== undefined || problems.length < report.conditions.length;
+  const problem = problems.find((one) => factsOf(one).effect !== 'delays');
+  // A report leaves out absent sites first.
+  const hasUnlisted = report.moreConditions > 0 && !report.conditions.some(isAbsence);
+  const isAboutProblem = isAffected ? ['bad', 'held'].includes(said.tone) : isAlarming(said.tone);
+  if (problem !== undefined && !isAboutProblem) {
+    const text = warningHeadline(problem) ?? problem.text ?? said.text;
+    return { standing: 'troubled', tone: problem.severity === 'error' ? 'bad' : 'warn', text };
+  }
+  const isAlarmed = isAlarming(said.tone) && !isAffected && report.conditions.length === 0;
+  if (problem !== undefined || report.held > 0 || hasUnlisted || isAlarmed)
+    return { standing: 'troubled', ...said };
+  const [pause] = own;
+  // Its own verdict also has the direction of a pause of all sites.
+  if (pause !== undefined && !(report.paused && said.tone === 'paused'))
+    return { standing: 'paused', tone: 'paused', text: pause.state };
+  const isPausedThere = report.peers.some(({ state }) => state === 'paused-there');
+  if (said.tone === 'paused' && (report.paused || !isPausedThere))
+    return { standing: 'paused', ...said };
+  if (isAffected || said.tone === 'paused') {
+    const text = cause?.site ? textOf('fleet.affected', { site: cause.site }) : said.text;
+    return { standing: 'affected', tone: 'off', text };
+  }
+  if (said.tone === 'unknown') return { standing: 'unknown', ...said };
+  return { standing: said.tone === 'good' || said.tone === 'off' ? 'well' : 'busy', ...said };
+}
+
+function judgeSilence({ managed, own: [failure], cause }: SiteFacts): Judgement {
+  if (failure !== undefined) return { standing: 'missed', tone: failure.tone, text: failure.state };
+  if (managed === undefined)
+    return { standing: 'unmanaged', tone: 'off', text: textOf('fleet.unmanaged') };
+  const text = cause?.site
+    ? textOf('fleet.behind', { site: cause.site })
+    : textOf('fleet.away', { was: managed.lastVerdict?.tone ?? 'unknown' });
+  return { standing: 'unknown', tone: 'unknown', text };
 }

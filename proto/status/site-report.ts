@@ -1,6 +1,7 @@
 // The report of a site to its managers: how it follows from the state, and what a manager accepts of it. Pure.
 
 import type { ManagedSite, SiteReport, State } from '../gen/syncer/control/v1/control.ts';
+import { isAbsence } from './conditions.ts';
 import { textOf } from './health.ts';
 import { siteTones } from './site-kinds.ts';
 import { siteStates } from './site-state.ts';
@@ -16,11 +17,17 @@ export function siteReport(state: State, level: string): SiteReport {
   const { tone, headline, detail } = judgeStatus(state, sites);
   const conditions = state.summary?.conditions ?? [];
   const problems = conditions.filter(({ severity }) => severity !== 'info');
+  // In an outage, absent sites would displace the site's own problems, and `peers` lists them anyway.
+  const kept = new Set(
+    problems
+      .toSorted((a, b) => Number(isAbsence(a)) - Number(isAbsence(b)))
+      .slice(0, maxConditions),
+  );
   const leader = identity?.role === 'leader' ? identity.node : identity?.leader;
   return {
     // The detail of a good verdict has the time of the last comparison, which would be news with every heartbeat.
     verdict: { tone, headline, detail: tone === 'good' ? [] : [...detail] },
-    conditions: problems.slice(0, maxConditions).map((one) => ({ ...one, incident: [] })),
+    conditions: problems.filter((one) => kept.has(one)).map((one) => ({ ...one, incident: [] })),
     moreConditions: Math.max(0, problems.length - maxConditions),
     version: identity?.version ?? '',
     level,
@@ -33,7 +40,12 @@ export function siteReport(state: State, level: string): SiteReport {
     held: (state.peers?.peers ?? []).reduce((sum, { held }) => sum + held, 0),
     paused: conditions.some(({ code }) => code === 'paused-all'),
     dialsOut: identity?.dialsOut === true,
-    peers: sites.map(({ name, kind, relay = '' }) => ({ site: name, state: kind, relay })),
+    peers: sites.map(({ name, kind, relay = '', sinceMs }) => ({
+      site: name,
+      state: kind,
+      relay,
+      ...(sinceMs !== undefined && { sinceMs }),
+    })),
   };
 }
 

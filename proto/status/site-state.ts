@@ -264,7 +264,7 @@ function absenceOf(
     values: { since: { elapsedSinceMs: sinceMs } },
   });
   if (has('away') !== undefined && peer.awayUntilMs !== undefined) {
-    return { kind: 'away', values: { end: { atMs: peer.awayUntilMs } } };
+    return { kind: 'away', sinceMs: peer.sinceMs, values: { end: { atMs: peer.awayUntilMs } } };
   }
   const silence = has('silent');
   if (silence !== undefined || peer.link === 'silent') return lasting('silent', silence?.sinceMs);

@@ -14,7 +14,7 @@
   import Page from '../components/Page.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { loadPart } from '../lib/load-part.ts';
@@ -46,7 +46,9 @@
   /** A workstation has no row and no overview, and its problem may be why nobody reports. */
   const ownProblems = $derived(
     passingOf(daemonState.state?.summary?.conditions ?? []).filter(
-      ({ severity }) => severity !== 'info',
+      ({ severity, code }) =>
+        severity !== 'info' &&
+        (code !== 'workstation-cut-off' || sites.every(({ failures }) => failures.length === 0)),
     ),
   );
 
@@ -95,7 +97,7 @@
     ? t('ui.overview.no-verdict', {
         state: daemonState.connection.state === 'lost' ? overallState() : 'connecting',
       })
-    : renderText(verdict.headline, t, 0)}
+    : renderText(verdict.headline, t, clock.todayMs)}
   verdict
 >
   {#snippet sign()}<VerdictSign tone={verdict?.tone ?? 'unknown'} />{/snippet}
@@ -109,7 +111,8 @@
       {:else if sites.length === 0}
         {t('ui.fleet.empty')}
       {:else}
-        {verdict.detail.map((one) => renderText(one, t, 0)).join(' ') || t('ui.fleet.live')}
+        {verdict.detail.map((one) => renderText(one, t, clock.todayMs)).join(' ') ||
+          t('ui.fleet.live')}
         {#if behind > 0}{t('ui.fleet.behind-count', { count: behind })}{/if}
       {/if}
     </p>

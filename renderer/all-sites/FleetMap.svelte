@@ -1,4 +1,4 @@
-<!-- The picture of all sites around their hub. Each box has the verdict of its own site. -->
+<!-- The topology of all sites around their hub. Each box has the worst problem of its own site. -->
 <script lang="ts">
   import type { FleetSite } from '../../proto/status/fleet.ts';
   import Card from '../components/Card.svelte';
@@ -9,6 +9,7 @@
   import LinkLine from '../topology/LinkLine.svelte';
   import { minWidth } from '../topology/placement.ts';
   import SiteGroup from '../topology/SiteGroup.svelte';
+  import TopologyTitle from '../topology/TopologyTitle.svelte';
   import MapBox from './MapBox.svelte';
   import { lineBetween, placesAround } from './reported-map.ts';
   import { hrefOf } from './site-facts.ts';
@@ -21,6 +22,7 @@
       sites: placesAround(hub, sites),
       unhealthy: sites.flatMap(({ name, needsYou }) => (needsYou ? name : [])),
       hasReplicas: false,
+      isCompact: true,
     })),
   );
   const layout = $derived(computeLayout({ ...places, width: Math.max(minWidth, width) }));
@@ -32,6 +34,7 @@
   ]);
 </script>
 
+<TopologyTitle />
 <Card>
   <div class="ground" bind:clientWidth={width}>
     <div

@@ -1,21 +1,20 @@
 <!-- All sites, one per row. The ticked ones are those of the next decision. -->
 <script lang="ts">
   import type { SvelteSet } from 'svelte/reactivity';
-  import { reportedConditions } from '../../proto/status/fleet-incidents.ts';
   import type { FleetSite } from '../../proto/status/fleet.ts';
   import Button from '../components/Button.svelte';
   import KindMark from '../components/KindMark.svelte';
+  import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { rank } from '../overview/open-incidents.ts';
   import { stateText } from '../topology/site-words.ts';
-  import { fleet } from './fleet.svelte.ts';
+  import FailureButton from './FailureButton.svelte';
   import RemedyButton from './RemedyButton.svelte';
   import Seen from './Seen.svelte';
   import { hrefOf, registryKindOf, seenOf, syncersAt } from './site-facts.ts';
-  import SiteSign from './SiteSign.svelte';
   import Version from './Version.svelte';
 
   interface Props {
@@ -26,7 +25,6 @@
   }
   const { sites, chosen, onexplain }: Props = $props();
   const { t } = language;
-  const reported = $derived(reportedConditions(fleet.sites));
   const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
 
   const rowHeight = 46;
@@ -76,6 +74,7 @@
     {#each sites.slice(0, drawnRows) as site (site.name)}
       {@const { name, managed, standing, tone, needsYou, version, isBehind } = site}
       {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
+      {@const failure = site.failures.find((one) => one.site === name)}
       {@const address = managed?.report?.registryAddress ?? ''}
       <tr class:chosen={chosen.has(name)} style:height="{rowHeight}px">
         <th scope="row">
@@ -90,7 +89,7 @@
         </th>
         <td class="words">
           <span class="row tight" data-tone={tone}>
-            <SiteSign {site} />
+            <Sign {tone} size={14} />
             <span class={needsYou ? 'toned medium' : 'second'}>{stateText(site)}</span>
           </span>
         </td>
@@ -104,14 +103,13 @@
         <td class="wide second"><Version {version} {isBehind} level={managed?.report?.level} /></td>
         <td class="wide"><Seen at={seenOf(site)} /></td>
         <td class="roomy numeric">
-          {#if standing === 'troubled' || standing === 'paused'}
+          {#if failure !== undefined && (managed?.connected !== true || failure.kind === 'link')}
+            <FailureButton {failure} />
+          {:else if standing === 'troubled' || standing === 'paused'}
             <RemedyButton
               {site}
               condition={site.problems.toSorted((a, b) => rank(a) - rank(b))[0]}
             />
-          {:else if standing === 'missed'}
-            {@const witness = reported.find(({ condition }) => condition.subject === name)}
-            {#if witness !== undefined}<RemedyButton {...witness} />{/if}
           {:else if managed === undefined}
             <Button size="low" kind="quiet" onclick={onexplain}>
               {t('ui.fleet.manage')}<span class="spoken">: {name}</span>

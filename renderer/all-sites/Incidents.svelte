@@ -2,6 +2,7 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { groupFailures } from '../../proto/status/fleet-failures.ts';
   import { fleetIncidents, type Reported } from '../../proto/status/fleet-incidents.ts';
   import type { FleetSite } from '../../proto/status/fleet.ts';
   import { renderText, timeOfDay } from '../../proto/status/health.ts';
@@ -14,6 +15,7 @@
   import IncidentList from '../overview/IncidentList.svelte';
   import { lookOf, rank } from '../overview/open-incidents.ts';
   import SiteName from '../topology/SiteName.svelte';
+  import FailureRows from './FailureRows.svelte';
   import { offersFor, type Propose } from './offers.ts';
   import RemedyButton from './RemedyButton.svelte';
 
@@ -23,9 +25,22 @@
   const incidents = $derived(
     [...fleetIncidents(sites)].sort(([, [a]], [, [b]]) => rank(a.condition) - rank(b.condition)),
   );
+  /** A site that reports the failure of its registry has a condition for it, which says more. */
+  const failures = $derived(
+    groupFailures(
+      sites.map(({ failures: own, managed }) => ({
+        failures: own.filter(({ kind }) => kind !== 'registry' || managed?.connected !== true),
+      })),
+    ),
+  );
+  const severe = $derived(failures.filter(([{ tone }]) => tone === 'bad'));
+  const mild = $derived(failures.filter(([{ tone }]) => tone !== 'bad'));
+  const open = $derived(failures.length + incidents.length);
   const unfolded = $state<Record<string, boolean>>({});
   let showsAll = $state(false);
-  const shown = $derived(showsAll ? incidents : incidents.slice(0, atFirst));
+  const shown = $derived(
+    showsAll ? incidents : incidents.slice(0, Math.max(1, atFirst - failures.length)),
+  );
 
   function say({ name, isOwn }: FleetSite, text: Text | undefined): string {
     return text ? renderText(text, isOwn ? t : withCommandsAt(t, name), clock.daemonMs) : '';
@@ -52,15 +67,16 @@
   <span class="first actions"><RemedyButton {site} {condition} /></span>
 {/snippet}
 
-{#if incidents.length > 0}
+{#if open > 0}
   <section class="section" aria-labelledby="incidents">
     <div class="row">
       <h2 id="incidents">{t('ui.overview.incidents')}</h2>
       <span class="quiet">
-        {t('ui.overview.incident-counts', { open: incidents.length, past: 0 })}
+        {t('ui.overview.incident-counts', { open, past: 0 })}
       </span>
     </div>
     <IncidentList>
+      {#each severe as group (group[0].key)}<FailureRows {group} {propose} />{/each}
       {#each shown as [cause, group] (cause)}
         {@const [{ site, condition }] = group}
         {@const { tone, word } = lookOf(condition)}
@@ -84,13 +100,12 @@
             </details>
             {@render since(group)}
             <span class="first actions">
-              {#if items.length > 0}
-                <Menu size="low" label={t('ui.many.decide')} {items} />
-              {:else}
+              {#if items.length === 0 || items[0]?.danger === true}
                 <Button size="low" onclick={() => (unfolded[cause] = unfolded[cause] !== true)}>
                   {t('ui.overview.each-site', { shown: unfolded[cause] === true })}
                 </Button>
               {/if}
+              <Menu size="low" label={t('ui.many.decide')} {items} />
             </span>
           {/if}
         </li>
@@ -100,6 +115,7 @@
             </li>{/each}
         {/if}
       {/each}
+      {#each mild as group (group[0].key)}<FailureRows {group} {propose} />{/each}
     </IncidentList>
     {#if shown.length < incidents.length}
       <div>

@@ -1,6 +1,7 @@
-<!-- One site in the picture of all sites. -->
+<!-- One site in the topology of all sites. -->
 <script lang="ts">
   import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+  import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';
   import Box from '../topology/Box.svelte';
@@ -9,19 +10,16 @@
   import { registryText, stateText } from '../topology/site-words.ts';
   import SiteName from '../topology/SiteName.svelte';
   import { hrefOf, registryKindOf, syncersAt } from './site-facts.ts';
-  import SiteSign from './SiteSign.svelte';
 
   const { site, at, size }: { site: FleetSite; at: Rect; size: 'low' | 'large' | 'hub' } = $props();
   const { t } = language;
-  const tone = $derived(site.standing === 'affected' ? 'off' : site.tone);
+  const { tone } = $derived(site);
   const [kind, syncers] = $derived([registryKindOf(site), syncersAt(site)] as const);
   const peers = $derived(presentReport(site.managed)?.peers);
   const good = $derived(peers?.filter(({ state }) => state === 'in-sync').length ?? 0);
   const text = $derived.by(() => {
     const count = site.managed?.report?.held ?? 0;
-    // These two verdicts are too long for a box.
-    if (site.standing === 'affected')
-      return t('health.sentence.partly', { good, total: peers?.length ?? 0 });
+    // That verdict is too long for a box.
     return tone === 'held' && count > 0
       ? t('health.site.text', { kind: 'held', count })
       : stateText(site);
@@ -34,7 +32,7 @@
 
 <Box {at} {tone} kind={size === 'low' ? 'low' : 'large'} href={hrefOf(site)}>
   {#if size === 'low'}
-    <SiteSign {site} />
+    <Sign {tone} size={14} />
     <div class="words">
       <div class="row tight medium"><SiteName name={site.name} /><SyncerDots {syncers} /></div>
       <div class="small truncate {site.needsYou ? 'toned medium' : 'quiet'}" title={text}>
@@ -54,7 +52,7 @@
       </div>
     {/if}
     <div class="part row tight small" class:hub={size === 'hub'}>
-      <SiteSign {site} />
+      <Sign {tone} size={14} />
       <span class="words toned medium truncate" title={text}>{text}</span>
     </div>
   {/if}

@@ -6,7 +6,8 @@ import { decideHeld } from '../../proto/actions/held.ts';
 import { retire } from '../../proto/actions/retire.ts';
 import { textArgument } from '../../proto/status/health.ts';
 import { heldOrigins } from '../../proto/status/fleet-incidents.ts';
-import { isAbsence, type FleetSite } from '../../proto/status/fleet.ts';
+import { isAbsence } from '../../proto/status/conditions.ts';
+import type { FleetSite } from '../../proto/status/fleet.ts';
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MenuItem } from '../components/menu.ts';
 import { language } from '../lib/language.svelte.ts';
@@ -72,9 +73,8 @@ export function offersFor(condition: Condition, propose: Propose): readonly Menu
   const { code, subject } = condition;
   if (code === 'held-removals')
     return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));
-  if (isAbsence(condition) || code === 'unknown-copies') {
-    return fleet.get(subject)?.managed?.connected === true ? [] : [retireOffer(subject, propose)];
-  }
+  // Its subject is no member of the pool.
+  if (isAbsence(condition) || code === 'unknown-copies') return [retireOffer(subject, propose)];
   if (code !== 'service-down') return [];
   const isSame = (one: Condition): boolean => one.code === code && one.subject === subject;
   const reports = ({ problems }: FleetSite) => problems.some(isSame);

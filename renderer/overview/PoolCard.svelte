@@ -20,6 +20,7 @@
   import { minWidth } from '../topology/placement.ts';
   import Topology from '../topology/Topology.svelte';
   import TopologyTable from '../topology/TopologyTable.svelte';
+  import TopologyTitle from '../topology/TopologyTitle.svelte';
   import Figures from './Figures.svelte';
 
   interface Props {
@@ -58,6 +59,17 @@
       hasReplicas: pool.identity?.oneMayFail !== undefined,
     })),
   );
+  const mapping = $derived.by(() => {
+    const { addresses = [], current = false } = pool.identity?.mappingEtcd ?? {};
+    const inEtcd = addresses.length === 0 ? 'own' : 'etcd';
+    // Replicas before 0.5.0 do not say it.
+    if (pool.identity?.mappingEtcd === undefined)
+      return places.hasReplicas ? '' : t('ui.topology.mapping', { where: 'sqlite', addresses: '' });
+    return t('ui.topology.mapping', {
+      where: current ? inEtcd : 'waiting',
+      addresses: addresses.join(', '),
+    });
+  });
   const layout = $derived(computeLayout({ ...places, width: Math.max(minWidth, width) }));
 </script>
 
@@ -95,6 +107,7 @@
   </button>
 {/snippet}
 
+<TopologyTitle note={isOutdated ? '' : mapping} />
 <Card {...isNarrow ? {} : { footer }}>
   <div bind:clientWidth={width}>
     <Figures state={pool} {sites} {isOutdated} />

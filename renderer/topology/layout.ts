@@ -33,7 +33,8 @@ export function computeLayout(given: LayoutInput): Layout {
   const input = { ...given, width: Math.min(given.width, maxWidth) };
   if (input.sites.length < 2) return pairLayout(input);
   const families = familiesOf(input.sites);
-  return columnsLayout(input, families) ?? listsLayout(input, families);
+  const columns = input.isCompact === true ? undefined : columnsLayout(input, families);
+  return columns ?? listsLayout(input, families);
 }
 
 function pairLayout({ sites: [site], width }: LayoutInput): Layout {

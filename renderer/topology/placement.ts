@@ -17,6 +17,8 @@ export interface LayoutInput {
   readonly width: number;
   /** Whether this site runs several syncers, which makes its box higher. */
   readonly hasReplicas: boolean;
+  /** Low boxes also for a few sites, which leaves room for a table below. */
+  readonly isCompact?: boolean;
 }
 
 export interface PlacedSite {

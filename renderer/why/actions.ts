@@ -3,6 +3,7 @@
 import { pauseChoices } from '../../proto/control/pause-choices.ts';
 import type { ControlMethod } from '../../proto/control/requests.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { topologyRoute } from '../../proto/status/actions.ts';
 import { isLimited } from '../../proto/status/limited.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import { callDialogs } from '../calls/dialogs.svelte.ts';
@@ -16,7 +17,8 @@ import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
 import { english } from '../settings/search.ts';
 import type { Result } from './ranking.ts';
-import { isOffered } from '../shell/navigation.ts';
+import { target } from '../lib/target.ts';
+import { hasAllSites, isOffered } from '../shell/navigation.ts';
 
 /** Actions that begin on a page, each with the request that it needs. */
 const onPages: readonly (readonly [string, ControlMethod | undefined, Page, Route['query']?])[] = [
@@ -44,6 +46,9 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     shell && action('help', language.t('desktop.menu.help'), () => void shell.openHelp({}));
   return [
     ...opening,
+    action('topology', language.t('ui.search.do.topology'), () => {
+      location.hash = `#/${topologyRoute(target === undefined && hasAllSites())}`;
+    }),
     ...(help ? [help] : []),
     ...appearance(),
     ...(isOffered('services') ? [...pauses(host, state), ...calls(state)] : []),

@@ -30,6 +30,7 @@ import { viewTolerance } from './cluster-view.ts';
 import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
 import { viewFor } from './former-view.ts';
+import { dialFailureOf } from '../../mesh/directory/routes.ts';
 import { hasChange } from '../../../proto/compatibility.ts';
 
 /** Returns the whole present state. */
@@ -65,7 +66,7 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
     figures: view.figures(viewFigures(backend, sync), sync, backend.engine),
     peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
     links: { links: viewStreams(backend, sync) },
-    members: viewMembers(backend),
+    members: viewMembers(backend, routes),
     pool: backend.poolAdmin.view(),
     demo: backend.demo?.view(),
   };
@@ -348,12 +349,16 @@ function streamBetween({ cluster: from, state, sinceMs }: ReportedImport, to: st
   return { ...unsaid, from, to, state, sinceMs };
 }
 
-function viewMembers(backend: ControlBackend): Members {
+function viewMembers(backend: ControlBackend, routes: Routes): Members {
   const join = backend.joinState();
   return {
     members: listMembers(backend),
     joinState: backend.pool === undefined ? 'off' : (join?.state ?? 'alone'),
     joinFailures: (join?.failures ?? []).map((failure) => ({ ...failure })),
+    dialFailures: [...routes.sites].flatMap(([site, route]) => {
+      const kind = dialFailureOf(route);
+      return kind === undefined ? [] : { site, kind };
+    }),
   };
 }
 

@@ -12,6 +12,7 @@ import {
   syncerVersions,
   type FleetSite,
 } from '../../../proto/status/fleet.ts';
+import { groupFailures } from '../../../proto/status/fleet-failures.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
@@ -123,6 +124,12 @@ function printFleet(session: Session, sites: readonly FleetSite[]): void {
     { title: t('cli.column.role'), wide: true, cell: ({ managed }) => managed?.role ?? '–' },
     { title: t('cli.fleet.seen'), cell: ({ managed }) => (managed ? seen(managed) : '–') },
   ]);
+  const failures = groupFailures(sites).flat();
+  // The verdict has already said all about a single one.
+  for (const failure of failures.filter(({ remedy }) => !detail.includes(remedy))) {
+    session.line(`\n${style.paint(session.renderText(failure.headline), 'strong')}`);
+    session.paragraph(session.renderText(failure.remedy));
+  }
   for (const { name, isOwn, problems } of sites.filter((one) => one.problems.length > 0)) {
     session.line(`\n${style.paint(harmless(name), 'strong')}`);
     const there = isOwn ? session : session.at({ site: name });

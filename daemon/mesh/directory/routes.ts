@@ -42,6 +42,15 @@ export function hasStalled(routes: Iterable<SiteRoute | undefined>): boolean {
   );
 }
 
+/** Returns how every attempt to dial a site has failed, if that tells where the fault is. A proxy's own errors do not. */
+export function dialFailureOf(route: SiteRoute): 'refused' | 'no-route' | undefined {
+  const all = (code: string): boolean =>
+    route.failures.every(({ reason }) => reason.includes(code) && !reason.includes('proxy'));
+  if (route.isLinked || route.failures.length === 0) return undefined;
+  if (all('ECONNREFUSED')) return 'refused';
+  return all('ENETUNREACH') ? 'no-route' : undefined;
+}
+
 /** Returns the sites at the other end of our links that have `peers.relay` turned off. */
 export function refusingRelays({ sites }: Routes): readonly string[] {
   return [...sites].flatMap(([name, { refusesRelay }]) => (refusesRelay ? name : []));

@@ -23,6 +23,7 @@ interface Heard {
   readonly role: string;
   readonly report: SiteReport;
   readonly seenMs: number;
+  readonly direct?: boolean | undefined;
 }
 
 interface Stream {
@@ -58,8 +59,11 @@ export class ManagedSites {
     this.#clockSteps = new ClockSteps(clock);
     for (const [key, value] of saved) {
       if (!key.startsWith(prefix)) continue;
-      const { name, role, seenMs, report } = ManagedSite.decode(Buffer.from(value, 'base64'));
-      if (report) this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report } });
+      const { name, role, seenMs, report, direct } = ManagedSite.decode(
+        Buffer.from(value, 'base64'),
+      );
+      if (report)
+        this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report, direct } });
     }
   }
 
@@ -79,7 +83,7 @@ export class ManagedSites {
 
   /** Takes the stream of one syncer, in place of its former one. Rejects if it breaks or is invalid. */
   async receive(
-    from: { readonly site: string; readonly root: string },
+    from: { readonly site: string; readonly root: string; readonly direct?: boolean },
     messages: AsyncIterable<ReportRequest>,
     cancel: () => void,
   ): Promise<void> {
@@ -94,7 +98,7 @@ export class ManagedSites {
         if (!isCurrent()) return;
         this.#followClock();
         const before = stream.heard;
-        stream.heard = this.#read(message, before);
+        stream.heard = { ...this.#read(message, before), direct: from.direct };
         if (before === undefined) this.#remember(from.site, site, stream.heard);
         if (message.report !== undefined || message.role !== before?.role) this.#changes.emit();
       }
@@ -124,14 +128,22 @@ export class ManagedSites {
   #view(name: string): ManagedSite | undefined {
     const [heard] = this.reporters(name);
     if (heard !== undefined) {
-      const { role, report } = heard;
+      const { role, report, direct } = heard;
       const trustedSyncers = this.#trustedAt(name);
-      return { name, role, report, connected: true, seenMs: this.#clock.nowMs(), trustedSyncers };
+      return {
+        name,
+        role,
+        report,
+        direct,
+        connected: true,
+        seenMs: this.#clock.nowMs(),
+        trustedSyncers,
+      };
     }
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
-    const { role, seenMs, report } = last;
-    return asAway({ name, role, report, connected: true, seenMs, trustedSyncers: [] });
+    const { role, seenMs, report, direct } = last;
+    return asAway({ name, role, report, direct, connected: true, seenMs, trustedSyncers: [] });
   }
 
   #trustedAt(name: string): string[] {
@@ -155,8 +167,9 @@ export class ManagedSites {
       return { ...before, role, seenMs };
     }
     const behindMs = Math.abs(seenMs - nowMs) > clockToleranceMs ? seenMs - nowMs : 0;
-    const peers = samePeers ? (before?.report.peers ?? []) : report.peers;
-    return { node, role, seenMs, report: acceptReport({ ...report, peers }, behindMs) };
+    const accepted = acceptReport(report, behindMs);
+    const peers = samePeers ? (before?.report.peers ?? []) : accepted.peers;
+    return { node, role, seenMs, report: { ...accepted, peers } };
   }
 
   #followClock(): void {

@@ -736,6 +736,14 @@ export interface Members {
   /** `off`, `alone`, `joining`, `joined`. */
   joinState: string;
   joinFailures: JoinFailure[];
+  /** The sites of a closed pool that this syncer has tried to connect to, if the error tells where the fault is. */
+  dialFailures: DialFailure[];
+}
+
+export interface DialFailure {
+  site: string;
+  /** `refused`: nothing listens at its address, or a firewall says so. `no-route`: this machine has no route there. */
+  kind: string;
 }
 
 export interface Member {
@@ -1803,6 +1811,8 @@ export interface ManagedSite {
     | undefined;
   /** Its reporting syncers that did not join with the invitation of a manager. Only these get a secret unasked. */
   trustedSyncers: string[];
+  /** Whether its last report came to the manager's own port, and so needed no other site. */
+  direct?: boolean | undefined;
 }
 
 /** What a site tells its managers of itself. */
@@ -1845,6 +1855,8 @@ export interface ReportedPeer {
   state: string;
   /** The site through which it is followed; empty: none. */
   relay: string;
+  /** When a state such as `silent`, `stopped` or `paused` began, if that is known. */
+  sinceMs?: number | undefined;
 }
 
 export interface UiLinkRequest {
@@ -7358,7 +7370,7 @@ export const Link: MessageFns<Link> = {
 };
 
 function createBaseMembers(): Members {
-  return { members: [], joinState: "", joinFailures: [] };
+  return { members: [], joinState: "", joinFailures: [], dialFailures: [] };
 }
 
 export const Members: MessageFns<Members> = {
@@ -7371,6 +7383,9 @@ export const Members: MessageFns<Members> = {
     }
     for (const v of message.joinFailures) {
       JoinFailure.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.dialFailures) {
+      DialFailure.encode(v!, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -7412,6 +7427,14 @@ export const Members: MessageFns<Members> = {
             message.joinFailures.push(JoinFailure.decode(reader, reader.uint32()));
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.dialFailures.push(DialFailure.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7432,6 +7455,74 @@ export const Members: MessageFns<Members> = {
     message.members = object.members?.map((e) => Member.fromPartial(e)) || [];
     message.joinState = object.joinState ?? "";
     message.joinFailures = object.joinFailures?.map((e) => JoinFailure.fromPartial(e)) || [];
+    message.dialFailures = object.dialFailures?.map((e) => DialFailure.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseDialFailure(): DialFailure {
+  return { site: "", kind: "" };
+}
+
+export const DialFailure: MessageFns<DialFailure> = {
+  encode(message: DialFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.kind !== "") {
+      writer.uint32(18).string(message.kind);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DialFailure {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDialFailure();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DialFailure>): DialFailure {
+    return DialFailure.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DialFailure>): DialFailure {
+    const message = createBaseDialFailure();
+    message.site = object.site ?? "";
+    message.kind = object.kind ?? "";
     return message;
   },
 };
@@ -18017,6 +18108,7 @@ function createBaseManagedSite(): ManagedSite {
     report: undefined,
     lastVerdict: undefined,
     trustedSyncers: [],
+    direct: undefined,
   };
 }
 
@@ -18042,6 +18134,9 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     }
     for (const v of message.trustedSyncers) {
       writer.uint32(58).string(v!);
+    }
+    if (message.direct !== undefined) {
+      writer.uint32(64).bool(message.direct);
     }
     return writer;
   },
@@ -18115,6 +18210,14 @@ export const ManagedSite: MessageFns<ManagedSite> = {
             message.trustedSyncers.push(reader.string());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.direct = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18143,6 +18246,7 @@ export const ManagedSite: MessageFns<ManagedSite> = {
       ? Verdict.fromPartial(object.lastVerdict)
       : undefined;
     message.trustedSyncers = object.trustedSyncers?.map((e) => e) || [];
+    message.direct = object.direct ?? undefined;
     return message;
   },
 };
@@ -18444,7 +18548,7 @@ export const Verdict: MessageFns<Verdict> = {
 };
 
 function createBaseReportedPeer(): ReportedPeer {
-  return { site: "", state: "", relay: "" };
+  return { site: "", state: "", relay: "", sinceMs: undefined };
 }
 
 export const ReportedPeer: MessageFns<ReportedPeer> = {
@@ -18457,6 +18561,9 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
     }
     if (message.relay !== "") {
       writer.uint32(26).string(message.relay);
+    }
+    if (message.sinceMs !== undefined) {
+      writer.uint32(33).double(message.sinceMs);
     }
     return writer;
   },
@@ -18498,6 +18605,14 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
             message.relay = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18518,6 +18633,7 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
     message.site = object.site ?? "";
     message.state = object.state ?? "";
     message.relay = object.relay ?? "";
+    message.sinceMs = object.sinceMs ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,334 @@
+// Works out from the reports of all sites what has failed, and which sites only feel the effects. Pure. A site is only
+// called offline if nobody has a connection to it, and no other failure explains that.
+
+import type { ManagedSite, Members, ReportedPeer } from '../gen/syncer/control/v1/control.ts';
+import { having, isAbsence } from './conditions.ts';
+import { siteTones, type SiteKind } from './site-kinds.ts';
+import { compareNames } from './site-state.ts';
+
+/** The worst first. */
+const causeKinds = [
+  /** The manager reaches no site, and nothing points to one of them. */
+  'cut-off',
+  /** The manager reaches no site. The only one that it connects to refuses that, or does not answer. */
+  'refused',
+  'unreachable',
+  'offline',
+  /** The site runs, but has no connection with `others`, which run too. */
+  'link',
+  'registry',
+  'stopped',
+  /** It has paused `others`, or else all sites. */
+  'paused',
+] as const;
+
+export interface Cause {
+  readonly kind: (typeof causeKinds)[number];
+  /** Where it has to be mended. Empty for `cut-off`. */
+  readonly site: string;
+  readonly others: readonly string[];
+  /** The sites that it affects, whether they report or not. */
+  readonly affected: readonly string[];
+  /** Those of them that reach the pool through the site. */
+  readonly isolated: readonly string[];
+  readonly sinceMs: number | undefined;
+}
+
+export interface Evidence {
+  /** All sites, managed or not. */
+  readonly names: readonly string[];
+  readonly managed: ReadonlyMap<string, ManagedSite>;
+  /** The name of the manager, unless it is a workstation. */
+  readonly own: string | undefined;
+  /** The pool as the manager itself sees it. */
+  readonly members: Members | undefined;
+}
+
+type Sighting = 'running' | 'stopped' | 'missing' | 'ended';
+
+/** The states of a peer that say nothing about whether it runs. */
+const inconclusive: ReadonlySet<string> = new Set<SiteKind>([
+  'unknown',
+  'connecting',
+  'held',
+  'foreign',
+]);
+
+function sightingOf({ state }: ReportedPeer): Sighting | undefined {
+  if (!Object.hasOwn(siteTones, state) || inconclusive.has(state)) return undefined;
+  if (state === 'retired' || state === 'expelled') return 'ended';
+  const tone = siteTones[state as SiteKind];
+  if (tone === 'silent') return 'missing';
+  return tone === 'off' || state === 'stopped' ? 'stopped' : 'running';
+}
+
+const isAbsent = (peer: ReportedPeer): boolean =>
+  sightingOf(peer) === 'missing' || sightingOf(peer) === 'stopped';
+
+/** A site that fails may have reached the manager this much later than another site. */
+const toleranceMs = 2_000;
+
+/** What `by` says about a site. */
+interface Testimony extends ReportedPeer {
+  readonly by: string;
+}
+
+/** Returns the causes, the worst first, and among equals the one that isolates most sites. */
+export function findCauses(evidence: Evidence): readonly Cause[] {
+  const pool = new PoolFacts(evidence);
+  const causes = [...findAbsences(pool), ...findBrokenLinks(pool), ...findLocalCauses(pool)];
+  return causes.sort(
+    (a, b) =>
+      Number(b.isolated.length > 0) - Number(a.isolated.length > 0) ||
+      causeKinds.indexOf(a.kind) - causeKinds.indexOf(b.kind) ||
+      compareNames(a.site, b.site),
+  );
+}
+
+/** The evidence, indexed by site. */
+class PoolFacts {
+  readonly evidence: Evidence;
+  /** By the site that they are about, from present and from old reports. */
+  readonly #testimonies = new Map<string, Testimony[]>();
+  readonly #members: ReadonlyMap<string, Members['members']>;
+  readonly #relays = new Map<string, readonly string[]>();
+  readonly #states: ReadonlyMap<string, Sighting | undefined>;
+
+  constructor(evidence: Evidence) {
+    this.evidence = evidence;
+    for (const name of evidence.names) this.#testimonies.set(name, []);
+    for (const { name: by, report } of evidence.managed.values()) {
+      const absences = report?.conditions.filter(isAbsence) ?? [];
+      for (const peer of report?.peers ?? []) {
+        // Each site lists all others, and nearly all of these entries add nothing.
+        if (peer.state === 'in-sync' && this.reports(peer.site)) continue;
+        // Sites before 0.5.0 have the time only in their conditions.
+        const { sinceMs = absences.find(({ subject }) => subject === peer.site)?.sinceMs } = peer;
+        this.#testimonies.get(peer.site)?.push({ ...peer, sinceMs, by });
+      }
+    }
+    this.#members = Map.groupBy(evidence.members?.members ?? [], ({ cluster }) => cluster);
+    this.#states = new Map(evidence.names.map((name) => [name, this.#judge(name)]));
+  }
+
+  reports(site: string): boolean {
+    return this.evidence.managed.get(site)?.connected === true;
+  }
+
+  /** `undefined` if nobody can tell. */
+  stateOf(site: string): Sighting | undefined {
+    return this.#states.get(site);
+  }
+
+  about(site: string, from: 'present' | 'old' = 'present'): readonly Testimony[] {
+    const all = this.#testimonies.get(site) ?? [];
+    return all.filter(({ by }) => this.reports(by) === (from === 'present'));
+  }
+
+  /** When the manager itself saw its last syncer leave or fail. */
+  lostMs(site: string): number | undefined {
+    return latest((this.#members.get(site) ?? []).map(({ sinceMs }) => sinceMs));
+  }
+
+  /** Returns the sites through which a site last reached the pool. None if others can connect to it. */
+  relaysOf(site: string): readonly string[] {
+    const relays = this.#relays.get(site) ?? this.#findRelays(site);
+    this.#relays.set(site, relays);
+    return relays;
+  }
+
+  #findRelays(site: string): readonly string[] {
+    const { managed, names } = this.evidence;
+    const report = managed.get(site)?.report;
+    if (report?.dialsOut === false) return [];
+    const entries = report?.peers ?? this.#testimonies.get(site) ?? [];
+    const relays = [...new Set(entries.map(({ relay }) => relay))].filter((relay) =>
+      this.#testimonies.has(relay),
+    );
+    if (relays.length > 0 || report === undefined) return relays;
+    // No entry names a relay in a pool of two, or after a start without a connection.
+    return names.filter((name) => managed.get(name)?.report?.dialsOut !== true);
+  }
+
+  #judge(site: string): Sighting | undefined {
+    if (this.reports(site)) return 'running';
+    const seen = new Set(this.about(site).map(sightingOf));
+    if (seen.has('running')) return 'running';
+    const statuses = (this.#members.get(site) ?? []).map(({ status }) => status);
+    // Gossip notices a failure later than a stream does.
+    const isLost = this.evidence.managed.has(site) && (seen.has('missing') || seen.has('stopped'));
+    if (statuses.includes('alive') && !isLost) return 'running';
+    if (seen.has('stopped')) return 'stopped';
+    if (seen.has('ended') && !seen.has('missing')) return 'ended';
+    if (statuses.length > 0 && statuses.every((one) => one === 'left')) return 'stopped';
+    return seen.has('missing') || statuses.includes('failed') ? 'missing' : undefined;
+  }
+}
+
+/** Returns a cause for each site that is not running, unless the loss of its relays explains its silence. */
+function findAbsences(pool: PoolFacts): readonly Cause[] {
+  const { managed, own, members } = pool.evidence;
+  const names = pool.evidence.names.filter(
+    (name) => name !== own && pool.stateOf(name) !== 'ended',
+  );
+  const isUp = (site: string): boolean => pool.stateOf(site) === 'running';
+  const hasNoRelay = (site: string): boolean => {
+    const relays = pool.relaysOf(site);
+    return relays.length > 0 && !relays.some(isUp);
+  };
+  /** What other sites said of its absence before they stopped reporting, unless the manager has seen it since. */
+  const lostEarlier = (site: string): readonly Testimony[] => {
+    const seenMs = managed.get(site)?.seenMs ?? 0;
+    return pool
+      .about(site, 'old')
+      .filter((one) => isAbsent(one) && (one.sinceMs ?? 0) + toleranceMs > seenMs);
+  };
+  const absent = names.filter((site) => !isUp(site));
+  const isCutOff = absent.length === names.length;
+  const hidden = new Set(
+    absent.filter((site) => hasNoRelay(site) && (isCutOff || !managed.get(site)?.direct)),
+  );
+  const isolatedBy = (relay: string): readonly string[] =>
+    pool.evidence.names.filter(
+      (site) =>
+        pool.relaysOf(site).includes(relay) &&
+        hasNoRelay(site) &&
+        (isUp(site) ||
+          (hidden.has(site) && pool.stateOf(site) !== 'stopped' && lostEarlier(site).length === 0)),
+    );
+  const causeAt = (site: string, kind: Cause['kind'], sinceMs: number | undefined): Cause => {
+    const isolated = isolatedBy(site);
+    const missing = pool.about(site).flatMap((one) => (isAbsent(one) ? one.by : []));
+    const affected = [...new Set([...isolated, ...missing])];
+    return { kind, site, others: [], affected, isolated, sinceMs };
+  };
+  const absenceOf = (site: string, testimonies: readonly Testimony[]): Cause => {
+    const stops = testimonies.filter((one) => sightingOf(one) === 'stopped');
+    const timesOf = (some: readonly Testimony[]) => some.flatMap(({ sinceMs }) => sinceMs ?? []);
+    if (stops.length > 0 || pool.stateOf(site) === 'stopped')
+      return causeAt(site, 'stopped', earliest(timesOf(stops)) ?? pool.lostMs(site));
+    // The other states begin with the start of the site that reports them.
+    const lastHeardMs = latest(timesOf(testimonies.filter(({ state }) => state === 'silent')));
+    return causeAt(
+      site,
+      'offline',
+      lastHeardMs ?? earliest(timesOf(testimonies)) ?? pool.lostMs(site),
+    );
+  };
+
+  const known = absent.flatMap((site) => {
+    const state = pool.stateOf(site);
+    const isVisible = !isCutOff && !hidden.has(site);
+    if (isVisible && state !== undefined) return absenceOf(site, pool.about(site));
+    const earlier = isVisible ? [] : lostEarlier(site);
+    const isKnown = state === 'stopped' || earlier.length > 0;
+    return isKnown ? absenceOf(site, [...pool.about(site), ...earlier]) : [];
+  });
+  if (!isCutOff) return known;
+
+  const unexplained = absent.filter((site) => !known.some((cause) => cause.site === site));
+  // A site that has reported over a connection of its own would still do so without its relay.
+  const gateways = unexplained.filter(
+    (site) => !hidden.has(site) || managed.get(site)?.direct === true,
+  );
+  const [gateway] = gateways;
+  if (gateway === undefined) return known;
+  const sinceMs = latest(unexplained.flatMap((site) => managed.get(site)?.seenMs ?? []));
+  const failure = members?.dialFailures.find(({ site }) => site === gateway)?.kind;
+  if (gateways.length === 1 && failure !== 'no-route')
+    return [...known, causeAt(gateway, failure === 'refused' ? 'refused' : 'unreachable', sinceMs)];
+  const affected = [...unexplained, ...(own === undefined ? [] : [own])];
+  return [
+    ...known,
+    { kind: 'cut-off', site: '', others: [], affected, isolated: unexplained, sinceMs },
+  ];
+}
+
+/** Returns the fewest sites that explain why running sites miss each other. */
+function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
+  const running = pool.evidence.names.filter((name) => pool.stateOf(name) === 'running');
+  // Not `stopped`: a site that has restarted is still that for some of the others.
+  const missedBy = new Map(
+    running.map((site) => [site, pool.about(site).filter((one) => sightingOf(one) === 'missing')]),
+  );
+  const misses = (a: string, b: string): boolean =>
+    missedBy.get(b)?.some(({ by }) => by === a) === true;
+  const isUsable = (relay: string, site: string): boolean =>
+    missedBy.has(relay) && !misses(site, relay) && !misses(relay, site);
+  const detached = new Set(
+    running.filter((site) => {
+      const relays = pool.relaysOf(site);
+      return relays.length > 0 && !relays.some((relay) => isUsable(relay, site));
+    }),
+  );
+  const relaysFor = (relay: string, site: string): boolean => pool.relaysOf(site).includes(relay);
+  /** An edge that has lost its relays misses all other sites too. */
+  const isEffect = ({ site, by, relay }: Testimony): boolean =>
+    (detached.has(site) && !relaysFor(by, site)) ||
+    (detached.has(by) && !relaysFor(site, by)) ||
+    (relay !== '' && pool.stateOf(relay) !== 'running');
+
+  let broken = [...missedBy.values()].flat().filter((one) => !isEffect(one));
+  const causes: Cause[] = [];
+  while (broken.length > 0) {
+    const partners = new Map<string, Set<string>>();
+    for (const { site, by } of broken) {
+      partners.set(site, (partners.get(site) ?? new Set()).add(by));
+      partners.set(by, (partners.get(by) ?? new Set()).add(site));
+    }
+    /** A relay that still serves some site is not to blame for the edges that it has lost. */
+    const weightOf = (site: string, others: ReadonlySet<string>): number => {
+      const isRelay = [...others].some((other) => relaysFor(site, other));
+      return isRelay && others.size < Math.max(2, running.length - 1) ? 0 : others.size;
+    };
+    const [{ site, others } = { site: '', others: [] }] = [...partners]
+      .map(([name, set]) => ({ site: name, others: [...set], weight: weightOf(name, set) }))
+      .sort((a, b) => b.weight - a.weight || compareNames(a.site, b.site));
+    const isOwn = (one: Testimony): boolean => one.site === site || one.by === site;
+    causes.push({
+      kind: 'link',
+      site,
+      others: others.toSorted(compareNames),
+      affected: [...new Set([...others, ...(missedBy.get(site) ?? []).map(({ by }) => by)])],
+      isolated: others.filter((other) => relaysFor(site, other)),
+      sinceMs: earliest(broken.filter(isOwn).flatMap(({ sinceMs }) => sinceMs ?? [])),
+    });
+    broken = broken.filter((one) => !isOwn(one));
+  }
+  return causes;
+}
+
+/** Returns the registries that fail, and the pauses. */
+function findLocalCauses(pool: PoolFacts): readonly Cause[] {
+  return pool.evidence.names.flatMap((site) => {
+    const report = pool.reports(site) ? pool.evidence.managed.get(site)?.report : undefined;
+    const seenAs = (...states: readonly SiteKind[]): readonly string[] =>
+      pool.about(site).flatMap(({ by, state }) => (states.includes(state as SiteKind) ? by : []));
+    const causes: Cause[] = [];
+    const base = { site, others: [], isolated: [] };
+    const fault = report?.conditions.find(having('area', 'registry'));
+    if (report === undefined ? seenAs('registry-down').length > 0 : fault !== undefined) {
+      const affected = seenAs('registry-down', 'registry-incomplete', 'registry-unknown');
+      causes.push({ ...base, kind: 'registry', affected, sinceMs: fault?.sinceMs });
+    }
+    const paused = report?.peers.filter(({ state }) => state === 'paused') ?? [];
+    if (report?.paused === true || paused.length > 0) {
+      causes.push({
+        ...base,
+        kind: 'paused',
+        others: report?.paused === true ? [] : paused.map((peer) => peer.site),
+        affected: seenAs('paused-there'),
+        sinceMs: earliest(paused.flatMap(({ sinceMs }) => sinceMs ?? [])),
+      });
+    }
+    return causes;
+  });
+}
+
+function earliest(times: readonly number[]): number | undefined {
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+function latest(times: readonly number[]): number | undefined {
+  return times.length === 0 ? undefined : Math.max(...times);
+}
