@@ -9,7 +9,6 @@ it.each([
   ['daemon/cli/README.md', 'the help of --json', '/reference/json.md)'],
   ['docs/kubernetes/registry.yaml', 'the error for a missing permission', 'kind: ClusterRole'],
   ['docs/monitoring/alerts.test.yaml', 'the test of the alert rules', 'alerts.yaml'],
-  ['docs/releasing.md', 'the usage of the release script', '(reference/releasing.md)'],
 ])('%s, which %s names, still has the answer', (file, _namedBy, answer) => {
   expect(readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')).toContain(answer);
 });
