@@ -157,7 +157,7 @@ export const changes = {
   'strict-health': {
     since: '0.3.0',
     about: {
-      en: 'Webhooks, metrics, status --check and status --json also warn of services with nothing up, sites that stay stopped, and copies that no consumer can see. Scripts get the same status and impact as the window, also at a follower.',
+      en: 'Webhooks, metrics, status --check and status --json also warn of services with no healthy instance, sites that stay stopped, and copies that no consumer can see. Scripts get the same status and impact as the window, also at a follower.',
       'zh-CN':
         'Webhook、指标、status --check 和 status --json 也会对无可用实例的服务、持续停止的站点以及消费者看不到的同步实例发出警告。脚本得到的 status 和 impact 与窗口一致，在从节点上也是如此。',
     },

@@ -137,7 +137,7 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   },
   undoWithdraw: { en: 'Brings withdrawn copies back.', 'zh-CN': '恢复已撤出的同步实例。' },
   dismissServices: {
-    en: 'Stops reporting services that are meant to have nothing up.',
+    en: 'Stops reporting services that are intentionally down.',
     'zh-CN': '不再报告有意停用的服务。',
   },
   query: {

@@ -36,7 +36,7 @@ it('shows the facts, decides by service, and names the sites that still wait', a
   expect(out).toContain(
     'The cause is unknown. It now lists 2 instances. 1 service would lose its last',
   );
-  expect(out).toContain('The address still answers. Removals from shanghai wait at wuhan (1).');
+  expect(out).toContain('The address still answers. Removals from shanghai are held at wuhan (1).');
   expect(out).toContain('orders 1.0.0 shanghai 1 0 0 1 of 1');
   expect(JSON.parse((await held('--json')).out)).toMatchObject({
     held: [{ id: '3f1c' }],
@@ -48,6 +48,6 @@ it('shows the facts, decides by service, and names the sites that still wait', a
   );
   expect((await held('approve', '--all', '--service', 'orders')).code).toBe(exitCodes.usage);
   const approved = await held('approve', '--cluster', 'shanghai', '--service', 'orders');
-  expect(approved.out).toContain('wait at wuhan (1)');
+  expect(approved.out).toContain('are held at wuhan (1)');
   expect(backend.orders).toEqual(['approve {"ids":["3f1c"]}']);
 });

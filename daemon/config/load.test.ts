@@ -205,15 +205,15 @@ describe('errors', () => {
     ],
     [
       { yaml: 'servicecenter:\n  addr: http://a:1\nclusterName: a\n' },
-      'servicecenter is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Use registry instead. “syncer config convert” converts an unchanged file of the Go syncer.',
+      'servicecenter is a key of the Go syncer, but this file also has keys in the new format (syncer.yaml:1). Use registry instead. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
     [
       { yaml: 'cluster: west\nlog: { level: info }\n' },
-      'cluster is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Use clusterName instead. “syncer config convert” converts an unchanged file of the Go syncer.',
+      'cluster is a key of the Go syncer, but this file also has keys in the new format (syncer.yaml:1). Use clusterName instead. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
     [
       { yaml: 'task:\n  kind: ticker\nguard: { count: 1 }\n' },
-      'task is a key of the Go syncer, but this file also has keys of ours (syncer.yaml:1). Remove it: it is no longer needed. “syncer config convert” converts an unchanged file of the Go syncer.',
+      'task is a key of the Go syncer, but this file also has keys in the new format (syncer.yaml:1). Remove it: it is no longer needed. “syncer config convert” converts an unchanged file of the Go syncer.',
     ],
   ] satisfies readonly (readonly [Given, string])[])('%j', (given, expected) => {
     expect(complaints(given)).toEqual([expected]);
@@ -287,7 +287,7 @@ describe('notices', () => {
 
   it('warn of listeners that no peer can reach', () => {
     const flags = { bindAddr: '127.0.0.1:0', clusterName: 'west' };
-    expect(noticesOf({ flags })[0]).toContain('can only be reached from this machine');
+    expect(noticesOf({ flags })[0]).toContain('can only be reached from the syncer’s machine');
   });
 });
 

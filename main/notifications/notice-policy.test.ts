@@ -139,7 +139,7 @@ describe('causes', () => {
       [
         'settings',
         'The syncer cannot start: Port 1 is taken.',
-        'Changes do not cross. Copies stay in the registry until their leases end.',
+        'Changes are not synced. Copies stay in the registry until their leases end.',
       ],
       ['held', '3 removals from lab wait for you', expect.stringContaining('keep or remove')],
       [
@@ -147,16 +147,16 @@ describe('causes', () => {
         'Instances may be missing from the registry',
         expect.stringContaining('Since 16:47.'),
       ],
-      ['overview', 'The clock of a is ahead.', 'The same holds for b. Set it.'],
+      ['overview', 'The clock of a is ahead.', 'The same applies to b. Set it.'],
       [
         'site?name=site-0',
         'site-0 has been silent since 16:47',
-        'Changes do not cross. 10 copies are kept until 17:02 at least.',
+        'Changes are not synced. 10 copies are kept until 17:02 at least.',
       ],
       [
         'overview',
         '6 sites have been silent since 16:47',
-        'site-0, site-1, site-2, site-3 and 2 more. Changes do not cross. 60 copies are kept until 17:02 at least.',
+        'site-0, site-1, site-2, site-3 and 2 more. Changes are not synced. 60 copies are kept until 17:02 at least.',
       ],
     ]);
   });
@@ -164,7 +164,7 @@ describe('causes', () => {
   it.each([
     ['peer-origin-unknown', 'shanghai', 'The registry of shanghai does not answer', 'site'],
     ['peer-stopped', 'lab', 'lab has been stopped since 16:47', 'site'],
-    ['service-down', 'orders', 'orders has had nothing up since 16:47', 'service'],
+    ['service-down', 'orders', 'orders has had no healthy instance since 16:47', 'service'],
     ['backlog-there', 'lab', 'Warning about lab', 'site'],
   ] as const)('give %s a short title, and no command', (code, subject, title, page) => {
     const text = textOf('reason.verbatim', { text: 'A long sentence'.repeat(5) });

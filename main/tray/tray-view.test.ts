@@ -84,7 +84,7 @@ it('says what a stop means, and offers the start', () => {
   expect(labelsOf(menu)).toEqual([
     ...['beijing: stopped by you at 16:52', 'Start this syncer', 'Open the overview', '-'],
     ...[
-      'Changes do not cross',
+      'Changes are not synced',
       '20 copies stay until their leases end',
       '2 sites, state unknown',
       '-',

@@ -29,11 +29,11 @@ describe('the verdict', () => {
     ],
     ['good | In sync with both sites', { peers: [a, b] }],
     [
-      'bad | orders has had nothing up since 16:47 | service',
+      'bad | orders has had no healthy instance since 16:47 | service',
       { peers: [a], conditions: [conditionOf('service-down', 'orders')] },
     ],
     [
-      'bad | stock and 1 more service have nothing up | services',
+      'bad | stock and 1 more service have no healthy instance | services',
       {
         conditions: [
           conditionOf('paused-all'),

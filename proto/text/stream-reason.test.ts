@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import en from '../locales/en.json' with { type: 'json' };
+import { streamReasons } from './stream-reason.ts';
 import { createTranslator } from './translate.ts';
 
 const english = createTranslator('en');
@@ -17,9 +17,11 @@ it.each([
   expect(chinese('reason.peer-away', away(detail)).replace('beijing', '')).not.toMatch(/[a-z]{2}/);
 });
 
-it('changes neither English nor the words of somebody else', () => {
+it('rewords our reasons in English, and not the words of somebody else', () => {
   const reason = "'wuhan' is not heard: the cluster has left the pool";
-  expect(english('reason.peer-away', away(reason))).toBe(`beijing has left: ${reason}`);
+  expect(english('reason.peer-away', away(reason))).toBe(
+    "beijing has left: no contact with 'wuhan': the cluster has left the pool",
+  );
   const other = 'HTTP 500: maybe the connection was lost somewhere';
   expect(chinese('reason.peer-away', away(other))).toContain(other);
 });
@@ -30,6 +32,6 @@ it('knows the reasons as the daemon words them', () => {
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
     .map((path) => readFileSync(new URL(path, folder), 'utf8'))
     .join('\n');
-  const pieces = Object.values(en['link-reason']).flatMap((text) => text.split(/''|\{\w+\}|; /));
+  const pieces = streamReasons.flatMap(({ words }) => words.split(/'|\{\w+\}|; /));
   expect(pieces.filter((piece) => !source.includes(piece.trim()))).toEqual([]);
 });

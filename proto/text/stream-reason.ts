@@ -1,12 +1,38 @@
 // Translates the reasons that syncers give each other, such as why a stream has ended. They travel in English, because
-// earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly.
+// earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly,
+// except for the ones in `reworded`.
 
 import en from '../locales/en.json' with { type: 'json' };
 import type { MessageKey, Translate } from './message-types.ts';
 
-const sources = Object.entries(en['link-reason']).map(([name, text]) => ({
+type Name = keyof (typeof en)['link-reason'];
+
+/** The words that travel, where operators are shown plainer ones. Earlier versions recognise them, so they stay. */
+const reworded: Partial<Record<Name, string>> = {
+  dropped: 'no longer replicated with',
+  quiet: 'nothing heard for {seconds} s',
+  'other-certificate': "the certificate is of '{other}', and does not speak for '{site}'",
+  'name-taken': "'{node}' does not speak for '{site}'",
+  stranger: "'{site}' is no cluster of this pool",
+  'relay-deaf': "'{relay}' does not hear '{site}'",
+  unheard: "'{site}' is not heard",
+  'no-relay': "'{site}' relays nothing (peers.through there)",
+  'not-heard-yet': 'not heard yet',
+  unsaid: 'the peer does not say',
+  'leader-unheard': 'the leader is not heard',
+  'edge-unheard': "'{site}' dials out, and no relay of ours hears it",
+  'no-route': "no relay of ours hears '{site}'",
+};
+
+/** Each reason as the daemon words it. */
+export const streamReasons = Object.entries(en['link-reason']).map(([name, text]) => ({
   key: `link-reason.${name}` as MessageKey,
-  source: text.replaceAll("''", "'").replaceAll(/[.()]/g, String.raw`\$&`),
+  words: reworded[name as Name] ?? text.replaceAll("''", "'"),
+}));
+
+const sources = streamReasons.map(({ key, words }) => ({
+  key,
+  source: words.replaceAll(/[.()]/g, String.raw`\$&`),
 }));
 const placeholder = /\{(\w+)\}/g;
 /** A reason is a whole part of a text. */

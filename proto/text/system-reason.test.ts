@@ -74,7 +74,7 @@ it.each([
   [
     'write EPROTO 40AD:error:0A000415:SSL routines:ssl3_read_bytes:ssl/tls alert unknown ca:../rec.c:1590:SSL alert number 48\n',
     'it does not accept our certificate',
-    '对方不接受本机的证书',
+    '对方不接受本同步器的证书',
   ],
   [
     'what answers there does not speak syncer.replication.v1',

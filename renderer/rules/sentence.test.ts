@@ -34,7 +34,7 @@ const forms: readonly (readonly [Direction, string, string])[] = [
     'match: { service: s, version: 2.*, environment: test }, action: exclude',
     'Leave out version 2.* of service s in environment test',
   ],
-  ['import', 'action: include, via: pool', 'Take everything and call them through the pool'],
+  ['import', 'action: include, via: pool', 'Import everything and call them through the pool'],
   [
     'export',
     'name: bank, match: { tag: { tier: gold } }, action: include, to: "a, b"',
@@ -73,17 +73,17 @@ const forms: readonly (readonly [Direction, string, string])[] = [
   [
     'import',
     'match: { service: orders }, action: include, reserve: 2',
-    'Take service orders only while fewer than 2 are up here',
+    'Import service orders only while fewer than 2 are up here',
   ],
   [
     'import',
     'action: include, absence: grace 10m, unreachable: leave-out',
-    'Take everything and if the site is silent remove the copies after 10m and if they cannot be reached remove the copies',
+    'Import everything and if the site is silent remove the copies after 10m and if they cannot be reached remove the copies',
   ],
   [
     'import',
     'action: include, merge: true',
-    'Take everything and if another service has the same name merge without a warning',
+    'Import everything and if another service has the same name merge without a warning',
   ],
   [
     'import',

@@ -25,8 +25,8 @@ it('names the worst in the headline, and a silent site as the cause of the rest'
       of('well', 159),
     ),
   ).toEqual([
-    '1 service has nothing up: refunds',
-    '3 services run only at frankfurt, which has been silent for 2 min. 159 of 163 services are well.',
+    '1 service has no healthy instance: refunds',
+    '3 services run only at frankfurt, which has been silent for 2 min. 159 of 163 services are healthy.',
   ]);
 });
 
@@ -41,9 +41,9 @@ it('blames no silence if the site is not silent, or not the only one', () => {
 
 it('mentions services without instances, but not as a problem', () => {
   expect(said(of('empty', 1, ['old']), of('well', 9))).toEqual([
-    '9 services are well',
+    '9 services are healthy',
     '1 service has no instances: old.',
   ]);
-  expect(said(of('well', 9))).toEqual(['All 9 services are well', '']);
+  expect(said(of('well', 9))).toEqual(['All 9 services are healthy', '']);
   expect(said()).toEqual(['No services yet', '']);
 });

@@ -79,7 +79,7 @@ async function confirmWithNumber(page: Page, verb: RegExp): Promise<void> {
 
 async function joinAndGrant({ page, hub, edges }: ManagedPool): Promise<void> {
   await page.waitForURL(/all-sites/);
-  await navigate(page, 'Sites');
+  await navigate(page, 'Peers');
   const { code } = await askJson<{ code: string }>(hub, 'invite');
   await page.locator('main form').getByRole('textbox').fill(code);
   await button(page, /^Join/).click();
@@ -155,7 +155,7 @@ async function decideRemovals({ page, hub, edges }: ManagedPool): Promise<void> 
 async function cutOff({ page }: ManagedPool): Promise<void> {
   await switchSite(page, 'lab-2');
   await navigate(page, 'Settings', 'Pool');
-  await changeSetting(page, 'peers.relayThrough', 'lab-3', /on trial/);
+  await changeSetting(page, 'peers.relayThrough', 'lab-3', /rolled back automatically/);
   await page
     .getByText(/is away/)
     .first()
@@ -182,7 +182,7 @@ async function seeUndone({ page, edges: [, lab, other] }: ManagedPool): Promise<
 
 async function switchToThree({ page, hub, edges: [lab], addMachine }: ManagedPool): Promise<void> {
   await switchSite(page, 'lab-1');
-  await navigate(page, 'Sites');
+  await navigate(page, 'Peers');
   await page.getByRole('link', { name: /^Add/ }).click();
   await button(page, 'Make two invitations').click();
   const lines = page.locator('main .code code');
@@ -202,7 +202,7 @@ async function goBackToOne({ page, hub, edges: [lab] }: ManagedPool): Promise<vo
   await switchSite(page, 'lab-1 / spare-2');
   await page.getByRole('navigation').getByTitle('spare-2', { exact: true }).waitFor();
   await switchSite(page, 'lab-1');
-  await navigate(page, 'Sites');
+  await navigate(page, 'Peers');
   await page.locator('main a[href^="#/replicas"]').click();
   await button(page, /^Go back to one/).click();
   const dialog = page.getByRole('dialog');

@@ -44,7 +44,7 @@ describeShell('notifications', () => {
       await stage.tray.waitFor(/: in sync with 1 site$/);
       const silent = /^shanghai has been silent since \d\d:\d\d$/;
       shanghai.signal('SIGSTOP');
-      expect((await desktop.waitFor(silent)).body).toMatch(/^Changes do not cross/);
+      expect((await desktop.waitFor(silent)).body).toMatch(/^Changes are not synced/);
       expect(await stage.tray.waitFor(/^shanghai, silent/)).toMatchObject({ hasIcon: true });
       shanghai.signal('SIGCONT');
       await desktop.waitUntilGone(silent);

@@ -82,10 +82,10 @@ it.skipIf(missing !== undefined)(
     await ask(guangzhou.daemon, 'stop-waiting');
 
     await eventually(() => ask(beijing.daemon, 'held')).toMatch(
-      /30 removals from guangzhou wait.*The registry of guangzhou was down from.*It now lists no instance. 3 services would lose.*wait at shanghai \(30\)/,
+      /30 removals from guangzhou wait.*The registry of guangzhou was down from.*It now lists no instance. 3 services would lose.*are held at shanghai \(30\)/,
     );
     expect(await ask(beijing.daemon, 'held', 'approve', '--cluster', 'guangzhou')).toContain(
-      'wait at shanghai (30)',
+      'are held at shanghai (30)',
     );
     await eventually(() => ask(beijing.daemon, 'activity', '--incidents')).toContain(
       '30 approved by an operator; 30 copies removed',

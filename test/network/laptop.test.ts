@@ -148,7 +148,7 @@ describe('a laptop', () => {
       expect(await laptop.ask('doctor advertise-address')).toMatch(/^✓/);
       laptop.changeAddress();
       expect(await laptop.ask('doctor advertise-address')).toMatch(
-        /is not an address of this machine|this machine does not have that address/,
+        /is not an address of the syncer’s machine|the syncer’s machine does not have that address/,
       );
       await eventually([laptop], () =>
         expect(laptop.logged(/no longer has/)).toEqual([

@@ -124,7 +124,10 @@ it(
     const wrong = await setAt(`registry.addresses=${nowhere}`);
     expect([wrong.code, wrong.out]).toEqual([1, expect.stringContaining('The syncer cannot use')]);
     const right = await setAt(`registry.addresses=${registry.url}`);
-    expect([right.code, right.out]).toEqual([0, expect.stringContaining('is on trial')]);
+    expect([right.code, right.out]).toEqual([
+      0,
+      expect.stringContaining('is rolled back automatically'),
+    ]);
     await restart();
     await expect
       .poll(

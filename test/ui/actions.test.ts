@@ -245,12 +245,12 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await page.getByText('No site that answers offers paymnets.').waitFor();
   await page.keyboard.press('Escape');
   // Add a site.
-  await clickTwice('Sites', 'Invite a site');
+  await clickTwice('Peers', 'Invite a site');
   await page.getByRole('dialog').getByRole('button', { name: 'Copy' }).waitFor();
   await page.keyboard.press('Escape');
   // Pause one for a night: the second click opens the choice of its end.
   await visit('overview');
-  await page.getByRole('link', { name: 'Sites' }).first().click();
+  await page.getByRole('link', { name: 'Peers' }).first().click();
   await page
     .getByRole('group', { name: 'shanghai' })
     .getByRole('button', { name: 'Pause' })

@@ -94,9 +94,9 @@ it(
     await dialog.getByText('cannot be hub:99999').waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await dialog.getByLabel('Public address of hub').clear();
-    await press('Show the line');
+    await press('Show the command');
     await press('Revoke and go back');
-    await press('Show the line');
+    await press('Show the command');
     const line = await dialog.locator('code', { hasText: 'sudo' }).innerText();
     expect(await ticks()).toBe(0);
 
@@ -108,10 +108,10 @@ it(
     await press('Add another');
     await dialog.getByText('Second and third syncer').click();
     await dialog.getByLabel('Site', { exact: true }).selectOption('hub');
-    await press('Show the lines');
+    await press('Show the commands');
     await page.getByText('sudo syncer setup --invitation').nth(1).waitFor();
 
-    await page.getByRole('link', { name: 'Sites', exact: true }).first().click();
+    await page.getByRole('link', { name: 'Peers', exact: true }).first().click();
     const row = page.getByRole('row', { name: '1/3 ops' });
     await row.getByRole('button', { name: 'Revoke' }).click();
     await dialog.getByRole('button', { name: 'Revoke' }).click();

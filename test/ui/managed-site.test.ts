@@ -94,14 +94,14 @@ describe.skipIf(missing !== undefined)(
       await page.waitForURL(/#\/all-sites$/);
       expect(await page.getByRole('navigation').getByRole('link').allInnerTexts()).toEqual([
         'All sites',
-        'Sites',
+        'Peers',
         'Activity',
         'Diagnostics',
         'Logs',
         'Settings',
       ]);
       expect(await button(page, /^Switch site/).count()).toBe(0);
-      await navigate(page, 'Sites');
+      await navigate(page, 'Peers');
       await page.getByRole('heading', { name: 'The pool has 2 other members' }).waitFor();
       expect(await page.locator('main').getByRole('link').allInnerTexts()).toEqual([]);
     });

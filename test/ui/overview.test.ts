@@ -47,7 +47,7 @@ it('shows a problem on its site, moves nothing when it ends, and has the same fa
   await picture.getByRole('link', { name: /^lab-1 .* In sync/ }).waitFor();
   expect(await placesOf(page)).toEqual(places);
 
-  await page.getByRole('button', { name: 'As a table' }).press('Enter');
+  await page.getByRole('button', { name: 'Table', exact: true }).press('Enter');
   const table = page.getByRole('table', { name: 'Sites and links' });
   await table
     .getByRole('row', { name: /^guangzhou Eureka 180 removals held 1 syncer 214 112 ms 123 ms$/ })
@@ -55,7 +55,7 @@ it('shows a problem on its site, moves nothing when it ends, and has the same fa
   await table
     .getByRole('row', { name: /^plant-wuxi ZooKeeper · Through shanghai In sync/ })
     .waitFor();
-  await page.getByRole('button', { name: 'As a picture' }).press('Enter');
+  await page.getByRole('button', { name: 'Topology', exact: true }).press('Enter');
   await picture.waitFor();
   await page.setViewportSize({ width: 700, height: 700 });
   await table.waitFor();
@@ -82,7 +82,7 @@ it('shows 180 sites as squares, and names those with a problem', async ({ open }
 
 it('lists a service with nothing up as open, although its copies are right', async ({ open }) => {
   const { page } = await open('loaded', 'overview');
-  const row = page.getByRole('listitem').filter({ hasText: 'Nothing up' });
+  const row = page.getByRole('listitem').filter({ hasText: 'Service down' });
   await row.getByText(/bank\/refunds.*: 0 of 6 up since .*\d\d:\d\d/).waitFor();
   expect(await row.getByRole('link').getAttribute('href')).toContain(
     '#/service?app=bank&name=refunds',

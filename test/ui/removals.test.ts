@@ -23,7 +23,7 @@ it('gives the facts first, and removes held copies only after their number is ty
     .getByText(/^The registry of lab-1 was down from .* came back without these instances/)
     .waitFor();
   await page.getByText('9 of the 12 addresses still answer.').waitFor();
-  await page.getByText('Removals from lab-1 wait at frankfurt (12).').waitFor();
+  await page.getByText('Removals from lab-1 are held at frankfurt (12).').waitFor();
   const copies = await exported(page);
   expect(copies).toHaveLength(12);
 
@@ -53,7 +53,7 @@ it('gives the facts first, and removes held copies only after their number is ty
   await page.getByText('Removing 11 copies.').waitFor();
   await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
   await page.getByText('lab-1: 1 copy kept').waitFor();
-  await page.getByText('Removals from lab-1 wait at frankfurt (12).').waitFor();
+  await page.getByText('Removals from lab-1 are held at frankfurt (12).').waitFor();
   expect(complaints).toEqual([]);
 });
 

@@ -26,7 +26,7 @@ it('guides from one syncer to three, with the switch last, and hands over the le
 
   others.arrived = 1;
   await eventually(() => codes.count()).toBe(1);
-  await page.getByText('beijing-2 cannot connect to port 30192 of this machine').waitFor();
+  await page.getByText('beijing-2 cannot connect to port 30192 of this syncer').waitFor();
   expect(await button('Switch to three syncers').isDisabled()).toBe(true);
   expect(await axeFindings(page)).toEqual([]);
 

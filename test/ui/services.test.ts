@@ -18,11 +18,11 @@ async function exported(page: Page, format: 'CSV' | 'JSON'): Promise<string> {
   return readFile(await download.path(), 'utf8');
 }
 
-it('leads from a service with nothing up to its instances, which have no tick', async ({
+it('leads from a service with no healthy instance to its instances, which have no tick', async ({
   open,
 }) => {
   const { page, complaints } = await open('loaded', 'services');
-  await page.getByRole('heading', { name: '1 service has nothing up: refunds' }).waitFor();
+  await page.getByRole('heading', { name: '1 service has no healthy instance: refunds' }).waitFor();
   await page.getByText('1 service runs only at guangzhou, which has been silent for').waitFor();
   expect(await rowAt(page, 0).innerText()).toMatch(/^refunds[^]*0 of 6 up[^]*0\/6 up/);
   expect(await rowAt(page, 1).innerText()).toMatch(/^tax[^]*Unknown[^]*4 kept/);

@@ -186,7 +186,7 @@ it('shows the plan for another compatibility level, and changes to it', async ({
   await eventually(() => level.textContent()).toBe('0.2.0');
   await page.getByRole('button', { name: 'Lower to 0.1.0 …' }).click();
   const dialog = page.getByRole('dialog', { name: 'Change the compatibility level to 0.1.0?' });
-  await dialog.getByText(/^Level 0.1.0 takes back \d+ changes/).waitFor();
+  await dialog.getByText(/^Level 0.1.0 reverts \d+ changes/).waitFor();
   await dialog.getByText(/not concern this site now$/).click();
   await dialog.getByText('Rules also match a Dubbo service by its interface').waitFor();
   expect(await axeFindings(page)).toEqual([]);

@@ -109,8 +109,8 @@ describe('a site in the member list that is not heard', () => {
     expect((await why(backend, 'nowhere-at-all')).code).toBe('not-read');
 
     clock.advance(30_000);
-    expect(sentence()).toMatch(/1 of 2 sites; lab has not been heard/);
-    expect(say(judgeStatus(viewState(backend)).headline)).toBe('lab has not been heard');
+    expect(sentence()).toMatch(/1 of 2 sites; there is no contact with lab/);
+    expect(say(judgeStatus(viewState(backend)).headline)).toBe('No contact with lab');
     expect(say(conditions('peer-unheard')[0]?.remedy)).toContain('“syncer expel lab”');
     expect((await why(backend, 'nowhere-at-all')).code).toBe('not-heard');
     const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };

@@ -91,7 +91,7 @@ it.each([
 it('says so if only the shell has a proxy', async () => {
   useProxyVariables('');
   const error = await failureOf(find('far.test'));
-  expect(remedyOf(withShellProxy(error, {}))).toContain('If this machine needs a proxy');
+  expect(remedyOf(withShellProxy(error, {}))).toContain('If the syncer’s machine needs a proxy');
   expect(remedyOf(withShellProxy(error, { https_proxy: 'p:1' }))).toContain('This shell has');
 });
 

@@ -121,7 +121,11 @@ it.each<[string, RegExp, Pool]>([
     /^warn The clock of lab/,
     { dialsOut: false, sites: { lab: { isLinked: false, clockAheadMs: 3e8 } } },
   ],
-  ['peer:hub', /^warn No route.*answers 403/, { sites: { hub: { isLinked: false, failures } } }],
+  [
+    'peer:hub',
+    /^warn There is no route.*answers 403/,
+    { sites: { hub: { isLinked: false, failures } } },
+  ],
   [
     'peer:lab',
     /^warn It dials out.*syncer expel lab/,

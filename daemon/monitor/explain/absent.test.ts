@@ -118,7 +118,7 @@ const situations: readonly Situation[] = [
     'another version',
     'payments 2.0.0',
     { services: [known('shanghai'), known('wuhan', { version: '1.1.0' })] },
-    'There is no version 2.0.0 of payments, but 1.0.0, 1.1.0.',
+    'There is no version 2.0.0 of payments, only 1.0.0, 1.1.0.',
     "syncer why 'payments 1.0.0'",
   ],
   [

@@ -256,7 +256,7 @@ const situations: readonly Situation[] = [
     'being written now',
     'payments',
     { instances: [found('shanghai', 'pending', { reason: because('not-written') })] },
-    'shop/payments 1.0.0 of shanghai is just being written; 3 writes wait.',
+    'shop/payments 1.0.0 of shanghai is being written; 3 writes wait.',
     'syncer status --watch',
   ],
   [

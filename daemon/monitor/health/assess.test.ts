@@ -62,7 +62,7 @@ describe('conditions', () => {
     const facts = input({ peers: [peer({ cluster: 'a', links }), peer({ cluster: 'b' })] });
     const conditions = assess(facts);
     expect(conditions.map(({ text }) => renderText(text, english, nowMs))).toEqual([
-      'a has not heard b for 20 s. This site hears all of them.',
+      'a has had no contact with b for 20 s. This site is connected to all of them.',
     ]);
     expect(assessOverall(facts.sync, conditions, nowMs)).toBe('in-sync');
   });

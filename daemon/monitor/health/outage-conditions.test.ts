@@ -14,7 +14,7 @@ function outage(name: string, instances = 0): Outage {
 const codesOf = (given: HealthInput) => assess(given).map(({ code }) => code);
 const stopped = { link: 'left', sinceMs: nowMs - 300_000 } as const;
 
-it('warns of a long stop, and of a service with nothing up', () => {
+it('warns of a long stop, and of a service with no healthy instance', () => {
   const given = input({ peers: [peer(stopped)] }, { outages: [outage('orders')] });
   expect(codesOf(given)).toEqual(['peer-stopped', 'service-down']);
 });
@@ -36,5 +36,7 @@ it('names services with their time, and counts those beyond twenty', () => {
   expect(texts).toHaveLength(21);
   expect(texts).toContain('shop/refunds: 0 of 3 up since T.');
   expect(texts).toContain('shop/a|b: no instance since T.');
-  expect(texts).toContain('12 more services have nothing up, most recently job-29 since T.');
+  expect(texts).toContain(
+    '12 more services have no healthy instance, most recently job-29 since T.',
+  );
 });

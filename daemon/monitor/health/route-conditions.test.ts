@@ -91,5 +91,5 @@ it('gives the time of an expulsion, and not that of the last contact', () => {
 
 it('says how the copies from a former pool go', () => {
   const text = said({ link: 'connecting' }, { pool: { ...pool, sites: ['beijing', 'hub'] } });
-  expect(text).toMatch(/no member of this pool.*syncer retire shanghai/);
+  expect(text).toMatch(/not a member of this pool.*syncer retire shanghai/);
 });

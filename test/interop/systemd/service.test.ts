@@ -92,7 +92,7 @@ describe.skipIf(skipped !== '')(`a Debian machine${skipped}`, () => {
       await shell('sudo systemd-run --on-active=2 --timer-property=AccuracySec=1 systemctl reboot');
       site.machine.setCable('off');
       await eventually(journal).toMatch(
-        /not an address of this machine.*Scheduled restart.*not an address of this machine/s,
+        /not an address of the syncer’s machine.*Scheduled restart.*not an address of the syncer’s machine/s,
       );
       expect(journal()).not.toContain('Started syncer.service');
       site.machine.setCable('on');
