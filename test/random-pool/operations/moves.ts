@@ -87,15 +87,18 @@ export const moves: Operations = {
     isExclusive: true,
     choices: ({ site }) => when(isMember(site)),
     mustBeRefused: ({ site }) => hasReplicas(site) || site.movingTo !== undefined,
-    async run({ pool, site, syncer }) {
+    async run(target) {
+      const { pool, site, syncer } = target;
       const name = nextName(site);
       const { lab } = pool.registries.get(name) ?? (await pool.addRegistry(name));
       const { isOk } = await syncer.run(
         `move start --to ${lab.url} --name ${name} registry.pollMinMs=400`,
       );
       if (!isOk && site.movingTo !== undefined) return 'refused';
-      // It also fails if the move has begun, but copies do not flow yet.
-      const hasBegun = isOk || (await syncer.read('listMoves', {}))?.secondDaemon !== undefined;
+      // It also fails if the move has begun, but copies do not flow yet, or if the answer to a manager is lost. A start that
+      // is still under way may yet be undone.
+      if (!isOk) await within(60_000, async () => (await secondState(target)) !== 'starting');
+      const hasBegun = isOk || (await secondState(target)) !== undefined;
       return hasBegun ? 'done' : 'unknown';
     },
     apply({ site }, hasBegun) {
