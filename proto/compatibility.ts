@@ -239,6 +239,14 @@ export const changes = {
         '设置了 --etcd-addr 的单个同步器无法在其中保存映射时会发出警告，这会使 status --check 失败，并发送到 Webhook。',
     },
   },
+  'previous-logs': {
+    since: '0.5.0',
+    about: {
+      en: 'The log is also written to the data directory, and syncer logs includes the previous run, even after a crash.',
+      'zh-CN': '日志也会写入数据目录，syncer logs 会包含上一次运行的日志，崩溃之后也是如此。',
+    },
+    formerDefaults: { 'log.file': false },
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof changes;

@@ -9,7 +9,7 @@ import { differingKeys, rulesOf, withRules } from '../config/rule-values.ts';
 import { readRulesRecord } from '../config/rules-record.ts';
 import type { Config } from '../config/schema.ts';
 import { createLogger, type LogSettings } from '../monitor/observability/logger.ts';
-import { LogRing } from '../../proto/log/log-ring.ts';
+import { LogRing, parseLogLine } from '../../proto/log/log-ring.ts';
 import { RotatingFile } from '../../proto/log/rotating-file.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import type { SyncerDependencies } from './start-context.ts';
@@ -51,9 +51,12 @@ export interface DaemonRun {
 
 interface OneRun extends DaemonRun {
   readonly trials: Trials;
+  readonly ring: LogRing;
 }
 
 export const retryMs = 10_000;
+/** About 500 lines of the log file. */
+const previousLogBytes = 128 * 1024;
 
 /**
  * Runs a daemon until it ends, and returns the exit code. Rejects with a `SyncerError` if its first start fails. A restart
@@ -65,6 +68,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   let { loaded, config } = run;
   let trials = openTrial(input, loaded, clock);
   let isRestart = false;
+  const ring = ringWithPreviousRun(config);
   while (!interrupt.aborted) {
     systemd?.enter('starting');
     try {
@@ -79,7 +83,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
         trials = Object.assign(openTrial(input, loaded, clock), { working, failure });
       }
       config = configOf(loaded);
-      const ended = await runOnce({ ...run, loaded, config, trials });
+      const ended = await runOnce({ ...run, loaded, config, trials, ring });
       if (ended !== 'restart') return ended;
       [isRestart, trials.working, trials.failure] = [true, loaded, undefined];
     } catch (thrown) {
@@ -90,7 +94,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
       if (!trials.failStart(error, loaded)) {
         if (!isRestart && !(systemd !== undefined && error.code === 'listen.not-ours'))
           throw thrown;
-        await waitToRetry({ ...run, config }, error);
+        await waitToRetry({ ...run, config }, ring, error);
       }
     }
     loaded = loadChecked(input);
@@ -98,11 +102,18 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   return exitCodes.ok;
 }
 
-async function waitToRetry(run: DaemonRun, error: SyncerError): Promise<void> {
+function ringWithPreviousRun(config: Config): LogRing {
+  const ring = new LogRing();
+  const lines = config.log.file ? logFile(config).lastLines(previousLogBytes) : [];
+  for (const entry of lines.flatMap((line) => parseLogLine(line) ?? [])) ring.push(entry);
+  return ring;
+}
+
+async function waitToRetry(run: DaemonRun, ring: LogRing, error: SyncerError): Promise<void> {
   const { input, clock, interrupt } = run;
   const { code, message, parameters } = error;
   const text = `the daemon cannot start, and keeps trying: ${message}`;
-  loggerOf(run, new LogRing()).error({ failure: message }, text);
+  loggerOf(run, ring).error({ failure: message }, text);
   run.systemd?.enter('waiting', message);
   const settings = loadChecked(input);
   // Each start writes to the disk, and an address may be missing for weeks.
@@ -131,9 +142,9 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
   const run = atLevel(given, inForce.config.compatibility);
-  const { clock, interrupt, trials } = run;
+  const { clock, interrupt, trials, ring } = run;
   const config = withRules(run.config, inForce.config);
-  const ring = new LogRing();
+  ring.beginRun();
   const logger = loggerOf(run, ring);
   if (trials.failure !== undefined) {
     const { message: failure } = trials.failure;

@@ -22,6 +22,7 @@ export function fieldOfKey(path: string): ConfigField | undefined {
     open: choices !== undefined,
     unit: input === 'share' ? input : unitOf(path),
     defaultJson: JSON.stringify(key.defaultValue),
+    ...(key.remote !== 'allowed' && { localOnly: true }),
   };
 }
 

@@ -333,7 +333,7 @@ export const configSchema = z.strictObject({
       .enum(['auto', 'pretty', 'json'])
       .prefault('auto')
       .register(keyFacts, { remote: 'allowed', argument: 'auto|pretty|json' }),
-    file: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
+    file: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
     fileMaxMb: z.int().min(1).max(1024).prefault(16).register(keyFacts, { remote: 'allowed' }),
     filesKept: z.int().min(1).max(100).prefault(4).register(keyFacts, { remote: 'allowed' }),
   }),

@@ -123,7 +123,9 @@ export function foundHere(
     if (up === 0) return kept === 0 ? 'down' : 'unknown';
     if (unreachable === up) return 'unreachable';
     if (origins.every(isOutOfReach)) return 'private';
-    if (origins.some(({ impaired = 0 }) => impaired > 0)) return 'differs';
+    const differs = (origin: OriginCounts): boolean =>
+      (origin.impaired ?? 0) > 0 || (origin.foundUp > 0 && isOutOfReach(origin));
+    if (origins.some(differs)) return 'differs';
     return up + kept < total ? 'partial' : 'well';
   };
   return { health: health(), total, up, kept };

@@ -3,6 +3,7 @@
 import { answerText, countsOf, listOf, lossText } from '../control/held-facts.ts';
 import type { HeldCounts, HeldService, HeldSite } from '../gen/syncer/control/v1/held.ts';
 import { renderText } from '../status/health.ts';
+import { typedCount } from '../rules/plan-text.ts';
 import { defineAction, type Daemon, type Site } from './action.ts';
 
 export type Selection = Parameters<Daemon['approve']>[0]['selection'];
@@ -76,10 +77,11 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
         ],
         warnings: removed.filter(({ losing }) => losing > 0).map(loss),
         removes,
-        typed: {
-          word: String(removes),
-          label: t('ui.held.approve-type', { count: String(removes) }),
-        },
+        typed: typedCount(
+          removes,
+          removed.some(({ losing }) => losing > 0),
+          t,
+        ),
       };
     },
     async apply({ daemon }, subjects) {

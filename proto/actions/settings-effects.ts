@@ -3,7 +3,7 @@
 import { listOf } from '../control/held-facts.ts';
 import type { ConfigProblem, RuleLoss } from '../gen/syncer/control/v1/control.ts';
 import type { RuleEffects, SiteEffect } from '../gen/syncer/control/v1/rules.ts';
-import { confirmationOf, planParts } from '../rules/plan-text.ts';
+import { confirmationOf, planParts, typedCount } from '../rules/plan-text.ts';
 import { describeConfigProblem } from '../text/config-problem.ts';
 import type { Translate } from '../text/translate.ts';
 import type { Effects, Summary } from './action.ts';
@@ -29,10 +29,8 @@ export function describeConsequences(
   // The effects lack what a policy for silent sites removes.
   const count = lost > 0 ? 0 : losses.reduce((all, loss) => all + loss.count, 0) - renamed;
   const services = listOf([...new Set(losses.map(({ service }) => service))], t);
-  const typed =
-    count > 0
-      ? { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) }
-      : undefined;
+  // These losses do not say which services would end.
+  const typed = typedCount(Math.max(0, count), true, t);
   const warnings = count > 0 ? [t('ui.many.removes', { count, services })] : [];
   const removes = Math.max(lost, count);
   if (effects === undefined) return { lines: [], warnings, removes, typed };

@@ -368,7 +368,7 @@ export const requests = {
     routes: {
       logs: mapped(
         z.strictObject({ level: name, part: name, tail: z.int().min(0).max(10_000) }),
-        (given) => ({ ...given, follow: true }),
+        (given) => ({ ...given, follow: true, previous: true }),
       ),
     },
   },

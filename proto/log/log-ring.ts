@@ -16,8 +16,8 @@ export interface LogEntry {
 
 /** Recent and new lines of the log. Secrets are removed before. */
 export interface LogSource {
-  /** Returns the stored lines, oldest first. */
-  recent(): readonly LogEntry[];
+  /** Returns the stored lines, oldest first. Without `withPrevious`, it may leave out those of earlier runs. */
+  recent(withPrevious?: boolean): readonly LogEntry[];
   onLine(listener: (entry: LogEntry) => void): () => void;
 }
 
@@ -43,6 +43,7 @@ export class LogRing implements LogSource {
   readonly #lines = new Map<LogLevel, { readonly order: number; readonly entry: LogEntry }[]>();
   readonly #appended = new Emitter<[entry: LogEntry]>();
   #order = 0;
+  #lastOfPrevious = 0;
 
   /** @param perLevel how many lines of each level are kept, at about 300 bytes each */
   constructor(perLevel = 1000) {
@@ -58,10 +59,16 @@ export class LogRing implements LogSource {
     this.#appended.emit(entry);
   }
 
+  /** The lines so far are those of earlier runs. */
+  beginRun(): void {
+    this.#lastOfPrevious = this.#order;
+  }
+
   /** Returns the kept lines, oldest first. */
-  recent(): readonly LogEntry[] {
+  recent(withPrevious = false): readonly LogEntry[] {
     return [...this.#lines.values()]
       .flatMap((lines) => lines.slice(-this.#perLevel))
+      .filter(({ order }) => withPrevious || order > this.#lastOfPrevious)
       .sort((left, right) => left.order - right.order)
       .map(({ entry }) => entry);
   }

@@ -33,7 +33,7 @@ export async function* streamLogs(
   signal.addEventListener('abort', onAbort, { once: true });
   try {
     const tail = request.tail ?? defaultTail;
-    const kept = source.recent().filter(wanted);
+    const kept = source.recent(request.previous).filter(wanted);
     for (const entry of tail === 0 ? [] : kept.slice(-tail)) yield lineOf(entry, 0);
     while (request.follow && !signal.aborted) {
       const entry = waiting.shift();

@@ -2,7 +2,16 @@
 // It is written synchronously: there are few lines, and the last one before a crash matters most. If the disk fails,
 // lines are dropped and counted, so logging never stops the daemon.
 
-import { appendFileSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import path from 'node:path';
 import { errorCode } from '../error-message.ts';
 import { makeDirectory } from '../system/make-directory.ts';
@@ -27,6 +36,22 @@ export class RotatingFile {
   /** Lines that the disk refused. */
   get dropped(): number {
     return this.#dropped;
+  }
+
+  /** Returns the lines in the last bytes of the current file. The first may be cut off. Never throws. */
+  lastLines(maxBytes: number): readonly string[] {
+    const end = Buffer.alloc(Math.min(maxBytes, this.#bytes));
+    try {
+      const descriptor = openSync(this.#settings.file, 'r');
+      try {
+        readSync(descriptor, end, { position: this.#bytes - end.length });
+      } finally {
+        closeSync(descriptor);
+      }
+    } catch {
+      return [];
+    }
+    return end.toString().split('\n');
   }
 
   /** Appends one line. Never throws: the log must not stop what it reports on. */

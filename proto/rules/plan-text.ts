@@ -179,7 +179,21 @@ function hostsOf(endpoints: readonly string[], others: readonly string[]): strin
     .join(', ');
 }
 
-/** Asks for the name of this site, whose rules change. `undefined` if no caller can lose anything. */
+/** With fewer, the button is confirmation enough, unless a service loses its last instance. */
+const manyCopies = 10;
+
+/** A removal of copies is always confirmed by typing their number. */
+export function typedCount(
+  count: number,
+  endsService: boolean,
+  t: Translate,
+): { readonly word: string; readonly label: string } | undefined {
+  if (count === 0 || (count < manyCopies && !endsService)) return undefined;
+  const word = String(count);
+  return { word, label: t('ui.rules.plan.confirm', { count, word }) };
+}
+
+/** Returns what a person has to type. Where the number of copies is not known, that is the name of this site. */
 export function confirmationOf(
   { changes, unknownSites }: RuleEffects,
   { site, changesImport }: { readonly site: string; readonly changesImport: boolean },
@@ -188,7 +202,9 @@ export function confirmationOf(
   const total = (countOf: (effect: SiteEffect) => number | undefined): number =>
     changes.reduce((sum, effect) => sum + (countOf(effect) ?? 0) * effect.sites.length, 0);
   const count = total((effect) => withoutRenames(effect, 'losses')?.instanceCount);
-  if (count > 0) return { word: site, label: t('ui.rules.plan.confirm', { count, word: site }) };
+  const endsService = changes.some(({ losses }) => losses?.services.some((one) => one.noneLeft));
+  const typed = typedCount(count, endsService, t);
+  if (typed !== undefined) return typed;
   if (total(({ renames }) => renames?.visibleCount) > 0)
     return { word: site, label: t('ui.rules.plan.confirm-rename', { word: site }) };
   const isUnknown = unknownSites.some((each) => each === site || changesImport);

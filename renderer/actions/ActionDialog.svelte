@@ -2,6 +2,7 @@
 <script lang="ts" generics="Plan, Result">
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import type { Action } from '../../proto/actions/action.ts';
+  import { typedCount } from '../../proto/rules/plan-text.ts';
   import type { FleetSite } from '../../proto/status/fleet.ts';
   import { compareNames } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
@@ -72,8 +73,11 @@
   const typed = $derived.by(() => {
     if (count === 0 || props.blocked === true) return undefined;
     if (sites === undefined) return summaries[0]?.typed;
-    const word = String(removes);
-    return removes > 0 ? { word, label: t('ui.many.type', { count: removes, word }) } : undefined;
+    return typedCount(
+      removes,
+      summaries.some((one) => one.typed !== undefined),
+      t,
+    );
   });
   const verb = $derived(
     sites

@@ -1,27 +1,46 @@
-<!-- How a site comes to be managed from this machine. -->
+<!-- How a site comes to be managed from this computer. -->
 <script lang="ts">
+  import Check from '@lucide/svelte/icons/check';
   import Copy from '@lucide/svelte/icons/copy';
+  import { listOf } from '../../proto/control/held-facts.ts';
   import { shellWord } from '../../proto/text/typed-text.ts';
   import Button from '../components/Button.svelte';
   import { copyText } from '../lib/copy-text.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { managedSites } from '../lib/managed-sites.svelte.ts';
 
   const { t } = language;
   const own = $derived(daemonState.state?.identity?.cluster ?? '');
+  const ungranted = $derived(
+    (daemonState.state?.pool?.sites ?? []).filter(
+      (site) => site !== own && managedSites.get(site) === undefined,
+    ),
+  );
+  const isJoined = $derived(ungranted.length > 0);
   const command = $derived(`syncer managers allow ${shellWord(own)} --role admin`);
 </script>
 
 <ol>
   {#each ['pool', 'grant', 'see'] as const as step, index (step)}
+    {@const isDone = step === 'pool' && isJoined}
     <li>
-      <span class="number num medium" aria-hidden="true">{index + 1}</span>
+      <span class="number num medium" aria-hidden="true">
+        {#if isDone}<Check size={14} />{:else}{index + 1}{/if}
+      </span>
       <div class="stack">
         <div>
           <b>{t(`ui.fleet.steps.${step}`)}</b>
-          <p class="second">{t(`ui.fleet.steps.${step}-about`)}</p>
+          <p class="second">
+            {isDone
+              ? t('ui.fleet.steps.pool-done', {
+                  count: ungranted.length,
+                  names: listOf(ungranted, t),
+                })
+              : t(`ui.fleet.steps.${step}-about`)}
+          </p>
         </div>
-        {#if step === 'pool'}
+        {#if step === 'pool' && !isDone}
           <div>
             <Button size="low" does="invite" href="#/clusters">{t('health.action.sites')}</Button>
           </div>

@@ -34,6 +34,7 @@
   const options = $derived(
     places
       .filter(({ key }) => entries.has(key) && !ofOneSite.test(key))
+      .filter(({ key }) => entries.get(key)?.field?.localOnly !== true)
       .map(({ key, section }) => ({
         value: key,
         text: `${t(`ui.section.${section}`)} › ${labelOf(key, t)} (${key})`,

@@ -7,6 +7,7 @@
   import Popover from '../components/Popover.svelte';
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
+  import { recall, remember } from '../lib/remember.ts';
   import { isShown } from '../lib/target.ts';
   import { briefVerdict } from '../shell/overall-state.ts';
   import { siteChoices, switchTo } from './choices.ts';
@@ -20,6 +21,14 @@
   const choices = $derived(
     siteChoices().filter(({ name }) => name.toLowerCase().includes(text.trim().toLowerCase())),
   );
+
+  // A switch loads the page anew, which would lose the focus.
+  const focusKey = 'switcher-has-focus';
+  $effect(() => {
+    if (button === undefined || recall(focusKey) !== 'yes') return;
+    remember(focusKey, '');
+    button.focus();
+  });
 
   function close(): void {
     [isOpen, text] = [false, ''];
@@ -57,6 +66,7 @@
                 value="{index} {name}"
                 aria-current={isShown(at)}
                 onSelect={() => {
+                  if (!isShown(at)) remember(focusKey, 'yes');
                   switchTo(at);
                   close();
                 }}

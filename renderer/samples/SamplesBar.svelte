@@ -31,7 +31,7 @@
     isBusy = true;
     try {
       const text = (await daemon.changeDemo({ action })).demo?.lastInstance ?? '';
-      if (text === '') router.go('overview');
+      if (text === '') router.go(action.endsWith('-site') ? 'all-sites' : 'overview');
       else router.go('instances', { text });
     } catch (error) {
       noteFailure(error, t);

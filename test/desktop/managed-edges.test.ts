@@ -116,7 +116,7 @@ async function changeRule({ page, edges: [, lab, other] }: ManagedPool): Promise
   await page
     .locator('textarea')
     .fill('import:\n  - { match: { service: of-lab-1 }, action: exclude }\n');
-  await page.getByLabel(/Type lab-2 to confirm/).fill('lab-2');
+  await page.getByLabel(/Type 1 to confirm/).fill('1');
   await button(page, /^Apply/).click();
   await button(page, 'Undo').waitFor();
   await expectInstances(lab, 'of-lab-1', 0);

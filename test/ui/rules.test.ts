@@ -50,9 +50,9 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   await visit('logs');
   await page.getByRole('link', { name: 'Rules Draft' }).click();
   await page.getByRole('heading', { name: '2 changes, not applied yet' }).waitFor();
-  await plan.getByLabel('This removes 12 copies. Type beijing to confirm.').waitFor();
+  await plan.getByLabel('This removes 12 copies. Type 12 to confirm.').waitFor();
   expect(await button(page, 'Apply 2 changes').isDisabled()).toBe(true);
-  await plan.getByRole('textbox').fill('beijing');
+  await plan.getByRole('textbox').fill('12');
   await button(page, 'Apply 2 changes').click();
   await page.getByRole('heading', { name: '5 rules are in force' }).waitFor();
   await button(page, 'Undo').waitFor();
@@ -122,7 +122,8 @@ it('takes a single copy out by a rule, after showing what goes', async ({ open }
   const { hostname } = new URL(await page.locator('aside code').first().innerText());
   await button(page, 'Leave it out here …').click();
   await button(page, `instances with any address in ${hostname}`).waitFor();
-  await page.getByText('This removes 1 copy. Type beijing to confirm.').waitFor();
+  // One copy of many needs no typing.
+  await button(page, 'Apply 1 change').and(page.locator(':enabled')).waitFor();
 });
 
 it('keeps the sum of the plan in view in a narrow window, and undoes the change from the history', async ({

@@ -118,6 +118,7 @@ const concerns: Readonly<Record<ChangeName, (site: Comparison) => Steps<string[]
   'pool-before-own-ca': ({ changesPool }) => (changesPool === true ? ['tls.ca'] : []),
   'unstable-leader': () => [],
   'unattended-fails': () => [],
+  'previous-logs': () => [],
   'single-etcd-warns': ({ before: { mode, cluster } }) =>
     mode === 'single' ? [...cluster.etcd] : [],
   'members-relay': reroutedMembers,

@@ -15,7 +15,7 @@ import { DemoApplications, services } from './steps.ts';
 export interface DemoOptions {
   readonly version: string;
   readonly folder: string | undefined;
-  /** Adds the third site, and instances that stay. */
+  /** Adds the third site, which is the hub of two edges, and instances that stay. */
   readonly isInteractive: boolean;
   readonly wantsPage: boolean;
 }
@@ -28,6 +28,8 @@ export interface RunningDemo {
   /** The two sites between which the steps are measured. */
   measuredSites(): readonly [PictureSite, PictureSite];
 }
+
+const edges = ['lab-1', 'lab-2'];
 
 /** A step fails at an instance whose lease has ended, as it could while the machine sleeps. */
 const slowHeartbeatSeconds = 86_400;
@@ -50,7 +52,7 @@ export async function withDemo<Result>(
   try {
     const servesPage = wantsPage && isPageBuilt();
     // These networks are reserved for examples (RFC 5737).
-    const first = inNetwork(await pool.add(demoHome, servesPage), '192.0.2');
+    const first = inNetwork(await pool.add(demoHome, { servesPage }), '192.0.2');
     const second = inNetwork(await pool.add('shanghai'), '198.51.100');
     const third = isInteractive
       ? inNetwork(await pool.add('guangzhou'), '203.0.113', quickHeartbeatSeconds)
@@ -60,6 +62,7 @@ export async function withDemo<Result>(
       await startEach(first.instances, services, 2);
       await startEach(second.instances, services, 2);
       await startEach(third.instances, ownServices, 4);
+      for (const edge of edges) await pool.add(edge, { hub: third.site.cluster });
     }
     await pool.start();
     if (third !== undefined) experiments.begin(third);

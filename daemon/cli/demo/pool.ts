@@ -40,11 +40,14 @@ export class DemoPool {
     }
   }
 
-  async add(cluster: string, servesPage = false): Promise<DemoSite> {
+  async add(
+    cluster: string,
+    kind: Pick<DemoSiteOptions, 'servesPage' | 'hub'> = {},
+  ): Promise<DemoSite> {
     const dataDir = join(this.#folder, cluster);
     await mkdir(dataDir, { mode: 0o700 });
     const { link } = this;
-    const site = await openDemoSite({ ...this.#shared, cluster, dataDir, servesPage, link });
+    const site = await openDemoSite({ ...this.#shared, ...kind, cluster, dataDir, link });
     this.#sites.push(site);
     return site;
   }

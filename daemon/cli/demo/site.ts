@@ -21,7 +21,9 @@ export interface DemoSiteOptions {
   /** An empty folder. */
   readonly dataDir: string;
   readonly version: string;
-  readonly servesPage: boolean;
+  readonly servesPage?: boolean;
+  /** Makes it an edge, which nobody can connect to, and which dials only this site. */
+  readonly hub?: string;
   readonly link: DemoLink;
   readonly demo: DemoAccess;
 }
@@ -42,16 +44,17 @@ export interface DemoSite {
 
 const anyPort = '127.0.0.1:0';
 /** The addresses of the sample instances are made up, so nothing may dial them. */
-const settings = `compatibility: ${newestLevel}\nreach:\n  try: [off]\n`;
+const settings = `compatibility: ${newestLevel}\nreach:\n  try: [off]\nlog:\n  file: false\n`;
 
 /** Starts the registry. The syncer is started later, when it is a member of the pool. */
 export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> {
-  const { cluster, dataDir, version, link, demo } = options;
+  const { cluster, dataDir, version, link, demo, hub } = options;
   const node = `${cluster}-1`;
   const configFile = dataPath(dataDir, 'settings.yaml');
-  await writeFile(configFile, settings, { mode: 0o600 });
+  const ofEdge = hub === undefined ? '' : `peers:\n  relayThrough: [${hub}]\n`;
+  await writeFile(configFile, settings + ofEdge, { mode: 0o600 });
   let running: { readonly rpcPort: number; stop(): Promise<unknown> } | undefined;
-  const address = `127.0.0.1:${await link.forward(() => running?.rpcPort)}`;
+  const address = `127.0.0.1:${await link.forward(() => (hub === undefined ? running?.rpcPort : undefined))}`;
   const lab = await startLabRegistry({ name: `sc-${cluster}`, historyLimit: 1_000 });
   const input: ConfigInput = {
     flags: {
@@ -63,7 +66,7 @@ export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> 
       'bind-addr': anyPort,
       'rpc-addr': anyPort,
       'rpc-advertise-addr': address,
-      ...(options.servesPage && { 'ui-addr': anyPort }),
+      ...(options.servesPage === true && { 'ui-addr': anyPort }),
     },
     // The demo sees neither the variables nor the state of a real syncer on this machine.
     environment: {},

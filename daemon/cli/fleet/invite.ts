@@ -74,6 +74,12 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   session.line();
   session.line(`  syncer join ${code}`);
   session.line();
+  if (!ownSite) {
+    session.paragraph(t('cli.say.invited-new'));
+    session.line();
+    session.line(`  syncer setup --cluster-name NAME --registry-addr ADDRESS --invitation ${code}`);
+    session.line();
+  }
   if (options.qr === true) session.line(renderUnicodeCompact(code));
   session.paragraph(t('cli.say.invited-at', { addresses: addresses.join(', ') }));
   if (limited) session.paragraph(t('invitations.limited-about'));

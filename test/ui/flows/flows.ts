@@ -100,14 +100,12 @@ export async function pauseALink(
   await rowsWith(page, 'rest://10.5.5.5:5555').filter({ hasText: 'In sync' }).waitFor();
 }
 
-/** Lets the removals go that wait for a person, by typing how many they are. */
+/** Approves a few held removals, which leave each service an instance. */
 export async function approveHeld(page: Page, count: number): Promise<void> {
   await goTo(page, 'held', 'Removals');
   await page.getByRole('button', { name: `Remove ${count} …` }).click();
   const verb = count === 1 ? 'Remove 1 copy' : `Remove ${count} copies`;
   const confirm = page.getByRole('button', { name: verb });
-  expect(await confirm.isDisabled()).toBe(true);
-  await page.getByLabel(`Type ${count} to confirm`).fill(String(count));
   await confirm.click();
   await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
 }

@@ -11,6 +11,7 @@ import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { assessImpact } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
+import { hasChange } from '../../../../proto/compatibility.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
 import { viewExplanation, viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
@@ -108,7 +109,10 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     }),
     listActivity: serve.unary((request) => listActivity(backend, request)),
     listIncidents: serve.unary((request) => listIncidents(backend, request)),
-    streamLogs: serve.stream((request, signal) => streamLogs(backend.logs, request, signal)),
+    streamLogs: serve.stream((request, signal) => {
+      const { previous = hasChange(backend.compatibility, 'previous-logs') } = request;
+      return streamLogs(backend.logs, { ...request, previous }, signal);
+    }),
     runDiagnostics: serve.stream(({ checks }, signal, inTurn) =>
       runChecks(backend.checkContext(), checks, signal, sharedChecks, inTurn),
     ),

@@ -1506,7 +1506,11 @@ export interface StreamLogsRequest {
   /** Goes on after the kept lines. */
   follow: boolean;
   /** Kept lines to begin with; absent: 200. */
-  tail?: number | undefined;
+  tail?:
+    | number
+    | undefined;
+  /** Whether these include the lines of earlier runs. Absent: from level 0.5.0 on. */
+  previous?: boolean | undefined;
 }
 
 export interface LogLine {
@@ -15177,7 +15181,7 @@ export const Incident: MessageFns<Incident> = {
 };
 
 function createBaseStreamLogsRequest(): StreamLogsRequest {
-  return { level: "", part: "", follow: false, tail: undefined };
+  return { level: "", part: "", follow: false, tail: undefined, previous: undefined };
 }
 
 export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
@@ -15193,6 +15197,9 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
     }
     if (message.tail !== undefined) {
       writer.uint32(32).uint32(message.tail);
+    }
+    if (message.previous !== undefined) {
+      writer.uint32(40).bool(message.previous);
     }
     return writer;
   },
@@ -15242,6 +15249,14 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
             message.tail = reader.uint32();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.previous = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15263,6 +15278,7 @@ export const StreamLogsRequest: MessageFns<StreamLogsRequest> = {
     message.part = object.part ?? "";
     message.follow = object.follow ?? false;
     message.tail = object.tail ?? undefined;
+    message.previous = object.previous ?? undefined;
     return message;
   },
 };

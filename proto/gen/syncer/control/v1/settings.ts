@@ -23,7 +23,11 @@ export interface ConfigField {
   /** Of a number: `ms`, `s`, `MB`, `share` (0 to 1), or empty. */
   unit: string;
   /** As JSON. Absent: there is no default, or it depends on the machine. */
-  defaultJson?: string | undefined;
+  defaultJson?:
+    | string
+    | undefined;
+  /** No manager may change it, with whichever registry. */
+  localOnly?: boolean | undefined;
 }
 
 /** What became of a test message. */
@@ -64,7 +68,7 @@ export interface AddressCheck {
 }
 
 function createBaseConfigField(): ConfigField {
-  return { type: "", secret: false, choices: [], open: false, unit: "", defaultJson: undefined };
+  return { type: "", secret: false, choices: [], open: false, unit: "", defaultJson: undefined, localOnly: undefined };
 }
 
 export const ConfigField: MessageFns<ConfigField> = {
@@ -86,6 +90,9 @@ export const ConfigField: MessageFns<ConfigField> = {
     }
     if (message.defaultJson !== undefined) {
       writer.uint32(50).string(message.defaultJson);
+    }
+    if (message.localOnly !== undefined) {
+      writer.uint32(56).bool(message.localOnly);
     }
     return writer;
   },
@@ -151,6 +158,14 @@ export const ConfigField: MessageFns<ConfigField> = {
             message.defaultJson = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.localOnly = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -174,6 +189,7 @@ export const ConfigField: MessageFns<ConfigField> = {
     message.open = object.open ?? false;
     message.unit = object.unit ?? "";
     message.defaultJson = object.defaultJson ?? undefined;
+    message.localOnly = object.localOnly ?? undefined;
     return message;
   },
 };
