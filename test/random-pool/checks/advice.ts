@@ -32,9 +32,14 @@ interface Advice {
   follow?(given: Case): Promise<unknown>;
 }
 
-/** Whether the condition is about a name that a move has ended. */
-const isDecommissioned = ({ pool, condition }: Case): boolean =>
-  !pool.model.sites.flatMap(registriesOf).includes(presentName(pool.model, condition.subject));
+/**
+ * Whether the condition is about a name that a move has ended. A renamed site goes on, unless it has lost the key with which
+ * it could prove its former name.
+ */
+function isDecommissioned({ pool: { model }, condition: { subject } }: Case): boolean {
+  const isOrphaned = model.sites.some(({ orphanedNames }) => orphanedNames?.includes(subject));
+  return isOrphaned || !model.sites.flatMap(registriesOf).includes(presentName(model, subject));
+}
 
 const memberDaemons = ({ pool }: Case) => pool.daemons(pool.model.sites.filter(isMember));
 
@@ -239,7 +244,10 @@ async function joinAgain({
   if (inviter === undefined) return;
   const there = pool.machine(inviter).syncer;
   changeIdentity(site);
-  if (inviting !== site) Object.assign(site, { hasNewKey: true, isLimited: false });
+  if (inviting !== site) {
+    const orphanedNames = Object.keys(site.renamed);
+    Object.assign(site, { hasNewKey: true, isLimited: false, orphanedNames });
+  }
   if (inviting !== site && condition.remedy.includes('expel this site')) {
     await there.run(`expel ${registry} --yes`);
   }

@@ -82,6 +82,8 @@ export interface Site {
   readonly renamed: Record<string, string>;
   /** It has been admitted again under its name. */
   hasNewKey?: boolean;
+  /** Its former names when it lost its key. The pool may never have learnt of their renaming. */
+  orphanedNames?: readonly string[];
   /** For each service, the registry at which its new instances register. */
   readonly homes: Record<string, string>;
   readonly machines: Machine[];
