@@ -139,8 +139,13 @@ export const suites: Readonly<Record<string, Suite>> = {
     ],
   },
   fleet: {
-    tests: ['test/desktop/managed-edges.test.ts'],
-    paths: ['daemon/api/control/fleet', 'daemon/config/live', 'renderer/{manage,all-sites}'],
+    tests: ['test/desktop/{managed-edges,outages}.test.ts'],
+    paths: [
+      'daemon/api/control/fleet',
+      'daemon/config/live',
+      'proto/status/fleet*',
+      'renderer/{manage,all-sites}',
+    ],
   },
   desktop: {
     tests: ['test/desktop/**'],
