@@ -16,7 +16,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The registry beside {{ $labels.instance }} gives no complete answer
-          description: Nothing crosses until it does. `syncer status` says why.
+          description: Nothing is synchronised until it does. `syncer status` says why.
 
       - alert: SyncerError
         expr: syncer_condition{severity="error", code!~"registry-.*"} == 1
@@ -39,7 +39,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.subject }} is not heard at {{ $labels.instance }}'
+          summary: '{{ $labels.instance }} has no contact with {{ $labels.subject }}'
           description: Check that its syncer runs, and the network between the sites.
 
       - alert: SyncerSlow

@@ -37,7 +37,7 @@
   ul > :global(li > .actions) {
     justify-content: end;
   }
-  ul > :global(li > .actions > .button) {
+  ul > :global(li > .actions > .button:first-child) {
     min-width: 88px;
   }
   ul > :global(li > details) {

@@ -10,6 +10,7 @@ import {
   presentName,
   registriesOf,
   type Decisions,
+  type Site,
 } from '../model/model.ts';
 import { correctSettings } from '../operations/lockouts.ts';
 import type { Console } from '../pool/console.ts';
@@ -46,11 +47,18 @@ const memberDaemons = ({ pool }: Case) => pool.daemons(pool.model.sites.filter(i
 const subjectOf = (given: Case): Console | undefined =>
   memberDaemons(given).find(({ registry }) => registry === given.condition.subject)?.syncer;
 
-/** A restored backup may have an address from before the last recovery. */
+const wasRenamed = ({ renamed }: Site): boolean => Object.keys(renamed).length > 0;
+
+/**
+ * A restored backup may have an address from before the last recovery. Two sites that were both renamed while apart take each
+ * other for strangers.
+ */
 const movedHub = (given: Case): Console | undefined =>
   memberDaemons(given).find(
     ({ site, machine }) =>
-      site.recent.newAddress === true || (machine.hasMoved && given.site.wasRestored),
+      site.recent.newAddress === true ||
+      (machine.hasMoved && given.site.wasRestored) ||
+      (!isEdge(site) && site !== given.site && wasRenamed(site) && wasRenamed(given.site)),
   )?.syncer;
 
 const hubHasMoved =

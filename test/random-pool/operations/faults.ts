@@ -61,6 +61,9 @@ async function readdress({ pool, site, real }: RealTarget): Promise<void> {
   real.host = (pool.routers.get(site.id)?.router ?? pool.internet).addHost(real.host);
   pool.recorder.say(`${real.name}: gets the address ${real.host.address}`);
   await real.start();
+  // Whoever changes the address of a machine also changes the settings that name the old one.
+  const namesOld = [...real.wrongKeys].some((key) => key.endsWith('.advertise'));
+  if (namesOld && (await correctSettings(real))) await real.syncer.restart();
 }
 
 function readdressed(place: Place): void {
