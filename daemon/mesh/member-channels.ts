@@ -44,8 +44,6 @@ export interface MemberChannels {
   serve(services: Services): void;
   /** Returns the proven root of who has made a call, given its `getPeer()`; empty if there is none. */
   rootAt(address: string): string;
-  /** Whether a call has come to our own port, and not through a tunnel. */
-  isDirect(address: string): boolean;
   /** Reports changes of the roster and of the syncers. */
   onChange(listener: () => void): () => void;
 }
@@ -103,7 +101,6 @@ export function memberChannels(
       const { site, root = '' } = transport.callerAt(address).identity ?? {};
       return site === undefined ? '' : root;
     },
-    isDirect: (address) => transport.callerAt(address).tunnel === undefined,
     onChange(listener) {
       const stops = [directory.onEvent(listener), directory.onAdmissions(listener)];
       return () => stops.forEach((stop) => stop());

@@ -64,7 +64,7 @@ export class FailingPool {
     const statusOf = (site: string): string =>
       this.reports(site) ? 'alive' : this.#lostMs.has(`ops ${site} left`) ? 'left' : 'failed';
     const state = State.fromPartial({
-      identity: { cluster: 'ops' },
+      identity: { cluster: 'ops', dialsOut: !this.#isDialable },
       registry: { kind: 'none' },
       pool: { sites: [...this.sites] },
       members: {
@@ -107,7 +107,7 @@ export class FailingPool {
       const report = this.#reportOf(name);
       const last = this.#managed.get(name);
       if (this.reports(name)) {
-        const facts = { role: 'administrator', trustedSyncers: [], direct: this.#isDialable };
+        const facts = { role: 'administrator', trustedSyncers: [] };
         this.#managed.set(name, { name, report, ...facts, connected: true, seenMs: this.#nowMs });
       } else if (last?.connected === true) {
         this.#absence('ops', name);

@@ -60,6 +60,14 @@ describe('a hub and three edges', () => {
     ]);
   });
 
+  it('notices that the workstation is cut off after the hub has stopped', () => {
+    const { headline, detail } = judgeFleet(poolWith('stopped hub, workstation'));
+    expect([headline, ...detail].map(say)).toEqual([
+      'This computer is cut off from all sites since 16:47',
+      'Also: hub was stopped at 16:42, so 3 edges cannot reach each other.',
+    ]);
+  });
+
   it('remembers an edge that was offline before its hub, and knows nothing of the others', () => {
     expect(rowsOf(poolWith('dead lab-1, stopped hub', { isDialable: false }))).toEqual([
       'hub bad: Stopped at 16:47',

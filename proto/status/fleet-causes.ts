@@ -8,7 +8,7 @@ import { compareNames } from './site-state.ts';
 
 /** The worst first. */
 const causeKinds = [
-  /** The manager reaches no site, and nothing points to one of them. */
+  /** The manager reaches no site, and nothing points to one of those that it connects to, the `others`. */
   'cut-off',
   /** The manager reaches no site. The only one that it connects to refuses that, or does not answer. */
   'refused',
@@ -42,6 +42,8 @@ export interface Evidence {
   readonly own: string | undefined;
   /** The pool as the manager itself sees it. */
   readonly members: Members | undefined;
+  /** Whether a site has been able to connect to the manager. An edge then tries that when it loses its relay. */
+  readonly isDialable: boolean;
 }
 
 type Sighting = 'running' | 'stopped' | 'missing' | 'ended';
@@ -65,7 +67,7 @@ function sightingOf({ state }: ReportedPeer): Sighting | undefined {
 const isAbsent = (peer: ReportedPeer): boolean =>
   sightingOf(peer) === 'missing' || sightingOf(peer) === 'stopped';
 
-/** A site that fails may have reached the manager this much later than another site. */
+/** Two witnesses of one failure may date it this far apart. */
 const toleranceMs = 2_000;
 
 /** What `by` says about a site. */
@@ -167,7 +169,7 @@ class PoolFacts {
 
 /** Returns a cause for each site that is not running, unless the loss of its relays explains its silence. */
 function findAbsences(pool: PoolFacts): readonly Cause[] {
-  const { managed, own, members } = pool.evidence;
+  const { managed, own, members, isDialable } = pool.evidence;
   const names = pool.evidence.names.filter(
     (name) => name !== own && pool.stateOf(name) !== 'ended',
   );
@@ -185,9 +187,9 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
   };
   const absent = names.filter((site) => !isUp(site));
   const isCutOff = absent.length === names.length;
-  const hidden = new Set(
-    absent.filter((site) => hasNoRelay(site) && (isCutOff || !managed.get(site)?.direct)),
-  );
+  // If one edge still reports without its relay, the others could too.
+  const needsRelay = isCutOff || !names.some((site) => pool.reports(site) && hasNoRelay(site));
+  const hidden = new Set(absent.filter((site) => needsRelay && hasNoRelay(site)));
   const isolatedBy = (relay: string): readonly string[] =>
     pool.evidence.names.filter(
       (site) =>
@@ -224,23 +226,26 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
     const isKnown = state === 'stopped' || earlier.length > 0;
     return isKnown ? absenceOf(site, [...pool.about(site), ...earlier]) : [];
   });
-  if (!isCutOff) return known;
-
   const unexplained = absent.filter((site) => !known.some((cause) => cause.site === site));
-  // A site that has reported over a connection of its own would still do so without its relay.
-  const gateways = unexplained.filter(
-    (site) => !hidden.has(site) || managed.get(site)?.direct === true,
-  );
-  const [gateway] = gateways;
-  if (gateway === undefined) return known;
+  if (!isCutOff || unexplained.length === 0) return known;
+
   const sinceMs = latest(unexplained.flatMap((site) => managed.get(site)?.seenMs ?? []));
+  const gateways = unexplained.filter((site) => !hidden.has(site));
+  const relaysLostMs = latest(
+    known.flatMap((one) => (one.isolated.length > 0 ? (one.sinceMs ?? []) : [])),
+  );
+  const hasOutlived = (sinceMs ?? 0) > (relaysLostMs ?? Infinity) + toleranceMs;
+  const [gateway] = gateways;
+  if (gateway === undefined && !hasOutlived) return known;
   const failure = members?.dialFailures.find(({ site }) => site === gateway)?.kind;
-  if (gateways.length === 1 && failure !== 'no-route')
+  const pointsThere =
+    failure === undefined ? !isDialable || hidden.size === 0 : failure !== 'no-route';
+  if (gateway !== undefined && gateways.length === 1 && pointsThere)
     return [...known, causeAt(gateway, failure === 'refused' ? 'refused' : 'unreachable', sinceMs)];
   const affected = [...unexplained, ...(own === undefined ? [] : [own])];
   return [
     ...known,
-    { kind: 'cut-off', site: '', others: [], affected, isolated: unexplained, sinceMs },
+    { kind: 'cut-off', site: '', others: gateways, affected, isolated: unexplained, sinceMs },
   ];
 }
 

@@ -91,7 +91,13 @@ export function fleetSites(
   );
   const byName = new Map(all.map((one) => [one.name, one]));
   const names = [...new Set([...byName.keys(), ...(state ? sitesOfPool(state, all) : [])])];
-  const evidence = { names, managed: byName, own: own?.name, members: state?.members };
+  const evidence = {
+    names,
+    managed: byName,
+    own: own?.name,
+    members: state?.members,
+    isDialable: state?.identity?.dialsOut === false,
+  };
   const isConnecting = state?.summary?.conditions.some(
     ({ code }) => code === 'workstation-connecting',
   );

@@ -43,11 +43,12 @@ export function hasStalled(routes: Iterable<SiteRoute | undefined>): boolean {
 }
 
 /** Returns how every attempt to dial a site has failed, if that tells where the fault is. A proxy's own errors do not. */
-export function dialFailureOf(route: SiteRoute): 'refused' | 'no-route' | undefined {
+export function dialFailureOf(route: SiteRoute): 'refused' | 'no-host' | 'no-route' | undefined {
   const all = (code: string): boolean =>
     route.failures.every(({ reason }) => reason.includes(code) && !reason.includes('proxy'));
   if (route.isLinked || route.failures.length === 0) return undefined;
   if (all('ECONNREFUSED')) return 'refused';
+  if (all('EHOSTUNREACH')) return 'no-host';
   return all('ENETUNREACH') ? 'no-route' : undefined;
 }
 

@@ -23,7 +23,6 @@ interface Heard {
   readonly role: string;
   readonly report: SiteReport;
   readonly seenMs: number;
-  readonly direct?: boolean | undefined;
 }
 
 interface Stream {
@@ -59,11 +58,8 @@ export class ManagedSites {
     this.#clockSteps = new ClockSteps(clock);
     for (const [key, value] of saved) {
       if (!key.startsWith(prefix)) continue;
-      const { name, role, seenMs, report, direct } = ManagedSite.decode(
-        Buffer.from(value, 'base64'),
-      );
-      if (report)
-        this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report, direct } });
+      const { name, role, seenMs, report } = ManagedSite.decode(Buffer.from(value, 'base64'));
+      if (report) this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report } });
     }
   }
 
@@ -83,7 +79,7 @@ export class ManagedSites {
 
   /** Takes the stream of one syncer, in place of its former one. Rejects if it breaks or is invalid. */
   async receive(
-    from: { readonly site: string; readonly root: string; readonly direct?: boolean },
+    from: { readonly site: string; readonly root: string },
     messages: AsyncIterable<ReportRequest>,
     cancel: () => void,
   ): Promise<void> {
@@ -98,7 +94,7 @@ export class ManagedSites {
         if (!isCurrent()) return;
         this.#followClock();
         const before = stream.heard;
-        stream.heard = { ...this.#read(message, before), direct: from.direct };
+        stream.heard = this.#read(message, before);
         if (before === undefined) this.#remember(from.site, site, stream.heard);
         if (message.report !== undefined || message.role !== before?.role) this.#changes.emit();
       }
@@ -128,22 +124,14 @@ export class ManagedSites {
   #view(name: string): ManagedSite | undefined {
     const [heard] = this.reporters(name);
     if (heard !== undefined) {
-      const { role, report, direct } = heard;
+      const { role, report } = heard;
       const trustedSyncers = this.#trustedAt(name);
-      return {
-        name,
-        role,
-        report,
-        direct,
-        connected: true,
-        seenMs: this.#clock.nowMs(),
-        trustedSyncers,
-      };
+      return { name, role, report, connected: true, seenMs: this.#clock.nowMs(), trustedSyncers };
     }
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
-    const { role, seenMs, report, direct } = last;
-    return asAway({ name, role, report, direct, connected: true, seenMs, trustedSyncers: [] });
+    const { role, seenMs, report } = last;
+    return asAway({ name, role, report, connected: true, seenMs, trustedSyncers: [] });
   }
 
   #trustedAt(name: string): string[] {

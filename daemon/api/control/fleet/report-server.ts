@@ -53,9 +53,7 @@ export function serveReports(
     }
     call.sendMetadata(new Metadata());
     sites
-      .receive({ site, root, direct: channels.isDirect(call.getPeer()) }, paced(call), () =>
-        callback(null, {}),
-      )
+      .receive({ site, root }, paced(call), () => callback(null, {}))
       .catch((error: unknown) => callback({ code: status.ABORTED, details: errorMessage(error) }));
   };
   channels.serve({ members: (server) => server.addService(definition, { report, callBack }) });

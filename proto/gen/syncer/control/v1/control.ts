@@ -742,7 +742,10 @@ export interface Members {
 
 export interface DialFailure {
   site: string;
-  /** `refused`: nothing listens at its address, or a firewall says so. `no-route`: this machine has no route there. */
+  /**
+   * `refused`: nothing listens at its address, or a firewall says so. `no-host`: its network is reached, but not
+   * its machine. `no-route`: this machine has no route there.
+   */
   kind: string;
 }
 
@@ -1815,8 +1818,6 @@ export interface ManagedSite {
     | undefined;
   /** Its reporting syncers that did not join with the invitation of a manager. Only these get a secret unasked. */
   trustedSyncers: string[];
-  /** Whether its last report came to the manager's own port, and so needed no other site. */
-  direct?: boolean | undefined;
 }
 
 /** What a site tells its managers of itself. */
@@ -18124,7 +18125,6 @@ function createBaseManagedSite(): ManagedSite {
     report: undefined,
     lastVerdict: undefined,
     trustedSyncers: [],
-    direct: undefined,
   };
 }
 
@@ -18150,9 +18150,6 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     }
     for (const v of message.trustedSyncers) {
       writer.uint32(58).string(v!);
-    }
-    if (message.direct !== undefined) {
-      writer.uint32(64).bool(message.direct);
     }
     return writer;
   },
@@ -18226,14 +18223,6 @@ export const ManagedSite: MessageFns<ManagedSite> = {
             message.trustedSyncers.push(reader.string());
             continue;
           }
-          case 8: {
-            if (tag !== 64) {
-              break;
-            }
-
-            message.direct = reader.bool();
-            continue;
-          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18262,7 +18251,6 @@ export const ManagedSite: MessageFns<ManagedSite> = {
       ? Verdict.fromPartial(object.lastVerdict)
       : undefined;
     message.trustedSyncers = object.trustedSyncers?.map((e) => e) || [];
-    message.direct = object.direct ?? undefined;
     return message;
   },
 };
