@@ -27,7 +27,7 @@ const ofRemedy: Readonly<Record<string, readonly Button[]>> = {
   'health.route-remedy.edge': ['sites', 'expel'],
   'health.route-remedy.stalled': ['sites'],
   'health.route-remedy.cut-off': ['sites'],
-  'health.route-remedy.open': ['sites'],
+  'health.route-remedy.open': ['sites', 'retire'],
   'health.route-remedy.hub-left': ['sites', 'retire'],
   'health.route-remedy.outside': ['sites', 'retire'],
   'health.route-remedy.workstation': ['retire'],

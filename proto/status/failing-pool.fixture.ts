@@ -29,7 +29,7 @@ export class FailingPool {
   readonly #isDialable: boolean;
   readonly #injected: Injected[] = [];
   readonly #managed = new Map<string, ManagedSite>();
-  readonly #relays = new Map<string, string>();
+  readonly #relays = new Map<string, string | undefined>();
   readonly #lostMs = new Map<string, number>();
   /** Each failure comes five minutes after the last one, the first at 16:42. */
   #nowMs = nowMs - 900_000;
@@ -127,7 +127,7 @@ export class FailingPool {
         const relay = [this.hubOf(site), this.hubOf(other)].find(
           (hub) => hub !== site && hub !== other,
         );
-        this.#relays.set(key, relay ?? '');
+        this.#relays.set(key, relay);
         const isDown = this.#has('registry', other);
         if (isDown) conditions.push(conditionOf('peer-origin-unknown', other));
         const origin = { originHealth: 'unknown', originReason: 'unreachable: refused' };
@@ -137,7 +137,7 @@ export class FailingPool {
       conditions.push({ ...conditionOf(isStop ? 'peer-left' : 'peer-silent', other), sinceMs });
       return peerOf(other, {
         link: isStop ? 'left' : 'silent',
-        relay: this.#relays.get(key) || undefined,
+        relay: this.#relays.get(key),
       });
     });
     const pausing = others.filter((other) => this.#has('paused', other));

@@ -28,8 +28,13 @@ function setUp() {
     const sqlite = new MemoryStore(disk, clock);
     if (isLost) Object.assign(sqlite, { origin: { kind: 'rebuilt', detail: '' } });
     const single = createSingleWithEtcd(sqlite, {
-      ...{ site, node, formerNames, registry: 'r', clock },
-      ...{ random: seededRandom(1), logger: silentLogger },
+      site,
+      node,
+      formerNames,
+      registry: 'r',
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
       connect: async () => ({ ...etcd.directClient(), close: () => undefined }),
     });
     single.start({ queries: { answer: () => undefined } } as unknown as CoordinatorContext);

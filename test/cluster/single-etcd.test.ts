@@ -36,7 +36,9 @@ it('keeps the mapping in etcd, and syncs without it', { timeout: 240_000 }, asyn
   const start = async (flags: readonly string[], others: Partial<DaemonOptions> = {}) => {
     const options = { cluster: 'beijing', registries: [labs[1].url], join: [origin.gossip] };
     const daemon = await startDaemon({ ...options, dataDir, flags, ...others });
-    onTestFinished(async () => void (await daemon.stop()));
+    onTestFinished(async () => {
+      await daemon.stop();
+    });
     return daemon;
   };
   const check = async () => (await askSyncer(dataDir, ['status', '--check'])).code;

@@ -93,7 +93,7 @@ export class MappingMirror {
   #startWriting(): void {
     if (!this.#isVerified || this.#lock === undefined || this.#map !== undefined) return;
     let cached: readonly Mapping[] = [];
-    const map: ReplicatedMap<Mapping> = new ReplicatedMap(
+    const map = new ReplicatedMap<Mapping>(
       {
         ...mappingMapOptions,
         // Nothing that etcd reports changes the cache.
@@ -105,7 +105,7 @@ export class MappingMirror {
           set: () => undefined,
           checkpoint: { revision: 0, save: () => undefined },
         },
-        beforeReplace({ entries }) {
+        beforeReplace({ entries }): void {
           const inEtcd = Array.from(entries.values(), ({ value }) => value);
           const writes = mappingDifference(cached, inEtcd).changes.map(toWrite);
           cached = [];
