@@ -288,7 +288,12 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
     };
     const [{ site, others } = { site: '', others: [] }] = [...partners]
       .map(([name, set]) => ({ site: name, others: [...set], weight: weightOf(name, set) }))
-      .sort((a, b) => b.weight - a.weight || compareNames(a.site, b.site));
+      .sort(
+        (a, b) =>
+          b.weight - a.weight ||
+          Number(pool.reports(a.site)) - Number(pool.reports(b.site)) ||
+          compareNames(a.site, b.site),
+      );
     const isOwn = (one: Testimony): boolean => one.site === site || one.by === site;
     causes.push({
       kind: 'link',

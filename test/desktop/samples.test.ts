@@ -1,4 +1,4 @@
-// From a clean profile: one click to three sample sites, each thing to try, and the way back.
+// From a clean profile: one click to five sample sites, each thing to try, and the way back.
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -32,21 +32,21 @@ describeShell('the sample sites', () => {
 
   it('are in sync after one click', async () => {
     page = await nextWindow(shell, () => click('Try it with sample sites'));
-    await headline('In sync with both sites');
+    await headline('In sync with all 4 sites');
     expect(existsSync(inProfile('sample-sites'))).toBe(true);
   });
 
-  it('show the copy of a new instance, a stopped site, and removals that wait after a loss', async () => {
+  it('show the copy of a new instance, a stopped hub, and removals that wait after a loss', async () => {
     await click('Start an instance');
     await headline('1 instance');
     await click('Let a registry lose its data');
     await headline(/10 removals/);
     await click('Let its applications register again');
-    await headline('In sync with both sites');
-    await click('Stop a site');
-    await headline(/In sync with 1/);
+    await headline('In sync with all 4 sites');
+    await click('Stop the hub');
+    await headline(/^guangzhou was stopped at .*, so 2 edges cannot reach each other/);
     await click('Start guangzhou again');
-    await headline('In sync with both sites');
+    await headline('All 5 sites are in sync');
     expect(await shell.process()).toMatchObject({ state: 'running', isSample: true });
   });
 

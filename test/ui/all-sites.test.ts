@@ -13,15 +13,16 @@ it('shows trouble first, agrees with the other pages, and knows nothing without 
   open,
 }) => {
   const { page, visit, cut, complaints } = await open('sites-14', 'all-sites', asManager);
-  await page.getByRole('heading', { name: '6 of 14 sites need you' }).waitFor();
+  await page.getByRole('heading', { name: /^singapore is offline since/ }).waitFor();
   const remedy = page.locator('tbody').getByRole('link', { name: 'Change the address' });
   expect(await remedy.getAttribute('href')).toBe('#/settings?key=registry.addresses&at=xian');
   const names = await page.locator('tbody th').allInnerTexts();
-  expect([names[0], names.at(-1)]).toEqual([
+  expect([...names.slice(0, 2), names.at(-1)]).toEqual([
+    expect.stringContaining('singapore'),
     expect.stringContaining('xian'),
     expect.stringContaining('partner-a'),
   ]);
-  expect(await rowOf(page, 'singapore').innerText()).toMatch(/Unknown.*min ago/s);
+  expect(await rowOf(page, 'singapore').innerText()).toMatch(/Offline since.*min ago/s);
   expect(await rowOf(page, 'nanjing').innerText()).toContain('behind');
   expect(await seriousFindings(page, ['all-sites'])).toEqual([]);
   for (const width of [390, 700, 1_000]) {
@@ -38,10 +39,10 @@ it('shows trouble first, agrees with the other pages, and knows nothing without 
   expect(complaints).toEqual([]);
 
   await visit('all-sites');
-  await rowOf(page, 'hangzhou').getByText('In sync with').waitFor();
+  await rowOf(page, 'hangzhou').getByText('Healthy, affected by singapore').waitFor();
   await page.route('**/api/**', (route) => route.abort());
   cut();
-  await rowOf(page, 'hangzhou').getByText('Unknown; was in sync').waitFor();
+  await rowOf(page, 'hangzhou').getByText('Unknown; had a problem').waitFor();
   await eventually(() => page.locator('main [data-tone=good]').count()).toBe(0);
 });
 
@@ -72,7 +73,9 @@ it('decides held removals and a setting for many sites, with a result for each',
   await page.keyboard.press('Escape');
 
   await page.getByRole('button', { name: 'Change a setting' }).click();
-  await page.getByLabel('Setting', { exact: true }).selectOption('guard.count');
+  const keys = page.getByLabel('Setting', { exact: true });
+  expect(await keys.innerText()).not.toContain('cluster.etcdBinary');
+  await keys.selectOption('guard.count');
   await page.getByLabel('New value').fill('77');
   await page.getByRole('button', { name: 'Show the plan' }).click();
   await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
@@ -109,6 +112,20 @@ it('adds a rule at many sites, and removes it again', async ({ open }) => {
   await dialog.getByLabel('Rule').selectOption(await option.getAttribute('value'));
   await carryOut('Remove');
   expect(complaints).toEqual([]);
+});
+
+it('shows the causes among 100 sites without scrolling, and finds the topology', async ({
+  open,
+}) => {
+  const { page } = await open('sites-180', 'all-sites?view=table', asManager);
+  await page.setViewportSize({ width: 1_280, height: 772 });
+  await page.keyboard.press('Control+k');
+  await page.keyboard.type('topology');
+  await page.getByRole('option', { name: 'Show the topology' }).click();
+  await page.getByRole('heading', { name: 'Topology' }).waitFor();
+  await page.locator('main').evaluate((main) => main.scrollTo(0, 0));
+  const incidents = await page.locator('[aria-labelledby=incidents]').boundingBox();
+  expect(incidents!.y + incidents!.height).toBeLessThan(772);
 });
 
 it('says how to manage a first site', async ({ open }) => {

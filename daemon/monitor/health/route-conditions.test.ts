@@ -78,7 +78,7 @@ it('names a hub that does not relay, and suggests no expulsion', () => {
 it('does not call itself the only member while it reaches nobody', () => {
   const members = [poolMember('bj-1', 'beijing')];
   const text = said({ link: 'silent' }, { members, routes: atEdge().routes() });
-  expect(text).toContain('If a hub has a new address');
+  expect(text).toContain('If a hub has a new name or a new address');
   expect(text).not.toContain('no other member');
 });
 

@@ -38,7 +38,7 @@ const bankTo = (...to: string[]): Partial<Rules> => ({
   export: [{ match: { app: 'bank' }, action: 'include', to }],
 });
 
-it('says which site loses and which gains, and asks for the name of the one that loses', () => {
+it('says which site loses and which gains, and asks for the number of lost copies', () => {
   const { effects, said, typed } = review(
     bankTo('shanghai', 'wuxi'),
     bankTo('shanghai', 'frankfurt'),
@@ -47,7 +47,7 @@ it('says which site loses and which gains, and asks for the name of the one that
     'wuxi loses 2 services; payments 2 → none left; ledger 1 → none left',
     'frankfurt gains 2 services; payments 0 → 2; ledger 0 → 1',
   ]);
-  expect([effects.unchangedSites, typed]).toEqual([['shanghai'], 'beijing']);
+  expect([effects.unchangedSites, typed]).toEqual([['shanghai'], '3']);
   expect(effects.exportUses).toMatchObject({
     rules: [{ services: 2, instances: 3 }],
     rest: { services: 2, instances: 3 },
@@ -57,7 +57,7 @@ it('says which site loses and which gains, and asks for the name of the one that
 it('tells a mistyped site from the right one, and suggests the right one', () => {
   const { effects, said, typed } = review({}, bankTo('shangai'));
   expect(said[0]).toMatch(/^frankfurt, shanghai, wuxi lose 2 services/);
-  expect(typed).toBe('beijing');
+  expect(typed).toBe('9');
   expect(effects.warnings).toMatchObject([
     { kind: 'name', field: 'to', value: 'shangai', suggestion: 'shanghai' },
   ]);

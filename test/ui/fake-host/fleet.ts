@@ -72,6 +72,8 @@ function managedOf(
       .filter((other) => other !== site)
       .map((other) =>
         peerOf(other.name, {
+          link: other.link,
+          sinceMs: startMs - other.forSeconds * 1_000,
           relay: other.relay === name ? undefined : other.relay,
           held: holding.includes(name) ? other.held : 0,
         }),
