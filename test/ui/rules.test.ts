@@ -144,7 +144,8 @@ it('keeps the sum of the plan in view in a narrow window, and undoes the change 
   await showTab(page, 'Sentences');
   expect(await scrolling()).toBe(0);
   await button(page, 'Show the plan').click();
-  await page.getByLabel('Type beijing to confirm.').fill('beijing');
+  const confirmation = page.getByLabel(/^This removes \d+ copies/);
+  await confirmation.fill(/\d+/.exec(await page.getByText(/^This removes/).innerText())![0]);
   await button(page, 'Apply 1 change').click();
   const effect = page.getByText('search is no longer shared with lab-1 (12 copies).');
   expect((await effect.boundingBox())?.y).toBeGreaterThan(0);

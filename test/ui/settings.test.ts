@@ -129,16 +129,14 @@ it('finds settings, offers a control that suits each, and reviews them in words'
   expect(complaints).toEqual([]);
 });
 
-it('accepts a policy that removes copies only after the name of the site was typed', async ({
-  open,
-}) => {
+it('accepts a policy that removes copies only after their number was typed', async ({ open }) => {
   const { page } = await open('calm', 'settings?key=rules.absence');
   await page.getByLabel('When a site is silent').selectOption('Remove its copies at once');
   await page.getByRole('button', { name: 'Review and apply' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByRole('row', { name: 'shop/orders 1.4.0 shanghai 18' }).waitFor();
   expect(await dialog.getByRole('button', { name: 'Apply' }).isDisabled()).toBe(true);
-  await dialog.getByLabel('This removes 18 copies. Type beijing').fill('beijing');
+  await dialog.getByLabel('This removes 18 copies. Type 18').fill('18');
   await dialog.getByRole('button', { name: 'Apply' }).click();
   await page.getByText(/^Applied\./).waitFor();
 });

@@ -252,10 +252,7 @@ async function joinAgain({
   if (inviter === undefined) return;
   const there = pool.machine(inviter).syncer;
   changeIdentity(site);
-  if (inviting !== site) {
-    const orphanedNames = Object.keys(site.renamed);
-    Object.assign(site, { hasNewKey: true, isLimited: false, orphanedNames });
-  }
+  if (inviting !== site) Object.assign(site, { hasNewKey: true, isLimited: false });
   if (inviting !== site && condition.remedy.includes('expel this site')) {
     await there.run(`expel ${registry} --yes`);
   }

@@ -60,7 +60,8 @@ export function expectationOf(model: Model, instance: Instance, registry: string
 
 /** What an operator has said about one name of a site holds after a renaming, and may hold after a move. */
 export function names(listed: readonly string[], name: string, named: Site): Answer {
-  if (listed.some((one) => presentName({ sites: [named] }, one) === name)) return 'yes';
+  const known = listed.filter((one) => named.orphanedNames?.includes(one) !== true);
+  if (known.some((one) => presentName({ sites: [named] }, one) === name)) return 'yes';
   return named.names.some((other) => listed.includes(other)) ? 'maybe' : 'no';
 }
 

@@ -82,7 +82,7 @@ export interface Site {
   readonly renamed: Record<string, string>;
   /** It has been admitted again under its name. */
   hasNewKey?: boolean;
-  /** Its former names when it lost its key. The pool may never have learnt of their renaming. */
+  /** Former names whose renaming the pool may never have learnt: it happened during a fault, and then the key was lost. */
   orphanedNames?: readonly string[];
   /** For each service, the registry at which its new instances register. */
   readonly homes: Record<string, string>;
@@ -123,6 +123,8 @@ export interface Site {
     /** The last release has started before all applications had registered again. */
     releasedReboot?: boolean;
     newAddress?: boolean;
+    /** Its names before a renaming that a fault may have kept from the others. */
+    unheardNames?: string[];
     /** A wrong setting is on trial, and its undo may replace the previous file at any time. */
     trial?: boolean;
     retired?: string[];

@@ -244,6 +244,7 @@ export const faults: Operations = {
           isManaged: false,
         }));
       machine.hasLostKey = model.isClosed;
+      site.orphanedNames = [...(site.orphanedNames ?? []), ...(site.recent.unheardNames ?? [])];
       forget(target);
     },
   },

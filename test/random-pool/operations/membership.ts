@@ -2,6 +2,7 @@
 
 import {
   changeIdentity,
+  hasFault,
   hasReplicas,
   isEdge,
   isHealthy,
@@ -138,6 +139,7 @@ export const membership: Operations = {
     apply({ model, site }) {
       const [former, name] = [site.name, nextName(site)];
       site.renamed[former] = name;
+      if (model.sites.some(hasFault)) (site.recent.unheardNames ??= []).push(former);
       site.name = name;
       site.names.push(name);
       for (const service of Object.keys(site.homes)) site.homes[service] = name;
