@@ -134,7 +134,7 @@ describe.skipIf(missing !== undefined)(
         Overview: 'hub',
         Services: 'of-hub',
         Instances: 'of-lab',
-        Sites: 'lab-a',
+        Peers: 'lab-a',
         Rules: 'Offered from here',
         Removals: 'Nothing to decide',
         Activity: 'Copies of hub',
