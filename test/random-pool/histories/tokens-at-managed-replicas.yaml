@@ -8,4 +8,3 @@ steps:
   - { do: create-token, at: lima, value: grafana }
   - { do: add-replicas, at: lima }
   - { do: create-token, at: lima, atFollower: true, value: ci }
-  - { do: create-token, at: lima, value: ci }
