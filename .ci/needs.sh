@@ -45,7 +45,7 @@ need_linters() {
 }
 
 need_system() {
-  debian etcd-server iproute2 iptables faketime openssl curl procps
+  debian etcd-server iproute2 iptables faketime openssl curl procps cpio
   [ -n "${SERVICECENTER_BIN:-}" ] ||
     without servicecenter 'a real ServiceCenter: it needs SERVICECENTER_BIN (the lab ran instead)'
 }

@@ -29,19 +29,23 @@ export async function etcdVersion(): Promise<string> {
 }
 
 /**
- * Copies the etcd for `target` into `destination`: the binary in SYNCER_ETCD_RUNTIME if it was built for that target,
- * otherwise our own build. Returns the copy. Throws if it has to be built and Go is missing.
+ * Returns the etcd for `target`: the binary in SYNCER_ETCD_RUNTIME if it was built for that target, otherwise our own
+ * build. Rejects with the remedy if that is not cached and Go cannot build it.
  */
+export async function findEtcd(target: PackageTarget, environment: Environment): Promise<string> {
+  const named = variable(environment, 'SYNCER_ETCD_RUNTIME');
+  return named !== undefined && (await isBuiltFor(named, target)) ? named : builtEtcd(target);
+}
+
+/** Copies that etcd into `destination`, and returns the copy. */
 export async function copyEtcd(
   destination: string,
   target: PackageTarget,
   environment: Environment,
 ): Promise<string> {
-  const named = variable(environment, 'SYNCER_ETCD_RUNTIME');
-  const fits = named !== undefined && (await isBuiltFor(named, target));
   const copy = path.join(destination, programName('etcd', target));
   await mkdir(destination, { recursive: true });
-  await copyFile(fits ? named : await builtEtcd(target), copy);
+  await copyFile(await findEtcd(target, environment), copy);
   await chmod(copy, 0o755);
   return copy;
 }
@@ -49,6 +53,12 @@ export async function copyEtcd(
 async function builtEtcd(target: PackageTarget): Promise<string> {
   const name = `etcd-${await etcdVersion()}-${targetName(target)}`;
   return cachedFile(name, (work) => {
+    if (spawnSync('go', ['version']).error !== undefined) {
+      throw new Error(
+        'etcd is built with Go, which is not on the PATH. Install it (https://go.dev/dl), or set SYNCER_ETCD_RUNTIME ' +
+          `to an etcd binary for ${targetName(target)}`,
+      );
+    }
     console.log(`building ${name}; this takes some minutes, once`);
     build(path.join(work, name), target);
     return path.join(work, name);
@@ -56,7 +66,7 @@ async function builtEtcd(target: PackageTarget): Promise<string> {
 }
 
 function build(file: string, { platform, processor }: PackageTarget): void {
-  const { error, status } = spawnSync(
+  const { status } = spawnSync(
     'go',
     ['build', '-trimpath', '-ldflags', '-s -w', '-o', file, main],
     {
@@ -71,13 +81,12 @@ function build(file: string, { platform, processor }: PackageTarget): void {
       },
     },
   );
-  if (error !== undefined) {
+  if (status !== 0) {
     throw new Error(
-      'building etcd needs Go on the PATH (https://go.dev/dl), in the version that build/etcd/go.mod names. ' +
-        'Install it, or set SYNCER_ETCD_RUNTIME to an etcd binary',
+      'Go could not build etcd, and says why above. It needs the version that build/etcd/go.mod names, and a ' +
+        'reachable GOPROXY. Or set SYNCER_ETCD_RUNTIME to an etcd binary',
     );
   }
-  if (status !== 0) throw new Error('etcd could not be built; Go says why above');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -6,7 +6,6 @@ import path from 'node:path';
 import { path7za } from '7zip-bin';
 import { Arch, build, Platform } from 'electron-builder';
 import { packageConfiguration } from './configuration.ts';
-import type { Environment } from './environment.ts';
 import { desktopPackage } from './linux/configuration.ts';
 import { writeDebScripts } from './linux/deb-scripts.ts';
 import { writeLinuxRoot } from './linux/root.ts';
@@ -14,22 +13,18 @@ import { writeInfoPlistStrings } from './mac/info-plist.ts';
 import { readManifest } from './manifest.ts';
 import { publisherFrom } from './publisher.ts';
 import { writeShellFiles } from './shell-files.ts';
-import { fillStage } from './stage.ts';
+import { fillStage, type StageInput } from './stage.ts';
 import { targetName, type PackageTarget } from './target.ts';
 import { checkElectron, explainedFailure } from './tools.ts';
 import { writeInstallerPart } from './windows/installer.ts';
 
-export interface MakeInput {
-  readonly root: string;
-  readonly bundles: string;
+export interface MakeInput extends Omit<StageInput, 'stage'> {
   readonly output: string;
-  readonly target: PackageTarget;
   readonly forms: readonly string[];
   /** An unpacked Electron; without, electron-builder downloads the version of the npm package. */
   readonly electronFolder: string | undefined;
   /** Hardly compressed. */
   readonly quick: boolean;
-  readonly environment: Environment;
 }
 
 const platforms = { linux: Platform.LINUX, darwin: Platform.MAC, win32: Platform.WINDOWS } as const;
@@ -37,10 +32,10 @@ const processors = { x64: Arch.x64, arm64: Arch.arm64 } as const;
 
 /** Returns the files that were made; the folder behind them lies beside (unpacked.ts). */
 export async function makePackages(input: MakeInput): Promise<readonly string[]> {
-  const { root, bundles, output, target, forms, electronFolder, quick, environment } = input;
+  const { root, output, target, forms, electronFolder, quick, environment } = input;
   if (electronFolder !== undefined) checkElectron(electronFolder, target);
   const stage = path.join(output, 'stage', targetName(target));
-  await fillStage({ root, bundles, stage, target, environment });
+  await fillStage({ ...input, stage });
   await fillSystemParts(root, stage, target);
   await nameTools(root, stage);
   return build({

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../proto/error-message.ts';
+import { findEtcd } from '../etcd/build.ts';
 import { variable } from './environment.ts';
 import { readManifest } from './manifest.ts';
 import {
@@ -28,14 +29,15 @@ npm run package -- [OPTION]…
     .map(([platform, forms]) => `${platform}: ${forms.join(', ')}`)
     .join('\n                     ')}
                      without a desktop: ${headlessForms.join(', ')}
-                     can be given more than once; without, every form of the system but image
+                     can be given more than once; without, every form of the system but server and image
   --dir              the same as --form dir: the folder behind all other forms
-  --platform NAME    linux, darwin or win32; without, this machine's
-  --processor NAME   x64 or arm64; without, this machine's
+  --platform NAME    linux, darwin or win32; without, this machine's, or linux for --form server
+  --processor NAME   x64 or arm64; without, this machine's, or x64 for --form server on another system
   --output FOLDER    where the packages are put (dist/package)
   --electron FOLDER  an unpacked Electron; without, it is downloaded
   --bundles FOLDER   bundles that are built already; without, they are built first
   --quick            hardly compressed
+  --require-etcd     fails if etcd cannot be built; without, the packages then lack it
   --no-verify        without the check
   --help             this text
 
@@ -51,6 +53,7 @@ const options = {
   output: { type: 'string', default: 'dist/package' },
   electron: { type: 'string' },
   quick: { type: 'boolean', default: false },
+  'require-etcd': { type: 'boolean', default: false },
   verify: { type: 'boolean', default: true },
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
@@ -62,8 +65,12 @@ if (values.help) {
   process.exit(0);
 }
 
-const target = targetNamed(values.platform, values.processor);
 const forms = values.dir ? ['dir'] : values.form;
+// The processor of a Mac says nothing about that of the servers.
+const target =
+  forms.includes('server') && process.platform !== 'linux'
+    ? targetNamed(values.platform ?? 'linux', values.processor ?? 'x64')
+    : targetNamed(values.platform, values.processor);
 const headless = target.platform === 'linux' ? headlessForms : [];
 const known: readonly string[] = [...formsOf[target.platform], ...headless];
 for (const form of forms) {
@@ -71,15 +78,19 @@ for (const form of forms) {
     fail(`--form ${form} does not exist for ${target.platform}; choose from ${known.join(', ')}`);
   }
 }
-// The image downloads Debian packages for two processors, so it is only built on request.
-const wanted = forms.length > 0 ? forms : known.filter((form) => form !== 'image');
+const onRequest = ['server', 'image'];
+const wanted = forms.length > 0 ? forms : known.filter((form) => !onRequest.includes(form));
 try {
   checkMachine(target, wanted, process.env);
 } catch (error) {
   fail(messageOf(error));
 }
+const noEtcd = await whyNoEtcd();
+if (noEtcd !== undefined && values['require-etcd']) fail(noEtcd, 1);
 if (values.bundles === undefined) {
-  const { status } = spawnSync('npm run build', { cwd: root, shell: true, stdio: 'inherit' });
+  // Without a desktop, the daemon and the page are enough.
+  const script = desktopForms().length > 0 ? 'build' : 'prepack';
+  const { status } = spawnSync(`npm run ${script}`, { cwd: root, shell: true, stdio: 'inherit' });
   if (status !== 0) fail('the bundles could not be built', 1);
 }
 const { makeHeadless } = await import('./headless/make.ts');
@@ -93,21 +104,35 @@ const common = {
   target,
   quick: values.quick,
   environment: process.env,
+  withoutEtcd: noEtcd !== undefined,
 };
 const made = await makeAll().catch((error: unknown) => fail(messageOf(error), 1));
-for (const file of made) console.log(path.relative(root, file));
 
 if (values.verify) {
-  const input = {
-    folder: unpackedFolder(output, target),
-    target,
-    version,
-    environment: process.env,
-  };
+  const input = { ...common, folder: unpackedFolder(output, target), version };
   report([
     ...(desktopForms().length > 0 ? await verifyPackage(input) : []),
     ...(await verifyForms(made, input)),
   ]);
+}
+if (noEtcd !== undefined) {
+  console.error(
+    `\nThese packages have no etcd. Only a site with three syncers needs one, and it can use an etcd that is installed on its machines.\nTo include it: ${noEtcd}.\n`,
+  );
+}
+for (const file of made) console.log(path.relative(root, file));
+
+async function whyNoEtcd(): Promise<string | undefined> {
+  // The image has both processors.
+  const all = wanted.includes('image')
+    ? targets.filter((one) => one.platform === 'linux')
+    : [target];
+  try {
+    for (const one of all) await findEtcd(one, process.env);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 function desktopForms(): readonly string[] {
@@ -122,7 +147,7 @@ async function makeAll(): Promise<readonly string[]> {
   const { makePackages } = await import('./make.ts');
   const electronFolder = values.electron ?? variable(process.env, 'ELECTRON_OVERRIDE_DIST_PATH');
   const desktop = await makePackages({ ...common, forms: desktopForms(), electronFolder });
-  return [...files, ...desktop, ...(await writeUpdateInfo(output, version))];
+  return [...(await writeUpdateInfo(output, version)), ...files, ...desktop];
 }
 
 function readOptions(): ReturnType<typeof parseArgs<{ options: typeof options }>>['values'] {

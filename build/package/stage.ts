@@ -20,6 +20,8 @@ export interface StageInput {
   readonly stage: string;
   readonly target: PackageTarget;
   readonly environment: Environment;
+  /** Cluster mode then needs an etcd on the machine. */
+  readonly withoutEtcd?: boolean;
 }
 
 /** Fills the stage. Throws when the bundles are not built. */
@@ -44,7 +46,7 @@ export async function fillResources(input: StageInput, resources: string): Promi
   const modules = path.join(resources, 'daemon', 'node_modules');
   await copyProductionTree(root, modules, target);
   await copyNodeRuntime(path.join(resources, 'node'), target, environment);
-  await copyEtcd(path.join(resources, 'etcd'), target, environment);
+  if (input.withoutEtcd !== true) await copyEtcd(path.join(resources, 'etcd'), target, environment);
   await writeCommandLine(resources, target);
   await cp(path.join(root, 'LICENSE'), path.join(resources, 'LICENSE'));
 }

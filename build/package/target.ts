@@ -18,7 +18,7 @@ export const formsOf: Readonly<Record<Platform, readonly string[]>> = {
 };
 
 /** Forms without a desktop, made here and not by electron-builder (headless/make.ts). */
-export const headlessForms = ['deb-headless', 'image'] as const;
+export const headlessForms = ['deb-headless', 'server', 'image'] as const;
 export type HeadlessForm = (typeof headlessForms)[number];
 
 const machines: readonly PackageTarget[] = (['linux', 'darwin', 'win32'] as const).flatMap(

@@ -34,8 +34,11 @@ export function checkMachine(
     );
   }
   // They need dpkg-deb, GNU tar and file modes.
-  if (platform === 'linux' && process.platform !== 'linux') {
-    throw new Error('packages for Linux must be built on Linux');
+  const needLinux = platform === 'linux' ? forms.filter((form) => form !== 'server') : [];
+  if (needLinux.length > 0 && process.platform !== 'linux') {
+    throw new Error(
+      `--form ${needLinux.join(', ')} for Linux must be built on Linux; --form server builds anywhere`,
+    );
   }
   // The uninstaller is written by the installer itself, which is a 32-bit program of Windows.
   if (platform === 'win32' && forms.includes('nsis') && process.platform === 'linux') {

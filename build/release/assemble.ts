@@ -21,6 +21,8 @@ export function releaseFiles(version: string): readonly string[] {
     ...desktopPackages(version),
     `servicecenter-syncer-headless-${version}-linux-amd64.deb`,
     `servicecenter-syncer-headless-${version}-linux-arm64.deb`,
+    `servicecenter-syncer-server-${version}-linux-x64.run`,
+    `servicecenter-syncer-server-${version}-linux-arm64.run`,
     `servicecenter-syncer-${version}-oci.tar`,
     `servicecenter-syncer-${version}.tgz`,
     chartName(version),

@@ -30,7 +30,7 @@ node build/release/run.ts STEP [OPTION]…
   --packages FOLDER   the output of npm run package (dist/package)
   --release FOLDER    the release folder (dist/release)
   --links URL         notes: the address that relative links start from
-  --disposable        install: confirms that this machine may be changed; needed for deb, exe and the image
+  --disposable        install: confirms that this machine may be changed; needed for deb, run, exe and the image
   --help              this text
 
 Example: node build/release/run.ts notes v1.2.3

@@ -99,7 +99,7 @@ export const suites: Readonly<Record<string, Suite>> = {
       'package{,-lock}.json',
       'daemon/{*.mjs,store}',
       'daemon/support/{sqlite,runtime.ts,system-ca.ts}',
-      'build/{daemon.ts,prepare.mjs,etcd,package,release}',
+      'build/{daemon.ts,installer.mjs,prepare.mjs,etcd,package,release}',
       'proto/service',
     ],
   },

@@ -1,4 +1,4 @@
-// The service of the Debian packages. systemctl asks for authorization itself, through polkit.
+// The service of the packages for Linux. systemctl asks for authorization itself, through polkit.
 
 import { SyncerError } from '../errors.ts';
 import type { Host } from './host.ts';

@@ -31,7 +31,7 @@ export function registryUnavailable(kind: RegistryKind): string | undefined {
     : undefined;
 }
 
-/** Starts a registry. `wrap` and `host` put a lab on a host of `netns.ts`. Only a lab can follow a `clock`. */
+/** Starts a registry. `host` is its address, and `wrap` puts a lab on a host of `netns.ts`. Only a lab can follow a `clock`. */
 export async function startRegistry(
   kind: RegistryKind,
   place: {
@@ -40,7 +40,7 @@ export async function startRegistry(
     readonly wrap?: (command: readonly string[]) => readonly string[];
   } = {},
 ): Promise<TestRegistry> {
-  return kind === 'lab' ? startLab(place) : startReal();
+  return kind === 'lab' ? startLab(place) : startReal(place.host);
 }
 
 async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promise<TestRegistry> {
@@ -93,8 +93,8 @@ async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promis
   };
 }
 
-async function startReal(): Promise<TestRegistry> {
-  const server = await startServiceCenter();
+async function startReal(host = '127.0.0.1'): Promise<TestRegistry> {
+  const server = await startServiceCenter({ host });
   return {
     kind: 'servicecenter',
     url: server.address,

@@ -11,7 +11,7 @@ import {
   insteadOf,
 } from '../linux/configuration.ts';
 import { writeDebScripts } from '../linux/deb-scripts.ts';
-import { writeLinuxRoot } from '../linux/root.ts';
+import { headlessFolder, writeLinuxRoot } from '../linux/root.ts';
 import { publisherFrom } from '../publisher.ts';
 import { writeShellFiles } from '../shell-files.ts';
 import { fillResources } from '../stage.ts';
@@ -19,15 +19,14 @@ import { libraryDepends } from '../system-libraries.ts';
 import { targetName } from '../target.ts';
 import { makeImage } from './image.ts';
 import type { HeadlessInput } from './input.ts';
-
-/** Where the application lies once it is installed. */
-const place = '/usr/lib/servicecenter-syncer';
+import { makeServerFile } from './server-file.ts';
 
 /** Returns the files that were made. */
 export async function makeHeadless(input: HeadlessInput): Promise<readonly string[]> {
   await mkdir(input.output, { recursive: true });
   const made: string[] = [];
   if (input.forms.includes('deb-headless')) made.push(await makeDeb(input));
+  if (input.forms.includes('server')) made.push(await makeServerFile(input));
   if (input.forms.includes('image')) made.push(await makeImage(input));
   return made;
 }
@@ -45,7 +44,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
   await writeDebScripts(root, scripts, 'headless');
   await writeLinuxRoot({
     name: headlessPackage,
-    resources: place,
+    resources: headlessFolder,
     root,
     share,
     destination: linuxRoot,
@@ -79,7 +78,7 @@ async function makeDeb(input: HeadlessInput): Promise<string> {
       ...Object.entries(fields).flatMap(([name, value]) => [`--${name}`, value]),
       ...insteadOf(desktopPackage),
       `${linuxRoot}/=/`,
-      `${resources}/=${place}`,
+      `${resources}/=${headlessFolder}`,
     ],
     { stdio: 'inherit' },
   );

@@ -1,9 +1,20 @@
-// What a Debian package puts outside of the application's folder: command, service, its user and settings,
-// completions, manual pages, copyright.
+// What a package for Linux puts outside of the application's folder.
 
 import { chmod, cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+
+/** The folder of the program on a machine without a desktop. */
+export const headlessFolder = '/usr/lib/servicecenter-syncer';
+
+/** Where each file of this folder is installed. */
+const serviceFiles = {
+  'syncer.service': 'usr/lib/systemd/system/syncer.service',
+  'syncer-cleanup.service': 'usr/lib/systemd/system/syncer-cleanup.service',
+  'end-processes.sh': 'usr/lib/syncer/end-processes.sh',
+  'sysusers.conf': 'usr/lib/sysusers.d/syncer.conf',
+  'syncer.yaml': 'etc/syncer/syncer.yaml',
+};
 
 export interface LinuxRootInput {
   /** The package's name. */
@@ -20,23 +31,28 @@ export interface LinuxRootInput {
   readonly destination: string;
 }
 
+/** Writes the service, its user and settings, completions and manual pages. There is no link, so any system can. */
+export async function writeServiceFiles(
+  input: Pick<LinuxRootInput, 'root' | 'share' | 'destination'>,
+): Promise<void> {
+  const { root, share, destination } = input;
+  for (const [file, place] of Object.entries(serviceFiles)) {
+    await cp(path.join(root, 'build/package/linux', file), path.join(destination, place));
+  }
+  await cp(share, path.join(destination, 'usr/share'), { recursive: true });
+}
+
+/** Writes the service files, and the commands and documents of a Debian package. */
 export async function writeLinuxRoot(input: LinuxRootInput): Promise<void> {
-  const { name, resources, desktop, root, share, destination } = input;
+  const { name, resources, desktop, root, destination } = input;
   const at = async (file: string): Promise<string> => {
     const place = path.join(destination, file);
     await mkdir(path.dirname(place), { recursive: true });
     return place;
   };
-  const source = (file: string): string => path.join(root, 'build/package/linux', file);
+  await writeServiceFiles(input);
   await symlink(`${resources}/bin/syncer`, await at('usr/bin/syncer'));
   if (desktop !== undefined) await symlink(desktop, await at('usr/bin/servicecenter-syncer'));
-  for (const unit of ['syncer.service', 'syncer-cleanup.service']) {
-    await cp(source(unit), await at(`usr/lib/systemd/system/${unit}`));
-  }
-  await cp(source('end-processes.sh'), await at('usr/lib/syncer/end-processes.sh'));
-  await cp(source('sysusers.conf'), await at('usr/lib/sysusers.d/syncer.conf'));
-  await cp(source('syncer.yaml'), await at('etc/syncer/syncer.yaml'));
-  await cp(share, await at('usr/share'), { recursive: true });
 
   const documents = `usr/share/doc/${name}`;
   const changes = await readFile(path.join(root, 'CHANGELOG.md'));

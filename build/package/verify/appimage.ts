@@ -7,8 +7,8 @@ import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { PackageTarget } from '../target.ts';
 import { checkFiles } from './files.ts';
+import type { Expected } from './findings.ts';
 import { checkWindow } from './window.ts';
 
 const run = promisify(execFile);
@@ -16,12 +16,12 @@ const unpackTimeoutMs = 300_000;
 const name = 'servicecenter-syncer';
 
 /** Throws with everything that is wrong with what a desktop and a person find in `file`. */
-export async function checkAppImage(file: string, target: PackageTarget): Promise<void> {
+export async function checkAppImage(file: string, expected: Expected): Promise<void> {
   const folder = await mkdtemp(path.join(tmpdir(), 'syncer-appimage-'));
   try {
     await run(file, ['--appimage-extract'], { cwd: folder, timeout: unpackTimeoutMs });
     const root = path.join(folder, 'squashfs-root');
-    await checkFiles(path.join(root, name), path.join(root, 'resources'), target);
+    await checkFiles(path.join(root, name), path.join(root, 'resources'), expected);
     const entry = await readFile(path.join(root, `${name}.desktop`), 'utf8');
     const problems = ['.DirIcon', `${name}.png`, `usr/share/icons/hicolor/256x256/apps/${name}.png`]
       .filter((icon) => !existsSync(path.join(root, icon)))

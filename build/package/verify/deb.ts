@@ -8,9 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { debianVersion } from '../linux/configuration.ts';
-import { whyNotHere, type PackageTarget } from '../target.ts';
-import { checkCluster } from './cluster.ts';
-import { checkCommandLine, checkDemo } from './command-line.ts';
+import { headlessFolder } from '../linux/root.ts';
 
 const run = promisify(execFile);
 const commandTimeoutMs = 300_000;
@@ -65,36 +63,22 @@ export async function checkDebFile(file: string, version: string): Promise<reado
 /** The whole of a package without a desktop, in bytes; people fetch it to many machines. */
 const largestHeadless = 80e6;
 
-/** Checks and starts a package without a desktop. Throws what is wrong; returns why it was not started. */
-export async function checkHeadlessDeb(
+/** Unpacks a package without a desktop into `root`, and returns the folder of its program. Throws what is wrong. */
+export async function unpackHeadlessDeb(
   file: string,
-  target: PackageTarget,
+  root: string,
   version: string,
-): Promise<readonly string[]> {
+): Promise<string> {
   const { size } = await stat(file);
   if (size > largestHeadless) throw new Error(`it has ${Math.ceil(size / 1e6)} MB`);
-  const folder = await mkdtemp(path.join(tmpdir(), 'syncer-deb-'));
-  try {
-    const root = path.join(folder, 'root');
-    await unpackDeb(file, root);
-    const missing = [...headless, 'usr/lib/servicecenter-syncer/etcd/etcd'].filter(
-      (name) => !existsSync(path.join(root, name)),
-    );
-    const problems = [
-      ...missing.map((name) => `${name} is missing`),
-      ...(await versionProblems(root, version)),
-    ];
-    if (problems.length > 0) throw new Error(problems.join('; '));
-    const foreign = whyNotHere(target);
-    if (foreign !== undefined) return [foreign];
-    const resources = path.join(root, 'usr/lib/servicecenter-syncer');
-    await checkCommandLine(resources, target, version);
-    await checkDemo(resources, target);
-    await checkCluster(resources, target);
-    return [];
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await unpackDeb(file, root);
+  const missing = headless.filter((name) => !existsSync(path.join(root, name)));
+  const problems = [
+    ...missing.map((name) => `${name} is missing`),
+    ...(await versionProblems(root, version)),
+  ];
+  if (problems.length > 0) throw new Error(problems.join('; '));
+  return path.join(root, headlessFolder);
 }
 
 /** Throws with everything that is wrong; returns what could not be looked at, with the reason. */

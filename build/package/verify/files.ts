@@ -7,6 +7,7 @@ import path from 'node:path';
 import { isBuiltFor } from '../program-file.ts';
 import { sqliteAddon } from '../production-tree.ts';
 import { programName, targetName, type PackageTarget } from '../target.ts';
+import type { Expected } from './findings.ts';
 
 const archived = [
   '/package.json',
@@ -24,11 +25,12 @@ const infoPlistStrings = ['en.lproj/InfoPlist.strings', 'zh_CN.lproj/InfoPlist.s
 export async function checkFiles(
   executable: string,
   resources: string,
-  target: PackageTarget,
+  expected: Expected,
 ): Promise<void> {
+  const { target } = expected;
   const files = await readdir(resources, { recursive: true });
   const present = new Set(files.map((file) => file.replaceAll(path.sep, '/')));
-  const problems = wantedFiles(target)
+  const problems = wantedFiles(expected)
     .filter((file) => !present.has(file))
     .map((file) => `${file} is missing`);
 
@@ -40,28 +42,30 @@ export async function checkFiles(
     const isSource = file.endsWith('.ts') && !file.startsWith('daemon/driver-kit/');
     if (isSource || file.endsWith('.map')) problems.push(`${file} is of no use in a package`);
   }
-  for (const file of [...programs(target), addon(target)].filter((one) => present.has(one))) {
+  for (const file of [...programs(expected), addon(target)].filter((one) => present.has(one))) {
     if (await isBuiltFor(path.join(resources, file), target)) continue;
     problems.push(`${file} is not built for ${targetName(target)}`);
   }
   problems.push(...archiveProblems(path.join(resources, 'app.asar')));
   // Windows knows a program by its name, and this may be another system.
   const mode = target.platform === 'win32' ? constants.F_OK : constants.X_OK;
-  for (const file of [executable, ...startedFiles(resources, target)]) {
+  for (const file of [executable, ...startedFiles(resources, expected)]) {
     await access(file, mode).catch(() => problems.push(`${file} cannot be executed`));
   }
   if (problems.length > 0) throw new Error(problems.join('; '));
 }
 
-function programs(target: PackageTarget): readonly string[] {
-  return ['node', 'etcd'].map((name) => `${name}/${programName(name, target)}`);
+function programs({ target, withoutEtcd }: Expected): readonly string[] {
+  const names = withoutEtcd === true ? ['node'] : ['node', 'etcd'];
+  return names.map((name) => `${name}/${programName(name, target)}`);
 }
 
 function addon(target: PackageTarget): string {
   return `daemon/node_modules/${sqliteAddon(target)}`;
 }
 
-function wantedFiles(target: PackageTarget): readonly string[] {
+function wantedFiles(expected: Expected): readonly string[] {
+  const { target } = expected;
   const unix = [
     'bin/syncer',
     'share/bash-completion/completions/syncer',
@@ -86,7 +90,7 @@ function wantedFiles(target: PackageTarget): readonly string[] {
     'daemon/node_modules/etcd3/package.json',
     addon(target),
     'renderer/index.html',
-    ...programs(target),
+    ...programs(expected),
     ...(target.platform === 'win32' ? ['bin/syncer.cmd'] : unix),
     ...(target.platform === 'darwin' ? infoPlistStrings : []),
   ];
@@ -102,7 +106,7 @@ function archiveProblems(archive: string): readonly string[] {
   ];
 }
 
-function startedFiles(resources: string, target: PackageTarget): readonly string[] {
-  if (target.platform === 'win32') return [];
-  return ['bin/syncer', ...programs(target)].map((file) => path.join(resources, file));
+function startedFiles(resources: string, expected: Expected): readonly string[] {
+  if (expected.target.platform === 'win32') return [];
+  return ['bin/syncer', ...programs(expected)].map((file) => path.join(resources, file));
 }

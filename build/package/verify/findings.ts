@@ -1,6 +1,15 @@
 // The result of a check, and how it is reported.
 
 import { errorMessage } from '../../../proto/error-message.ts';
+import type { PackageTarget } from '../target.ts';
+
+/** What a package is compared with. */
+export interface Expected {
+  readonly target: PackageTarget;
+  /** The version that every part must report. */
+  readonly version: string;
+  readonly withoutEtcd?: boolean;
+}
 
 export interface Finding {
   readonly name: string;

@@ -1,27 +1,28 @@
 // The check after packing: the right files are there, and everything that can run on this machine starts.
 
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Environment } from '../environment.ts';
 import { headlessPackage } from '../linux/configuration.ts';
-import { whyNotHere, type PackageTarget } from '../target.ts';
+import { runProgram } from '../programs.ts';
+import { whyNotHere } from '../target.ts';
 import { placesIn } from '../unpacked.ts';
 import { checkAppImage, checkAppImageWindow } from './appimage.ts';
 import { checkCluster } from './cluster.ts';
 import { checkCommandLine, checkDemo } from './command-line.ts';
-import { checkDebFile, checkHeadlessDeb } from './deb.ts';
+import { checkDebFile, unpackHeadlessDeb } from './deb.ts';
 import { checkFiles } from './files.ts';
-import { findingOf, type Finding } from './findings.ts';
+import { findingOf, type Expected, type Finding } from './findings.ts';
 import { checkFuses } from './fuses.ts';
 import { checkImage, whyNoContainer } from './image.ts';
 import { checkInstaller } from './nsis.ts';
 import { checkWindow, whyNoWindow } from './window.ts';
 
-export interface VerifyInput {
+export interface VerifyInput extends Expected {
   /** The unpacked or installed application (unpacked.ts). */
   readonly folder: string;
-  readonly target: PackageTarget;
-  /** The version that every part must report. */
-  readonly version: string;
   readonly environment: Environment;
 }
 
@@ -32,9 +33,9 @@ export async function verifyPackage(input: VerifyInput): Promise<readonly Findin
   const { folder, target, version, environment } = input;
   const { executable, resources } = placesIn(folder, target);
   return [
-    await findingOf('files', () => checkFiles(executable, resources, target)),
+    await findingOf('files', () => checkFiles(executable, resources, input)),
     await findingOf('fuses', () => checkFuses(executable)),
-    ...(await verifyDaemon(resources, target, version)),
+    ...(await verifyDaemon(resources, input)),
     await findingOf(
       window,
       () => checkWindow(executable, version, environment),
@@ -46,15 +47,38 @@ export async function verifyPackage(input: VerifyInput): Promise<readonly Findin
 /** Starts what every package has in its resources. */
 export async function verifyDaemon(
   resources: string,
-  target: PackageTarget,
-  version: string,
+  { target, version, withoutEtcd }: Expected,
 ): Promise<readonly Finding[]> {
   const foreign = whyNotHere(target);
+  const noCluster = withoutEtcd === true ? 'the package has no etcd' : foreign;
   return [
     await findingOf('command line', () => checkCommandLine(resources, target, version), foreign),
     await findingOf('two sites in sync', () => checkDemo(resources, target), foreign),
-    await findingOf('cluster mode', () => checkCluster(resources, target), foreign),
+    await findingOf('cluster mode', () => checkCluster(resources, target), noCluster),
   ];
+}
+
+/** Unpacks a package without a desktop, and starts its program. */
+async function verifyHeadless(file: string, expected: Expected): Promise<readonly Finding[]> {
+  const name = path.basename(file);
+  const isDeb = name.endsWith('.deb');
+  if (!isDeb && process.platform !== 'linux')
+    return [{ name, skipped: 'it unpacks only on Linux' }];
+  const folder = await mkdtemp(path.join(tmpdir(), 'syncer-headless-'));
+  try {
+    let resources = path.join(folder, 'unpacked');
+    const unpacked = await findingOf(name, async () => {
+      if (isDeb) resources = await unpackHeadlessDeb(file, resources, expected.version);
+      else await runProgram('sh', [file, '--extract', resources]);
+      const hasEtcd = existsSync(path.join(resources, 'etcd/etcd'));
+      if (!hasEtcd && expected.withoutEtcd !== true) throw new Error('etcd is missing');
+    });
+    if (unpacked.problem !== undefined) return [unpacked];
+    const started = await verifyDaemon(resources, expected);
+    return [unpacked, ...started.map((one) => ({ ...one, name: `${name}: ${one.name}` }))];
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
 }
 
 /** Checks the packages that were made of the folder. A zip or a dmg is only that folder. */
@@ -74,12 +98,12 @@ export async function verifyForms(
     };
     if (name.endsWith('.exe')) await check(() => checkInstaller(file, folder));
     else if (name.endsWith('-oci.tar')) await check(() => checkImage(file), whyNoContainer());
-    else if (name.startsWith(headlessPackage)) {
-      await check(() => checkHeadlessDeb(file, target, version).then(addSkipped));
+    else if (name.startsWith(headlessPackage) || name.endsWith('.run')) {
+      findings.push(...(await verifyHeadless(file, input)));
     } else if (name.endsWith('.deb')) {
       await check(() => checkDebFile(file, version).then(addSkipped));
     } else if (name.endsWith('.AppImage')) {
-      await check(() => checkAppImage(file, target), whyNotHere(target));
+      await check(() => checkAppImage(file, input), whyNotHere(target));
       await check(
         () => checkAppImageWindow(file, version, environment),
         whyNotHere(target) ?? whyNoWindow(environment),

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Platform } from '../../package/target.ts';
 import type { Finding } from '../../package/verify/findings.ts';
-import { installAppImage, installDeb, installImage } from './linux.ts';
+import { installAppImage, installDeb, installImage, installServerFile } from './linux.ts';
 import { installDmg, installZip } from './mac.ts';
 import { installTarball } from './npm.ts';
 import { installExe } from './windows.ts';
@@ -21,6 +21,7 @@ interface Kind {
 
 const kinds: readonly Kind[] = [
   { ending: '.deb', install: installDeb, platform: 'linux', changesMachine: true },
+  { ending: '.run', install: installServerFile, platform: 'linux', changesMachine: true },
   { ending: '-oci.tar', install: installImage, platform: 'linux', changesMachine: true },
   { ending: '.AppImage', install: installAppImage, platform: 'linux' },
   { ending: '.exe', install: installExe, platform: 'win32', changesMachine: true },

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import path from 'node:path';
 import { headlessPackage } from '../../package/linux/configuration.ts';
+import { headlessFolder } from '../../package/linux/root.ts';
 import { runProgram } from '../../package/programs.ts';
 import { thisMachine } from '../../package/target.ts';
 import { checkAppImageWindow } from '../../package/verify/appimage.ts';
@@ -15,23 +16,15 @@ import { checkServiceAnswers, commandFindings, desktopFindings } from './checks.
 
 export async function installDeb(file: string, version: string): Promise<readonly Finding[]> {
   const name = (await runProgram('dpkg-deb', ['--field', file, 'Package'])).trim();
-  const folder = name === headlessPackage ? '/usr/lib/servicecenter-syncer' : `/${debApplication}`;
+  const folder = name === headlessPackage ? headlessFolder : `/${debApplication}`;
   const findings: Finding[] = [];
   await asRoot('apt-get', 'install', '--yes', '--no-install-recommends', file);
   try {
     findings.push(
-      await findingOf('syncer on the PATH', () => checkVersion(syncerAt('syncer'), version)),
       ...(name === headlessPackage
-        ? await verifyDaemon(folder, thisMachine(), version)
+        ? await verifyDaemon(folder, { target: thisMachine(), version })
         : await desktopFindings(folder, version)),
-      await findingOf(
-        'systemd service',
-        async () => {
-          await asRoot('systemctl', 'enable', '--now', 'syncer');
-          await checkServiceAnswers((args) => asRoot('syncer', ...args));
-        },
-        existsSync('/run/systemd/system') ? undefined : 'systemd does not run',
-      ),
+      ...(await systemFindings(version)),
     );
   } finally {
     await asRoot('apt-get', 'purge', '--yes', name);
@@ -41,6 +34,35 @@ export async function installDeb(file: string, version: string): Promise<readonl
     if (left.length > 0) throw new Error(`it leaves ${left.join(', ')}`);
   });
   return [...findings, purge];
+}
+
+export async function installServerFile(
+  file: string,
+  version: string,
+): Promise<readonly Finding[]> {
+  await asRoot('sh', file);
+  try {
+    const findings = await verifyDaemon(headlessFolder, { target: thisMachine(), version });
+    return [...findings, ...(await systemFindings(version))];
+  } finally {
+    await asRoot('sh', file, '--uninstall');
+    await asRoot('rm', '-rf', '/etc/syncer', '/var/lib/syncer', '/run/syncer.removed');
+  }
+}
+
+/** Checks the command and the service of an installed package. */
+async function systemFindings(version: string): Promise<readonly Finding[]> {
+  return [
+    await findingOf('syncer on the PATH', () => checkVersion(syncerAt('syncer'), version)),
+    await findingOf(
+      'systemd service',
+      async () => {
+        await asRoot('systemctl', 'enable', '--now', 'syncer');
+        await checkServiceAnswers((args) => asRoot('syncer', ...args));
+      },
+      existsSync('/run/systemd/system') ? undefined : 'systemd does not run',
+    ),
+  ];
 }
 
 export async function installAppImage(

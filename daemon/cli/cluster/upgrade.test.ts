@@ -122,6 +122,12 @@ it(
   },
 );
 
+it('runs a server file instead of apt', { tags: 'posix' }, async () => {
+  await writeFile(join(folder, 'new.run'), '#!/bin/sh\necho it ran >>$LOG');
+  expect((await upgrade(join(folder, 'new.run'))).code).toBe(exitCodes.ok);
+  expect(await log()).toMatch(/one hands over to two\nit ran\n$/);
+});
+
 it('stops at the first machine that fails, and says why', { tags: 'posix' }, async () => {
   const { code, error } = await upgrade('--run', 'echo $NODE >>$LOG; echo disk full >&2; exit 3');
   expect(code).toBe(exitCodes.failure);

@@ -15,13 +15,14 @@ import { readAddress } from '../../support/address.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';
 
-/** Reads the package from its standard input. */
+/** Reads a server file or a Debian package from its standard input. */
 const installScript = `set -e
 file=$(mktemp --suffix .deb)
 trap 'rm -f "$file"' EXIT
 cat >"$file"
 chmod 644 "$file"
 sudo=; [ "$(id -u)" = 0 ] || sudo=sudo
+if [ "$(head -c 2 "$file")" = '#!' ]; then $sudo sh "$file" </dev/null; exit; fi
 $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y \\
   -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold "$file" </dev/null`;
 
@@ -39,7 +40,7 @@ export const upgradeCommand: CommandSpec = {
   arguments: '[package]',
   about: 'cli.about.cluster-upgrade',
   examples: [
-    'syncer replicas upgrade ./servicecenter-syncer-headless-0.5.0-linux-amd64.deb',
+    'syncer replicas upgrade ./servicecenter-syncer-server-0.5.0-linux-x64.run',
     "syncer replicas upgrade ./syncer.deb --ssh 'ssh -l admin -i ~/.ssh/site'",
     "syncer replicas upgrade --run 'ssh $HOST docker compose up -d --pull always'",
   ],

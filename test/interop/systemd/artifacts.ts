@@ -1,10 +1,13 @@
 // What the virtual machine is made of: a Debian image and our packages. What never changes is kept in the user's cache.
 
 import { hash } from 'node:crypto';
-import { readdir, readFile, symlink } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cachedFile } from '../../../build/package/cache.ts';
+import { packServerFile } from '../../../build/package/headless/server-file.ts';
+import { headlessFolder } from '../../../build/package/linux/root.ts';
 import { runProgram } from '../../../build/package/programs.ts';
+import { thisMachine } from '../../../build/package/target.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -19,9 +22,13 @@ export async function debianImage(): Promise<string> {
   });
 }
 
-/** Builds the headless package of a checkout into `output`, and returns its file. */
-export async function buildPackage(output: string, checkout = root): Promise<string> {
-  const options = ['--form', 'deb-headless', '--bundles', 'dist', '--quick', '--no-verify'];
+/** Builds a package of a checkout into `output`, and returns its file. */
+export async function buildPackage(
+  form: 'deb-headless' | 'server',
+  output: string,
+  checkout = root,
+): Promise<string> {
+  const options = ['--form', form, '--bundles', 'dist', '--quick', '--no-verify'];
   await runProgram('npm', ['run', 'prepack'], { cwd: checkout });
   await runProgram('npm', ['run', 'package', '--', ...options, '--output', output], {
     cwd: checkout,
@@ -29,7 +36,7 @@ export async function buildPackage(output: string, checkout = root): Promise<str
   const files = await readdir(output);
   return join(
     output,
-    files.find((name) => name.endsWith('.deb'))!,
+    files.find((name) => name.startsWith('servicecenter-syncer'))!,
   );
 }
 
@@ -40,6 +47,21 @@ export function releasedPackage(commit: string): Promise<string> {
     await runProgram('git', ['archive', '--output', sources, commit], { cwd: root });
     await runProgram('tar', ['-xf', sources], { cwd: work });
     await symlink(join(root, 'node_modules'), join(work, 'node_modules'));
-    return buildPackage(join(work, 'package'), work);
+    return buildPackage('deb-headless', join(work, 'package'), work);
   });
+}
+
+/** Writes a server file with the program and the units of a release that had none, and returns it. */
+export async function releasedServerFile(commit: string, folder: string): Promise<string> {
+  const deb = await releasedPackage(commit);
+  const [system, program] = [join(folder, 'system'), join(folder, 'program')];
+  const file = join(folder, 'old.run');
+  await runProgram('dpkg-deb', ['--extract', deb, system]);
+  await rename(join(system, headlessFolder), program);
+  await rm(join(system, 'usr/bin'), { recursive: true });
+  await rename(system, join(program, 'system'));
+  const version = (await runProgram('dpkg-deb', ['--field', deb, 'Version'])).trim();
+  const input = { root, version, target: thisMachine(), quick: true };
+  await writeFile(file, await packServerFile(program, input));
+  return file;
 }

@@ -10,7 +10,7 @@ import { startApplications } from '../../support/application.ts';
 import { blameless, judgeHistory, readHistory } from '../../support/checker/history.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { createNetwork, type Host } from '../../support/netns.ts';
-import { startRegistry } from '../../support/registry.ts';
+import { startRegistry, type RegistryKind } from '../../support/registry.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 import { limitMs, VirtualMachine } from './virtual-machine.ts';
 
@@ -23,6 +23,7 @@ export const eventually = <Value>(read: () => Value) =>
 export async function startManagedMachine(
   packages: Readonly<Record<string, string>>,
   onEnd: (stop: () => unknown) => void,
+  kindAtMachine: RegistryKind = 'lab',
 ) {
   const folder = await mkdtemp(join(tmpdir(), 'syncer-machine-'));
   onEnd(() => rm(folder, { recursive: true }));
@@ -31,14 +32,14 @@ export async function startManagedMachine(
   const [managerHost, machineHost] = network.hosts as [Host, Host];
   const { ownAddress } = network;
 
-  const startSite = async (cluster: string) => {
-    const registry = await startRegistry('lab', { host: ownAddress });
+  const startSite = async (cluster: string, kind: RegistryKind) => {
+    const registry = await startRegistry(kind, { host: ownAddress });
     onEnd(() => registry.close());
     const applications = startApplications(registry.url);
     onEnd(() => applications.stop());
     return { cluster, registry, applications };
   };
-  const [ops, lab] = [await startSite('ops'), await startSite('lab-3')];
+  const [ops, lab] = [await startSite('ops', 'lab'), await startSite('lab-3', kindAtMachine)];
   const manager = await startDaemon({
     cluster: ops.cluster,
     registries: [ops.registry.url],
@@ -69,10 +70,10 @@ export async function startManagedMachine(
     }
   };
 
-  /** Waits until the registries agree, and checks that no copy was ever removed or doubled. */
+  /** Waits until the registries agree, and checks in a lab's history that no copy was ever removed or doubled. */
   const expectInSync = async (): Promise<void> => {
     await eventually(() => syncFindings([ops, lab])).toEqual([]);
-    for (const { registry } of [ops, lab]) {
+    for (const { registry } of [ops, lab].filter((site) => site.registry.kind === 'lab')) {
       expect(judgeHistory(await readHistory(registry.url))).toEqual(blameless);
     }
   };

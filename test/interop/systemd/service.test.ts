@@ -60,7 +60,10 @@ function useNewMachine(): void {
 describe.skipIf(skipped !== '')(`a Debian machine${skipped}`, () => {
   beforeAll(async () => {
     const folder = await mkdtemp(join(tmpdir(), 'syncer-package-'));
-    packages = { 'new.deb': await buildPackage(folder), 'old.deb': await releasedPackage(third) };
+    packages = {
+      'new.deb': await buildPackage('deb-headless', folder),
+      'old.deb': await releasedPackage(third),
+    };
     return () => rm(folder, { recursive: true });
   }, 3 * limitMs);
 
