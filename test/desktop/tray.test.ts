@@ -74,18 +74,18 @@ describeShell('the tray', () => {
   });
 
   it('says its own version in About, and that of the syncer', async () => {
-    const said = shell.app.evaluate(
-      ({ dialog }) =>
-        new Promise<string>((resolve) => {
-          dialog.showMessageBox = (...asked: unknown[]) => {
-            const { message, detail } = asked.at(-1) as Electron.MessageBoxOptions;
-            resolve(`${message}\n${detail ?? ''}`);
-            return Promise.resolve({ response: 0, checkboxChecked: false });
-          };
-        }),
-    );
+    // The dialog is replaced before the click, because the real one would wait for ever.
+    const shown = await shell.app.evaluateHandle(({ dialog }) => {
+      const { promise, resolve } = Promise.withResolvers<string>();
+      dialog.showMessageBox = (...asked: unknown[]) => {
+        const { message, detail } = asked.at(-1) as Electron.MessageBoxOptions;
+        resolve(`${message}\n${detail ?? ''}`);
+        return Promise.resolve({ response: 0, checkboxChecked: false });
+      };
+      return { text: promise };
+    });
     await stage.tray.click('About ServiceCenter Syncer');
-    const [message, daemon] = (await said).split('\n');
+    const [message, daemon] = (await shown.evaluate(({ text }) => text)).split('\n');
     expect(message).toBe(`ServiceCenter Syncer ${ownPackage.version}`);
     expect(daemon).toBe(`Running syncer: ${ownPackage.version}`);
   });

@@ -1,9 +1,12 @@
 // An operator raises the compatibility level of a running site, and takes that back.
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { copiesIn } from '../support/copies-in.ts';
+import { startDaemon } from '../support/daemon.ts';
+import { startRegistry } from '../support/registry.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { startSites, type Site } from './sites.ts';
 
@@ -69,4 +72,24 @@ it('shows the plan, asks, changes the copies, and can be undone', async () => {
   expect((await ask('config', 'apply')).code).toBe(0);
   await expect.poll(copies, { timeout: 60_000 }).toBe(1);
   await expect.poll(level, { timeout: 60_000 }).toBe('0.2.0');
+});
+
+it.each([
+  ['0.4.0', false],
+  ['0.5.0', true],
+])('at level %s, the logs include a run that was killed: %s', async (level, isIncluded) => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'syncer-logs-'));
+  onTestFinished(() => rm(dataDir, { recursive: true }));
+  const registry = await startRegistry('lab');
+  onTestFinished(() => registry.close());
+  const env = { SYNCER_COMPATIBILITY: level };
+  const start = () => startDaemon({ cluster: 'lab', registries: [registry.url], dataDir, env });
+  const killed = await start();
+  await killed.stop('SIGKILL');
+  const running = await start();
+  onTestFinished(async () => void (await running.stop()));
+
+  const { out } = await askSyncer(dataDir, ['logs', '--json']);
+  expect(out).toContain(String(running.log[0]!.time));
+  expect(out.includes(String(killed.log[0]!.time))).toBe(isIncluded);
 });
