@@ -41,6 +41,7 @@ describeShell('the tray', () => {
     expect(await tray.labels()).toEqual([
       sentence.label,
       'Open the overview',
+      'Topology',
       'Pause',
       'Stop this syncer',
       'Settings',
