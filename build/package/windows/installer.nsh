@@ -110,7 +110,7 @@ Var pid
 
   !macro syncerRegisterService
     SetOverwrite off
-    File "/oname=$syncerData\syncer.yaml" "${PROJECT_DIR}/build/package/windows/syncer.yaml"
+    File "/oname=$syncerData\syncer.yaml" "${PROJECT_DIR}\build\package\windows\syncer.yaml"
     SetOverwrite on
     ${IfNot} ${isUpdated}
       !insertmacro syncerAllowSessionUser
@@ -161,6 +161,10 @@ Var pid
   ${AndIfNot} ${isUpdated}
     !insertmacro syncerRun schtasks '/Delete /F /TN "${syncerTask}"'
     !insertmacro syncerRemoveFirewallRules
+    ; With its first notification, Electron makes an entry of its own in the user's Start menu.
+    SetShellVarContext current
+    Delete "$SMPROGRAMS\${PRODUCT_NAME}.lnk"
+    SetShellVarContext all
   ${EndIf}
 !macroend
 

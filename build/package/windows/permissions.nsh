@@ -115,7 +115,7 @@
   ${If} $syncerIsProtected = 1
     ; The policy must exist now: a file that is created later inherits the directory's ACL, and users could not read it.
     SetOverwrite off
-    File "/oname=$syncerData\desktop.yaml" "${PROJECT_DIR}/build/package/windows/desktop.yaml"
+    File "/oname=$syncerData\desktop.yaml" "${PROJECT_DIR}\build\package\windows\desktop.yaml"
     SetOverwrite on
     !insertmacro syncerSetSecurity "$syncerData\desktop.yaml" "${syncerPolicySddl}"
     CreateDirectory "$syncerData\operators"

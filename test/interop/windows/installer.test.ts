@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chown, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -137,6 +137,16 @@ describe.skipIf(reason !== undefined)(`the Windows installer${skipNote(reason)}`
     expect(removed).toContain('/Delete /F /TN "ServiceCenter Syncer"');
     expect(removed).toContain('delete rule name="ServiceCenter Syncer"');
     expect(existsSync(data('syncer.yaml'))).toBe(true);
+  });
+
+  it('removes the Start menu entry that Electron has made for the user', async () => {
+    const menu = 'AppData/Roaming/Microsoft/Windows/Start Menu/Programs';
+    const entry = driveC('users', userInfo().username, menu, 'ServiceCenter Syncer.lnk');
+    await writeFile(entry, '');
+    await execute('uninstall', '/allusers', '--updated');
+    expect(existsSync(entry)).toBe(true);
+    await execute('uninstall', '/allusers');
+    expect(existsSync(entry)).toBe(false);
   });
 
   it('keeps the service, its files, operators and firewall rules in an update', async () => {

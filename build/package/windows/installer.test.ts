@@ -1,0 +1,19 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { writeInstallerPart } from './installer.ts';
+
+// On Windows, makensis splits a path at its last backslash, and then finds no file. Elsewhere, it accepts both.
+it('names the files that it packs or includes with backslashes', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'syncer-nsis-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = path.join(folder, 'installer.nsh');
+  await writeInstallerPart(file);
+  const lines = readFileSync(file, 'utf8').match(
+    /^\s*(?:File|ReserveFile|!include|!add\w+dir) .*/gm,
+  );
+  const paths = lines?.map((line) => /(?:"[^"]*"|\S+)$/.exec(line)?.[0]);
+  expect(paths).toContain('"${PROJECT_DIR}\\build\\package\\windows\\syncer.yaml"');
+  expect(paths).not.toContainEqual(expect.stringContaining('/'));
+});
