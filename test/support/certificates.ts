@@ -20,6 +20,8 @@ export interface TestAuthority {
    * Calling it again with the same `file` renews the certificate. With negative `days`, it has already expired.
    */
   issue(file: string, names: readonly string[], days?: number): CertificateFiles;
+  /** Creates an authority whose certificate this one has signed. */
+  intermediate(name: string): TestAuthority;
 }
 
 interface Subject extends KeyPairKeyObjectResult {
@@ -39,6 +41,15 @@ export function testAuthority(
   name = 'test authority',
   keys: 'ec' | 'rsa' = 'ec',
 ): TestAuthority {
+  return createAuthority(directory, name, keys, undefined);
+}
+
+function createAuthority(
+  directory: string,
+  name: string,
+  keys: 'ec' | 'rsa',
+  parent: Subject | undefined,
+): TestAuthority {
   const home = join(directory, name.replaceAll(' ', '-'));
   mkdirSync(home, { recursive: true });
   const authority = newSubject(name, keys);
@@ -46,21 +57,22 @@ export function testAuthority(
 
   /** Writes `<file>.pem` and `<file>.key`. */
   const save = (file: string, subject: Subject, days: number, purpose: x509.Extension) => {
+    const issuer = subject === authority ? (parent ?? authority) : authority;
     const body = new x509.TBSCertificate({
       version: x509.Version.v3,
       serialNumber: Uint8Array.of(1, serial >> 8, serial).buffer,
       signature: signatureAlgorithms[keys],
-      issuer: nameOf(authority),
+      issuer: nameOf(issuer),
       subject: nameOf(subject),
       validity: new x509.Validity({
         notBefore: new Date(Date.now() + Math.min(0, days - 1) * dayMs),
         notAfter: new Date(Date.now() + days * dayMs),
       }),
       subjectPublicKeyInfo: AsnConvert.parse(derOf(subject.publicKey), x509.SubjectPublicKeyInfo),
-      extensions: new x509.Extensions([purpose, ...keyIdentifiers(subject, authority)]),
+      extensions: new x509.Extensions([purpose, ...keyIdentifiers(subject, issuer)]),
     });
     const [certFile, keyFile] = [join(home, `${file}.pem`), join(home, `${file}.key`)];
-    writeFileSync(certFile, signedPem(body, authority.privateKey));
+    writeFileSync(certFile, signedPem(body, issuer.privateKey));
     const key = subject.privateKey.export({ type: 'pkcs8', format: 'pem' });
     writeFileSync(keyFile, key, { mode: 0o600 });
     return { certFile, keyFile };
@@ -77,6 +89,7 @@ export function testAuthority(
       const purpose = extension(x509.id_ce_subjectAltName, alternatives);
       return { caFile, ...save(file, subject, days, purpose) };
     },
+    intermediate: (child) => createAuthority(directory, child, keys, authority),
   };
 }
 

@@ -1,8 +1,9 @@
 // Runs a real ServiceCenter for tests, 1.x or 2.x. SERVICECENTER_BIN names its release binary. Each server has its
 // own directory, a configuration that is written here (servicecenter.md §1), and free loopback ports.
 
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { openSync, closeSync, readFileSync } from 'node:fs';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { openSync, closeSync, readFileSync, writeFileSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -79,7 +80,6 @@ export interface RealServiceCenter {
 
 /** How long a server may take to start on a busy machine. */
 const startLimitMs = 60_000;
-const quiet = { stdio: 'ignore' } as const;
 
 /** Starts a server and waits until it answers. Throws with the end of its log if it does not. */
 export async function startServiceCenter(
@@ -123,9 +123,9 @@ export async function startServiceCenter(
   let etcd: EtcdMember | undefined;
   let mongodb: MongoDb | undefined;
   const renewTokenKeys = (): void => {
-    const [privateKey, publicKey] = [join(home, 'private.key'), join(home, 'public.key')];
-    execFileSync('openssl', ['genrsa', '-traditional', '-out', privateKey, '4096'], quiet);
-    execFileSync('openssl', ['rsa', '-in', privateKey, '-pubout', '-out', publicKey], quiet);
+    const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 4096 });
+    writeFileSync(join(home, 'private.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }));
+    writeFileSync(join(home, 'public.key'), publicKey.export({ type: 'spki', format: 'pem' }));
   };
   if (withLogin && joins === undefined) renewTokenKeys();
   if (withLogin && joins !== undefined) {
