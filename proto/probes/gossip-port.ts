@@ -3,6 +3,7 @@
 
 import { connect } from 'node:net';
 import { errorMessage } from '../error-message.ts';
+import { refusalDelayMs } from '../system/refusal.ts';
 import { askGossipAddress } from './gossip-address.ts';
 
 interface Target {
@@ -46,7 +47,7 @@ export async function askGossipPort(target: Target): Promise<PortAnswer> {
   return redirect === undefined ? answer : { ...(await askPort(redirect)), redirect };
 }
 
-/** Says what answers there, after at most three time-outs of two seconds. */
+/** Says what answers there, after at most three timeouts. */
 async function askPort(target: Target): Promise<DirectAnswer> {
   try {
     const startMs = performance.now();
@@ -83,7 +84,7 @@ function exchange({ host, port }: Target, bytes: Buffer): Promise<Buffer> {
     };
     const timer = setTimeout(
       () => (connected ? end(Buffer.alloc(0)) : fail(new Error('no answer'))),
-      answerTimeoutMs,
+      answerTimeoutMs + refusalDelayMs(host),
     );
     socket.once('connect', () => {
       connected = true;

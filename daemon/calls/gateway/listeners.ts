@@ -6,11 +6,11 @@ import { errorCode } from '../../../proto/error-message.ts';
 import type { CallGateway, PortProbe, PortTable } from '../../model/calls.ts';
 import { hostPort } from '../../support/address.ts';
 import { backlog } from '../../support/listen.ts';
+import { probeTimeoutMs } from '../../support/tcp-probe.ts';
 import type { PortState } from './api.ts';
 import { ignore, socketOptions } from './splice.ts';
 
 const retryMs = 3_000;
-const probeTimeoutMs = 1_000;
 
 export class Listeners {
   readonly #accept: (socket: Socket, port: number) => void;
@@ -66,7 +66,7 @@ export class Listeners {
 
   /** A probe that arrives here is no call. */
   async probe(address: Parameters<CallGateway['probe']>[0]): Promise<PortProbe> {
-    const socket = connect({ ...address, timeout: probeTimeoutMs });
+    const socket = connect({ ...address, timeout: probeTimeoutMs(address.host) });
     const result = await new Promise<PortProbe>((resolve) => {
       this.#probes.set(socket, resolve);
       let isConnected = false;

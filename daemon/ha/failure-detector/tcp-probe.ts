@@ -7,7 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** `dead`: the process is gone. `silent`: it may still run. `answers`: it runs. */
 export type Liveness = 'dead' | 'silent' | 'answers';
 
-/** How long an answer may take. */
+/**
+ * How long an answer may take. Windows reports a refusal later (`refusalDelayMs`), so there a crashed leader is silent.
+ * Its lease confirms that sooner than the refusal would arrive.
+ */
 const timeoutMs = 500;
 const retryMs = 10;
 /** A TLS 1.0 greeting. Modern servers refuse it at once with an answer, without the cost of a handshake. */
