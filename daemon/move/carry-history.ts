@@ -6,7 +6,7 @@ import { errorMessage } from '../../proto/error-message.ts';
 import { readReason } from '../model/reason.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { operationWriter, readState, verifyRows } from '../store/sqlite/rows.ts';
-import { openSqlite, type Database } from '../support/sqlite/open.ts';
+import { openSqlite, syncFully, type Database } from '../support/sqlite/open.ts';
 import { mergeHistory, sameEventMs, type MovedSites } from './merge-history.ts';
 
 const markerKey = 'history-carried-from';
@@ -25,7 +25,7 @@ export function carryHistory(
       const state = new Map(readState(own));
       if (state.get(markerKey) === sites.from) return;
       // The record of the move is deleted next, and then nothing would repeat a lost transaction.
-      own.pragma('synchronous = FULL');
+      syncFully(own);
       withStateFile(oldDirectory, true, (old) =>
         own.transaction(() => {
           const moved = { ...sites, startMs: ofAudit(own, 'min(time_ms)') ?? Infinity };

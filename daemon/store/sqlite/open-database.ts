@@ -4,7 +4,7 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { renameWithRetry } from '../../../proto/system/replace-file.ts';
-import { openSqlite, sqliteCode, type Database } from '../../support/sqlite/open.ts';
+import { openSqlite, sqliteCode, syncFully, type Database } from '../../support/sqlite/open.ts';
 import { migrate } from './migrations.ts';
 import type { Store } from '../ports.ts';
 import { verifyRows } from './rows.ts';
@@ -74,7 +74,7 @@ function open(settings: DatabaseSettings, file: 'new' | 'existing'): Database {
   try {
     database.pragma('journal_mode = WAL');
     // Transactions are rare enough that each can wait for the disk. So a power cut loses no more than a crash.
-    database.pragma('synchronous = FULL');
+    syncFully(database);
     // Its size then tells what a transaction has written.
     database.pragma('journal_size_limit = 0');
     // Otherwise a statement that deletes many rows first copies their pages to a temporary file.

@@ -39,6 +39,13 @@ export function openSqlite(file: string, settings: OpenSettings): Database {
   };
 }
 
+/** Makes each transaction survive a power cut. */
+export function syncFully(database: Database): void {
+  database.pragma('synchronous = FULL');
+  // On macOS, a plain fsync leaves the data in the drive's cache. Other systems ignore this.
+  database.pragma('fullfsync = ON');
+}
+
 /** Returns the primary result code (`SQLITE_IOERR` for `SQLITE_IOERR_WRITE`), or `undefined` for other errors. */
 export function sqliteCode(thrown: unknown): string | undefined {
   return thrown instanceof Sqlite.SqliteError
