@@ -44,10 +44,31 @@ it('runs systemd-notify, and keeps the socket from other children', { tags: 'pos
   notifier?.enter('starting');
   await expect.poll(() => errors).toContain('not found');
 
-  const program = '#!/bin/sh\nprintf "%s\\n" "$@" >"$NOTIFY_SOCKET"\n';
+  const program = '#!/bin/sh\necho --no-block\nprintf "%s\\n" "$@" >"$NOTIFY_SOCKET"\n';
   writeFileSync(join(PATH, 'systemd-notify'), program, { mode: 0o755 });
   notifier?.enter('starting', 'two\n$lines');
   await expect
     .poll(() => readFileSync(socket, 'utf8'))
     .toBe('STATUS=starting: two $lines\nEXTEND_TIMEOUT_USEC=5000000\n');
 });
+
+it(
+  'before systemd 246, sends with a logger that outlives its message',
+  { tags: 'posix' },
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'syncer-notify-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const socket = join(folder, 'socket');
+    writeFileSync(join(folder, 'systemd-notify'), '#!/bin/sh\necho --ready\n', { mode: 0o755 });
+    // It waits for the message, and then shows that the logger still reads.
+    const sleep = '#!/bin/sh\nuntil [ -s "$NOTIFY_SOCKET" ]; do :; done\necho still open\n';
+    writeFileSync(join(folder, 'sleep'), sleep, { mode: 0o755 });
+    const logger = '#!/bin/sh\nfor socket; do :; done\nexec /bin/cat >"$socket"\n';
+    writeFileSync(join(folder, 'logger'), logger, { mode: 0o755 });
+    const environment = { PATH: folder, NOTIFY_SOCKET: socket };
+    takeSystemdNotifier(environment, new VirtualClock(), vi.fn())?.enter('ready', '100%s\rREADY=0');
+    await expect
+      .poll(() => readFileSync(socket, 'utf8'))
+      .toBe('\rSTATUS=ready: 100%s READY=0\rREADY=1\rWATCHDOG=1\nstill open\n');
+  },
+);

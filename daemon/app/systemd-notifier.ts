@@ -87,14 +87,23 @@ export function takeSystemdNotifier(
 }
 
 /**
- * Returns the error output. Node has no Unix datagram sockets, so systemd's program sends the message. It runs as an
- * orphan, because systemd before 246 ignores a sender that its parent has already reaped.
+ * Node has no Unix datagram sockets, so a program sends the message. systemd ignores it if the sender has ended by the
+ * time that it is read, and `systemd-notify` only waits for that since 246, which added `--no-block`. Before that,
+ * `logger` sends it, which runs for as long as its input is open. systemd also ends a line at a carriage return, and skips
+ * the first line, with the header of syslog.
  */
+const notifyScript = String.raw`
+  help=$(systemd-notify --help) || exit
+  case $help in *--no-block*) exec systemd-notify "$@" ;; esac
+  { printf '\r%s' "$@"; echo; sleep 1; } |
+    logger --udp --size 4000 --socket-errors=on --socket "$NOTIFY_SOCKET"`;
+
+/** Returns the error output. */
 function runNotify(assignments: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
-  const args = ['-c', 'systemd-notify "$@" &', 'sh', ...assignments];
+  const args = ['-c', notifyScript, 'sh', ...assignments];
   return new Promise((resolve) => {
     execFile('/bin/sh', args, { env, timeout: 10_000 }, (error, _, stderr) =>
-      resolve(error?.message ?? stderr.trim()),
+      resolve(stderr.trim() || (error?.message ?? '')),
     );
   });
 }
