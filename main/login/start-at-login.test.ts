@@ -102,3 +102,18 @@ it.each([
   restoreLoginItem(item, { wanted: true, applied, isLocked: false });
   expect(app.setLoginItemSettings).toHaveBeenCalledTimes(calls);
 });
+
+it('quotes the path for Windows, in the same way for writing and reading', () => {
+  const app = {
+    getPath: () => folder,
+    setLoginItemSettings: vi.fn(),
+    getLoginItemSettings: vi.fn(() => ({ openAtLogin: false }) as Electron.LoginItemSettings),
+  };
+  const command = [String.raw`C:\Program Files\Syncer.exe`, '--hidden'];
+  const item = createLoginItem({ app, platform: 'win32', environment: {}, command });
+  item.set(true);
+  item.isOn();
+  const entry = { path: String.raw`"C:\Program Files\Syncer.exe"`, args: ['--hidden'] };
+  expect(app.setLoginItemSettings).toHaveBeenCalledWith({ openAtLogin: true, ...entry });
+  expect(app.getLoginItemSettings).toHaveBeenCalledWith(entry);
+});

@@ -24,7 +24,9 @@ export interface LoginItemSettings {
 export function createLoginItem(settings: LoginItemSettings): LoginItem {
   const { app, platform, environment, command } = settings;
   if (platform === 'win32' || platform === 'darwin') {
-    const [file = '', ...args] = command;
+    const [program = '', ...args] = command;
+    // On Windows, Electron reads the path as a command line, and would end it at its first space.
+    const file = platform === 'win32' ? `"${program}"` : program;
     const set = (openAtLogin: boolean): void =>
       app.setLoginItemSettings({ openAtLogin, path: file, args });
     const read = () => app.getLoginItemSettings({ path: file, args });
