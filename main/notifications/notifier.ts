@@ -1,11 +1,12 @@
 // The policy's notifications on the system's desktop.
 
-import { dialog, Notification } from 'electron';
+import { app, dialog, Notification } from 'electron';
 import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
 import { fleetSites } from '../../proto/status/fleet.ts';
 import type { Translate } from '../../proto/text/translate.ts';
+import { createAwakeClock, readIntervalMs } from './awake-clock.ts';
 import { routeOf, chooseWords } from './notice-text.ts';
 import { causesOf, createNoticePolicy, type Cause } from './notice-policy.ts';
 
@@ -31,18 +32,28 @@ export interface Notifier {
   close(): void;
 }
 
+/**
+ * On Windows, the first use of `Notification` makes a Start menu entry for the running file. That of a checkout would
+ * start a bare Electron, under the id of the installed program.
+ */
+function isSupported(): boolean {
+  return (process.platform !== 'win32' || app.isPackaged) && Notification.isSupported();
+}
+
 export function createNotifier(ports: NotifierPorts): Notifier {
   const policy = createNoticePolicy();
   const shown = new Map<string, Notification | undefined>();
   let timer: NodeJS.Timeout | undefined;
-  let isRefused = !Notification.isSupported();
+  const awakeMs = createAwakeClock();
+  // Windows is not asked before it is needed, so that the check of a package leaves no such entry.
+  let isRefused = process.platform === 'win32' ? !app.isPackaged : !isSupported();
 
   const post = (
     options: Electron.NotificationConstructorOptions,
     page: string,
     onFailure?: () => void,
   ): Notification | undefined => {
-    if (!Notification.isSupported()) {
+    if (!isSupported()) {
       onFailure?.();
       return undefined;
     }
@@ -63,14 +74,15 @@ export function createNotifier(ports: NotifierPorts): Notifier {
     const fleet = managed.length === 0 ? [] : fleetSites(managed, state);
     const causes = causesOf(ports.process(), state?.summary?.conditions ?? [], fleet);
     // Neither a night of sleep nor a corrected clock makes a problem last.
-    const awakeMs = performance.now();
-    const notices = policy.update(causes, ports.wanted(), ports.isLookedAt(), awakeMs);
+    const notices = policy.update(causes, ports.wanted(), ports.isLookedAt(), awakeMs());
     for (const key of notices.close) {
       shown.get(key)?.close();
       shown.delete(key);
     }
     for (const cause of notices.show) show(cause, Date.now());
-    if (notices.retryIntervalMs !== undefined) timer = setTimeout(update, notices.retryIntervalMs);
+    if (notices.retryIntervalMs !== undefined) {
+      timer = setTimeout(update, Math.min(notices.retryIntervalMs, readIntervalMs));
+    }
   };
 
   const show = (cause: Cause, nowMs: number): void => {
