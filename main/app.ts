@@ -46,6 +46,7 @@ import {
 } from './tray/tray-view.ts';
 import { appImageOf } from './update/installation.ts';
 import { startUpdates } from './update/start-updates.ts';
+import { createDock } from './window/dock.ts';
 import { manualPageOf } from './window/manual-pages.ts';
 import { closeManual, showManual } from './window/manual-window.ts';
 import { servePage } from './window/page-scheme.ts';
@@ -103,10 +104,12 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     saveDialog(t('desktop.export.list'), name, 'downloads'),
   );
   servePage(session.defaultSession, layout.page, layout.manual);
+  const dock = createDock(app, platform);
   const window = createWindow({
     preload: layout.preload,
     icon: layout.windowIcon,
     devTools,
+    dock,
     saved,
     onClose: () => request().onClose,
     hasTray: hasTrayHost,
@@ -280,6 +283,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
           manualPageOf(window.page, localeFor(request().language, app.getLocale())),
           layout,
           t,
+          dock,
         );
         return;
       case 'about': {
@@ -318,7 +322,7 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
     if (isForeign() || !runs()) return quit();
     if (request().keepDaemonOnQuit) {
       inBackground = true;
-      window.window?.hide();
+      window.hide();
       closeManual();
       tray.destroy();
       return;

@@ -3,8 +3,10 @@
 
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import type { SavedState } from '../settings/saved-state.ts';
+import type { Dock } from './dock.ts';
 import { pageOrigin } from './page-scheme.ts';
 import { fitToScreens } from './placement.ts';
+import { whenReady } from './when-ready.ts';
 
 /** Pause before a page that has died is loaded again. With a lower value, one that dies at once costs more. */
 const retryIntervalMs = 5_000;
@@ -28,6 +30,7 @@ export interface WindowSettings {
   readonly preload: string;
   readonly icon: string;
   readonly devTools: boolean;
+  readonly dock: Dock;
   /** Keeps size, place and page of the main window. */
   readonly saved: SavedState;
   /** What the close button does now. */
@@ -49,6 +52,7 @@ export interface WindowControl {
   show(page: string): void;
   /** Opens a new window at this page, which knows nothing of what the old one showed. */
   replace(page: string): void;
+  hide(): void;
   isLookedAt(): boolean;
   /** From now on, lets the window close. */
   release(): void;
@@ -103,7 +107,8 @@ export function createWindow(settings: WindowSettings): WindowControl {
         devTools: settings.devTools,
       },
     });
-    made.once('ready-to-show', () => {
+    settings.dock.add(made);
+    whenReady(made, () => {
       if (!isSetup && isMaximized === true) made.maximize();
       made.show();
     });
@@ -116,6 +121,7 @@ export function createWindow(settings: WindowSettings): WindowControl {
       else settings.quit();
     });
     made.once('closed', () => {
+      settings.dock.remove(made);
       if (window === made) window = undefined;
     });
     made.webContents.on('did-navigate-in-page', (_, url) => {
@@ -144,11 +150,17 @@ export function createWindow(settings: WindowSettings): WindowControl {
     setImmediate(() => old?.destroy());
   };
 
+  const hide = (made = window): void => {
+    if (made === undefined) return;
+    made.hide();
+    settings.dock.remove(made);
+  };
+
   /** Hides the window, or minimises it if there is no tray to bring it back. */
   const putAside = async (made: BrowserWindow): Promise<void> => {
     const hasTray = await settings.hasTray();
     if (made.isDestroyed()) return;
-    if (hasTray) made.hide();
+    if (hasTray) hide(made);
     else made.minimize();
   };
 
@@ -169,11 +181,13 @@ export function createWindow(settings: WindowSettings): WindowControl {
         // The fragment alone changes: the page stays, its router follows.
         void window.loadURL(`${pageOrigin}/${fragment(page)}`);
       }
+      settings.dock.add(window);
       if (window.isMinimized()) window.restore();
       window.show();
       window.focus();
     },
     replace,
+    hide,
     isLookedAt: () => window?.isVisible() === true && window.isFocused(),
     release() {
       save();
