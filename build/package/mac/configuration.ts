@@ -5,20 +5,24 @@ import type { Configuration } from 'electron-builder';
 import type { ConfigurationInput } from '../configuration-input.ts';
 import { macSigning } from '../signing.ts';
 import { infoPlistTexts } from './info-plist.ts';
+import { writeOwnUuid } from './program-uuid.ts';
 
 export function macConfiguration({
   root,
   environment,
-}: ConfigurationInput): Pick<Configuration, 'mac' | 'dmg'> {
+}: ConfigurationInput): Pick<Configuration, 'afterPack' | 'mac' | 'dmg'> {
   const signing = macSigning(environment);
   return {
+    async afterPack({ electronPlatformName: platform, appOutDir, packager }) {
+      if (platform !== 'darwin') return;
+      const name = packager.appInfo.productFilename;
+      await writeOwnUuid(path.join(appOutDir, `${name}.app`, 'Contents/MacOS', name));
+    },
     mac: {
-      target: ['dmg', 'zip']
-        .map((target) => ({ target, arch: ['x64', 'arm64'] as const }))
-        .map(({ target, arch }) => ({ target, arch: [...arch] })),
+      target: ['dmg', 'zip'].map((target) => ({ target, arch: ['x64', 'arm64'] })),
       category: 'public.app-category.developer-tools',
       icon: path.join(root, 'build/icons/generated/icon.icns'),
-      // LSUIElement: an icon in the menu bar, and none in the Dock.
+      // LSUIElement: an icon in the menu bar, and none in the Dock until a window opens (main/window/dock.ts).
       extendInfo: { LSUIElement: true, ...infoPlistTexts('en') },
       // What the packaged Node needs; Electron alone would run on older versions.
       minimumSystemVersion: '13.5',

@@ -13,6 +13,7 @@ import { etcd } from './checks/etcd.ts';
 import { firewall } from './checks/firewall.ts';
 import { joinNames } from './checks/join-names.ts';
 import { joinPorts } from './checks/join-ports.ts';
+import { localNetwork } from './checks/local-network.ts';
 import { openFiles } from './checks/open-files.ts';
 import { openPorts } from './checks/open-ports.ts';
 import { peerClocks } from './checks/peer-clocks.ts';
@@ -36,6 +37,7 @@ export const checks: readonly Check[] = [
   bindAddress,
   ports,
   firewall(),
+  ...(process.platform === 'darwin' ? [localNetwork] : []),
   openPorts,
   advertiseAddress,
   registry,
