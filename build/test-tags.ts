@@ -36,6 +36,12 @@ const requirements = [
     isMet: isOnPath('openssl'),
   },
   {
+    // Windows has it, but Wine does not.
+    name: 'tar',
+    description: missingProgram('tar', 'put it on the PATH'),
+    isMet: isOnPath('tar'),
+  },
+  {
     name: 'faketime',
     description: missingProgram('faketime', 'install the Debian package faketime'),
     isMet: isOnPath('faketime'),

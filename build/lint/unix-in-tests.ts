@@ -7,6 +7,8 @@ const startsProgram = '[callee.name=/^(spawn|exec|execFile)(Sync)?$/]';
 const startsPromisified = '[callee.arguments.0.name=/^exec(File)?$/]';
 const needsUnix = [
   `CallExpression:matches(${startsProgram}, ${startsPromisified}, [callee.name="missingCommand"]) > Literal.arguments:first-child[value!="git"]`,
+  // Whoever starts the script later, Windows cannot.
+  String.raw`:matches(Literal[value=/^#!\x2f/], TemplateElement[value.raw=/^#!\x2f/])`,
   'Literal[value=/^SIG(STOP|CONT|HUP|USR[12])$/]',
   String.raw`:matches(Literal[value=/^\x2fproc\x2f/], TemplateElement[value.raw=/^\x2fproc\x2f/])`,
 ];
@@ -17,6 +19,20 @@ const isGuarded =
 
 export const unixInTests: Rule.RuleModule = {
   create: (context) => ({
+    'CallExpression[callee.callee.property.name=/^(skip|run)If$/] > Literal.arguments:first-child'(
+      node: Rule.Node,
+    ) {
+      const message =
+        'A skip without a reason fails the run. Use a tag, or end the title with skipNote().';
+      context.report({ node, message });
+    },
+    [`CallExpression${startsProgram} > Literal.arguments:first-child[value="openssl"]`](
+      node: Rule.Node,
+    ) {
+      const message =
+        'The flags of OpenSSL 1.1, 3 and LibreSSL differ. Use test/support/certificates.ts.';
+      context.report({ node, message });
+    },
     [needsUnix.join(', ')](node: Rule.Node) {
       const { sourceCode } = context;
       if (sourceCode.text.includes('// @module-tag ')) return;

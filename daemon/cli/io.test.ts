@@ -20,7 +20,7 @@ it('a full disk below its output ends a command, but not the daemon', () => {
   expect(io.interrupt.aborted).toBe(true);
 });
 
-it.skipIf(process.platform === 'win32')('lets a signal end work that blocks the thread', () => {
+it('lets a signal end work that blocks the thread', { tags: 'posix' }, () => {
   const program = `
     import { processIo } from '${new URL('io.ts', import.meta.url).href}';
     processIo().killable(() => process.kill(process.pid, 'SIGTERM'));`;

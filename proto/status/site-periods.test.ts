@@ -1,4 +1,4 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import {
   connectedShare,
   connectedSinceMs,
@@ -18,8 +18,6 @@ const span = (state: string, fromMs: number, toMs: number, more = {}) => ({
   ...more,
 });
 const period = { fromMs: 0, toMs: 1_000 };
-
-afterEach(() => vi.unstubAllEnvs());
 
 it('counts a gap neither as connected nor as silent, and a pause as connected', () => {
   const spans = [
@@ -52,6 +50,12 @@ it('gives a sign to the worst of incidents that are close together', () => {
 });
 
 it('follows the calendar of the reader across a change to summer time', () => {
+  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+  // On Windows, deleting the variable would leave Berlin in force for the next test files.
+  onTestFinished(() => {
+    vi.stubEnv('TZ', timeZone);
+    vi.unstubAllEnvs();
+  });
   vi.stubEnv('TZ', 'Europe/Berlin');
   const nowMs = Date.UTC(2026, 2, 30, 12, 7);
   const hours = lastDays(nowMs).map(({ fromMs, toMs }) => (toMs - fromMs) / 3_600_000);

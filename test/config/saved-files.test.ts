@@ -135,6 +135,7 @@ describe('certificates and keys', () => {
   it('in a .pfx are rejected with the command that converts it', { tags: 'openssl' }, () => {
     const archive = join(folder, 'own.pfx');
     const pair = ['-inkey', files.keyFile, '-in', files.certFile];
+    // oxlint-disable-next-line syncer/unix-in-tests -- Node writes no .pfx, and every openssl has these flags.
     execFileSync('openssl', ['pkcs12', '-export', ...pair, '-passout', 'pass:', '-out', archive]);
     expect(load(tls(archive)).said[0]).toContain('perhaps a .pfx');
   });

@@ -27,6 +27,7 @@ it.each([
     'win32-x64',
     (of: Buffer) => of.writeUInt16LE(0x8664, of.writeUInt32LE(128, 58 + of.write('MZ')) + 68),
   ],
+  // oxlint-disable-next-line syncer/unix-in-tests -- it is only read
   ['no system: a script', undefined, (of: Buffer) => of.write('#!/bin/sh\nexec etcd\n')],
 ])('reads a program of %s', (_, expected, write) => {
   const found = targetIn(head(write));

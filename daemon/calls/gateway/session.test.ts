@@ -8,38 +8,35 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Session, sessionOptions } from './session.ts';
 
-// Unlike TCP on loopback, a Unix socket holds less than one window, as a slow link does.
-it.skipIf(process.platform === 'win32')(
-  'goes on while both sides send more than the socket holds',
-  async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'syncer-session-'));
-    const path = join(directory, 'socket');
-    const bytes = Buffer.alloc(2 * 2 ** 20);
-    const server = createServer((socket) => {
-      const session = new Session(performServerHandshake(socket, sessionOptions), socket);
-      session.http2.on('stream', (stream) => {
-        stream.resume().end(bytes);
-        session.sent();
-      });
+// Unlike TCP on loopback, a Unix socket or a named pipe holds less than one window, as a slow link does.
+it('goes on while both sides send more than the socket holds', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'syncer-session-'));
+  const path = join(process.platform === 'win32' ? String.raw`\\.\pipe` : '', directory, 'socket');
+  const bytes = Buffer.alloc(2 * 2 ** 20);
+  const server = createServer((socket) => {
+    const session = new Session(performServerHandshake(socket, sessionOptions), socket);
+    session.http2.on('stream', (stream) => {
+      stream.resume().end(bytes);
+      session.sent();
     });
-    await once(server.listen(path), 'listening');
-    const socket = connect(path);
-    onTestFinished(() => {
-      socket.destroy();
-      server.close();
-      rmSync(directory, { recursive: true });
-    });
-    await once(socket, 'connect');
-    const session = new Session(
-      connectHttp2('http://gateway', { ...sessionOptions, createConnection: () => socket }),
-      socket,
-    );
-    await session.ping();
-    const stream = session.http2.request({ ':method': 'CONNECT', ':authority': 'instance' });
-    session.sent();
-    expect(await buffer(stream.end(bytes))).toHaveLength(bytes.length);
-  },
-);
+  });
+  await once(server.listen(path), 'listening');
+  const socket = connect(path);
+  onTestFinished(() => {
+    socket.destroy();
+    server.close();
+    rmSync(directory, { recursive: true });
+  });
+  await once(socket, 'connect');
+  const session = new Session(
+    connectHttp2('http://gateway', { ...sessionOptions, createConnection: () => socket }),
+    socket,
+  );
+  await session.ping();
+  const stream = session.http2.request({ ':method': 'CONNECT', ':authority': 'instance' });
+  session.sent();
+  expect(await buffer(stream.end(bytes))).toHaveLength(bytes.length);
+});
 
 it('keeps a quiet call after GOAWAY, when Node sends no more pings', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });

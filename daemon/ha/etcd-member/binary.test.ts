@@ -18,11 +18,18 @@ it.each([undefined, ''])(
 );
 
 it('the check and the start both find a program on the PATH', async () => {
+  const { dir, name } = path.parse(process.execPath);
+  vi.stubEnv('PATH', [path.join(dir, 'none'), dir].join(path.delimiter));
+  expect(missingEtcd(name)).toBeUndefined();
+  // Its answer shows that it was started.
+  await expect(findEtcd(name)).rejects.toThrow(process.version);
+});
+
+it('reads the version of an etcd behind a shell script', { tags: 'posix' }, async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'etcd-binary-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'etcd');
   writeFileSync(file, '#!/bin/sh\necho "etcd Version: 3.5.21"\n', { mode: 0o755 });
-  vi.stubEnv('PATH', [path.join(folder, 'none'), folder].join(path.delimiter));
-  expect(missingEtcd('etcd')).toBeUndefined();
+  vi.stubEnv('PATH', folder);
   expect(await findEtcd('etcd')).toEqual({ file, version: '3.5.21' });
 });

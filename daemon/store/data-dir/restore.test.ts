@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  linkSync,
   mkdtempSync,
   readFileSync,
   renameSync,
@@ -29,6 +30,8 @@ afterEach(() => rmSync(dataDir, { recursive: true }));
 /** Returns a backup of the file, which has been replaced since. */
 function backUp(): Buffer {
   const [backup, id] = [readFileSync(file), fileIdOf(file)];
+  // NTFS gives no new file the number of a deleted one. Wine, on a file system of Linux, would.
+  if (process.platform === 'win32') linkSync(file, join(dataDir, 'original'));
   // Files that are created within one tick of the kernel have the same time.
   while (fileIdOf(file) === id) writeJson(dataDir, 'tokens.json', { ...tokens, withdrawn: [] });
   return backup;

@@ -209,27 +209,23 @@ it('trusts the authorities of the system, like kubectl, if the kubeconfig names 
   expect(isTrustedIn('testing')).toBe(true);
 });
 
-it(
-  'runs an exec helper like kubectl, and reports its error message',
-  { tags: 'posix' },
-  async () => {
-    const helper = write(
-      'helper',
-      `#!/bin/sh
-[ "$1" = fail ] && { echo 'log in first' >&2; exit 3; }
-case "$KUBERNETES_EXEC_INFO" in *'"interactive":false'*) ;; *) exit 4 ;; esac
-echo '{"status":{"token":"'$GIVEN'","expirationTimestamp":"2100-01-01T00:00:00Z"}}'
+it('runs an exec helper like kubectl, and reports its error message', async () => {
+  write(
+    'helper.mjs',
+    `const { GIVEN: token, KUBERNETES_EXEC_INFO: info } = process.env;
+if (process.argv[2] === 'fail') { console.error('log in first'); process.exitCode = 3; }
+else if (!info.includes('"interactive":false')) process.exitCode = 4;
+else console.log(JSON.stringify({ status: { token, expirationTimestamp: '2100-01-01T00:00:00Z' } }));
 `,
-    );
-    chmodSync(helper, 0o755);
-    const keeperFor = (argument: string) => {
-      const exec = `{ exec: { apiVersion: client.authentication.k8s.io/v1, command: ./helper, args: [${argument}], env: [{ name: GIVEN, value: made }], installHint: get it } }`;
-      const file = write('config', baseConfig.replace('{ token: secret }', exec));
-      return createLogins(readKubeconfig([file], undefined), () => 0);
-    };
-    expect((await keeperFor('give').now()).headers.authorization).toBe('Bearer made');
-    await expect(keeperFor('fail').now()).rejects.toThrow(
-      /'\.\/helper'.*log in first.*\(get it\)/s,
-    );
-  },
-);
+  );
+  if (process.platform === 'win32') write('helper.cmd', '@"%NODE%" "%~dp0helper.mjs" %*\r\n');
+  else chmodSync(write('helper', '#!/bin/sh\nexec "$NODE" "$0.mjs" "$@"\n'), 0o755);
+  const node = `{ name: NODE, value: ${JSON.stringify(process.execPath)} }`;
+  const keeperFor = (argument: string) => {
+    const exec = `{ exec: { apiVersion: client.authentication.k8s.io/v1, command: ./helper, args: [${argument}], env: [{ name: GIVEN, value: made }, ${node}], installHint: get it } }`;
+    const file = write('config', baseConfig.replace('{ token: secret }', exec));
+    return createLogins(readKubeconfig([file], undefined), () => 0);
+  };
+  expect((await keeperFor('give').now()).headers.authorization).toBe('Bearer made');
+  await expect(keeperFor('fail').now()).rejects.toThrow(/'\.\/helper'.*log in first.*\(get it\)/s);
+});

@@ -113,8 +113,8 @@ function refusing(): () => Promise<string | undefined> {
   };
 }
 
-it('runs a helper only while the token beside it is refused', { tags: 'posix' }, async () => {
-  const exec = { command: 'echo', args: ['{"status":{"token":"made"}}'] };
+it('runs a helper only while the token beside it is refused', async () => {
+  const exec = { command: process.execPath, args: ['-p', `'{"status":{"token":"made"}}'`] };
   write({ a: [lab, 'old'] }, exec);
   const next = refusing();
   expect([await next(), await next(), await next()]).toEqual([
@@ -126,11 +126,11 @@ it('runs a helper only while the token beside it is refused', { tags: 'posix' },
   expect(await next()).toBe('Bearer new');
 });
 
-it('tries the token again if the helper beside it fails', { tags: 'posix' }, async () => {
-  write({ a: [lab, 'good'] }, { command: 'false' });
+it('tries the token again if the helper beside it fails', async () => {
+  write({ a: [lab, 'good'] }, { command: process.execPath, args: ['-e', 'process.exit(1)'] });
   const next = refusing();
   expect(await next()).toBe('Bearer good');
-  await expect(next()).rejects.toThrow(/helper 'false'/);
+  await expect(next()).rejects.toThrow(/helper '.+' .* ended with 1/);
   expect(await next()).toBe('Bearer good');
 });
 
