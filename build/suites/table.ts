@@ -93,6 +93,16 @@ export const suites: Readonly<Record<string, Suite>> = {
     tests: ['test/interop/go-syncer/**'],
     paths: ['daemon/{config,mesh,store}/go-syncer', 'proto/syncer/go'],
   },
+  windows: {
+    tests: ['test/interop/windows/npm-test.test.ts'],
+    paths: [
+      'package{,-lock}.json',
+      'daemon/*.mjs',
+      'proto/{control/address.ts,service,system}',
+      'build/{test-tags,vitest.config}.ts',
+      'test/support',
+    ],
+  },
   install: {
     tests: ['test/interop/{install,upgrade,windows}/**', 'test/{bundle,package}/**'],
     paths: [
