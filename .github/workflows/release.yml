@@ -54,9 +54,9 @@ jobs:
       - if: runner.os == 'Linux'
         run: |
           build/release/prepare-ubuntu.sh
-          npm run package -- --form AppImage --form deb --form deb-headless
+          npm run package -- --require-etcd --form AppImage --form deb --form deb-headless --form server
       - if: runner.os == 'Windows'
-        run: npm run package -- --form nsis
+        run: npm run package -- --require-etcd --form nsis
         env:
           WIN_CSC_LINK: ${{ secrets.WIN_CSC_LINK }}
           WIN_CSC_KEY_PASSWORD: ${{ secrets.WIN_CSC_KEY_PASSWORD }}
@@ -68,7 +68,7 @@ jobs:
           SYNCER_AZURE_SIGNING_PROFILE: ${{ vars.SYNCER_AZURE_SIGNING_PROFILE }}
           SYNCER_WINDOWS_PUBLISHER: ${{ vars.SYNCER_WINDOWS_PUBLISHER }}
       - if: runner.os == 'macOS'
-        run: npm run package -- --form dmg --form zip
+        run: npm run package -- --require-etcd --form dmg --form zip
         env:
           CSC_LINK: ${{ secrets.CSC_LINK }}
           CSC_KEY_PASSWORD: ${{ secrets.CSC_KEY_PASSWORD }}
@@ -94,7 +94,7 @@ jobs:
       - uses: ./.github/actions/set-up
         with:
           go: true
-      - run: npm run package -- --form image
+      - run: npm run package -- --require-etcd --form image
       - run: node build/release/run.ts sbom
       - run: npm pack --ignore-scripts=false --pack-destination dist/package
       - run: node build/release/run.ts collect

@@ -52,3 +52,5 @@ jobs:
         env:
           # Otherwise electron-builder skips even the ad hoc signature, which Apple silicon requires.
           CSC_FOR_PULL_REQUEST: 'true'
+          # The runners lack them. Their test also needs root, and runs in the suite `fleet`.
+          TEST_MAY_LACK: squid,etcd
