@@ -3,6 +3,9 @@
 import { readdir, readFile, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { thisMachine } from '../../../build/package/target.ts';
+import { verifyForms } from '../../../build/package/verify/verify.ts';
+import manifest from '../../../package.json' with { type: 'json' };
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startApplications } from '../../support/application.ts';
 import { compareSites } from '../../support/checker/compare.ts';
@@ -130,10 +133,32 @@ describe.skipIf(unavailable !== undefined)(`on Windows${skipNote(unavailable)}`,
     expect(await help('en_US.UTF-8')).toContain('Usage');
   });
 
-  it('the page is built', async () => {
+  it('builds the page, and a server file that runs on Linux', async () => {
     const vite = ['node_modules/vite/bin/vite.js', 'build', '-c', 'build/renderer.vite.config.ts'];
     await succeeds(windows.node(vite));
     const page = await readFile(path.join(windows.checkout, 'dist/renderer/index.html'), 'utf8');
     expect(page).toMatch(/<script type="module"[^>]* src="[^"]+\.js"/);
+
+    const options = ['--form', 'server', '--bundles', 'dist', '--quick'];
+    // Wine has no tar, which would unpack Node from its npm package.
+    const environment = { SYNCER_NODE_RUNTIME: windowsPath(process.execPath) };
+    const said = await succeeds(windows.node(['build/package/run.ts', ...options], environment));
+    const file = path.join(
+      windows.checkout,
+      /^dist\\.+\.run/m.exec(said)![0].replaceAll('\\', '/'),
+    );
+    const target = thisMachine();
+    const input = {
+      folder: '',
+      target,
+      version: manifest.version,
+      environment: {},
+      withoutEtcd: true,
+    };
+    const findings = await verifyForms([file], input);
+    expect(findings.map(({ problem, skipped }) => problem ?? skipped ?? 'ok')).toEqual([
+      ...['ok', 'ok', 'ok'],
+      'the package has no etcd',
+    ]);
   });
 });
