@@ -27,6 +27,8 @@ export interface SingleEtcdOptions extends StoreContext {
 
 /** Names the single syncer that writes. Replicas do not read it, so it delays no election. */
 const lockKey = `${ownPrefix}mapping-writer`;
+/** Names the last such syncer, also while it is stopped. An unrelated site may have the same name. */
+const lastWriterKey = `${ownPrefix}mapping-last-writer`;
 /** How long the lock of a syncer that has crashed keeps another one out. */
 const leaseSeconds = 30;
 const checkEveryMs = 5_000;
@@ -59,7 +61,11 @@ export function createSingleWithEtcd(sqlite: Store, options: SingleEtcdOptions):
     const replicas = (await client.read(replicaPrefix, 'keys')).entries;
     const names = replicas.map(({ key }) => key.slice(replicaPrefix.length));
     if (names.length > 0) return { reason: 'replicas', detail: names.join(', ') };
-    return lockedBy === writer ? undefined : { reason: 'syncer', detail: lockedBy };
+    if (lockedBy !== writer) return { reason: 'syncer', detail: lockedBy };
+    // The site has kept its syncer or its registry, or else it has moved and has another name.
+    const last = textOf((await client.get(lastWriterKey)).entry) ?? writer;
+    const isOwn = last.startsWith(`${node} at `) || last.endsWith(` at ${registry}`);
+    return isOwn || owner !== site ? undefined : { reason: 'namesake', detail: last };
   };
 
   /** Takes or renews the lock. Rejects if etcd does not answer. */
@@ -80,6 +86,7 @@ export function createSingleWithEtcd(sqlite: Store, options: SingleEtcdOptions):
       [
         { type: 'put', key: clusterKey, value: site },
         { type: 'put', key: lockKey, value: writer, lease },
+        { type: 'put', key: lastWriterKey, value: writer },
       ],
     );
     if (!succeeded) return { reason: 'error', detail: 'another syncer has just taken the keys' };

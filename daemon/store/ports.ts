@@ -38,7 +38,7 @@ export interface MappingLocation {
   /** Only of a single syncer: who else uses the keys, or etcd's `error`. */
   readonly problem?:
     | {
-        readonly reason: 'site' | 'replicas' | 'syncer' | 'go' | 'error';
+        readonly reason: 'site' | 'namesake' | 'replicas' | 'syncer' | 'go' | 'error';
         readonly detail: string;
         readonly sinceMs: number;
       }

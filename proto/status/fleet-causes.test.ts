@@ -2,6 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { State, type Text } from '../gen/syncer/control/v1/control.ts';
 import { createTranslator } from '../text/translate.ts';
+import {
+  ManagedSite,
+  Members,
+  SiteReport,
+  type DeepPartial,
+} from '../gen/syncer/control/v1/control.ts';
+import { findCauses } from './fleet-causes.ts';
 import { FailingPool, type Injected, type Shape } from './failing-pool.fixture.ts';
 import { groupFailures } from './fleet-failures.ts';
 import { firstStep, fleetIncidents, routeAt } from './fleet-incidents.ts';
@@ -179,4 +186,32 @@ it('blames no healthy site in a random pool, and finds each failure that can be 
     }
   };
   fc.assert(fc.property(shapes, faults, check), { seed: 105, numRuns: 1_500 });
+});
+
+describe('a hub that was killed', () => {
+  const causesOf = (hub: Partial<ManagedSite>, members: DeepPartial<Members>) =>
+    findCauses({
+      names: ['hub', 'lab'],
+      managed: new Map(
+        [hub, { name: 'lab', report: { dialsOut: true } }]
+          .map((site) => ManagedSite.fromPartial({ name: 'hub', seenMs: 1_000, ...site }))
+          .map((site) => [site.name, site]),
+      ),
+      own: undefined,
+      members: Members.fromPartial(members),
+      isDialable: false,
+    });
+
+  it('refuses connections since it was lost, not since its last report', () => {
+    const members = [{ cluster: 'hub', status: 'failed', sinceMs: 25_000 }];
+    expect(
+      causesOf({}, { members, dialFailures: [{ site: 'hub', kind: 'refused' }] }),
+    ).toMatchObject([{ kind: 'refused', sinceMs: 25_000 }]);
+  });
+
+  it('makes no edge look offline while it waits for it after its start', () => {
+    const report = SiteReport.fromPartial({ peers: [{ site: 'lab', state: 'connecting' }] });
+    const members = [{ cluster: 'lab', status: 'failed' }];
+    expect(causesOf({ connected: true, report }, { members })).toEqual([]);
+  });
 });

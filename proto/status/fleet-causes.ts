@@ -163,7 +163,10 @@ class PoolFacts {
     if (seen.has('stopped')) return 'stopped';
     if (seen.has('ended') && !seen.has('missing')) return 'ended';
     if (statuses.length > 0 && statuses.every((one) => one === 'left')) return 'stopped';
-    return seen.has('missing') || statuses.includes('failed') ? 'missing' : undefined;
+    // A relay that has just started waits for its edges, which gossip has lost with it.
+    const isAwaited = this.about(site).some(({ state }) => state === 'connecting');
+    const hasFailed = statuses.includes('failed') && !isAwaited;
+    return seen.has('missing') || hasFailed ? 'missing' : undefined;
   }
 }
 
@@ -240,8 +243,12 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
   const failure = members?.dialFailures.find(({ site }) => site === gateway)?.kind;
   const pointsThere =
     failure === undefined ? !isDialable || hidden.size === 0 : failure !== 'no-route';
-  if (gateway !== undefined && gateways.length === 1 && pointsThere)
-    return [...known, causeAt(gateway, failure === 'refused' ? 'refused' : 'unreachable', sinceMs)];
+  if (gateway !== undefined && gateways.length === 1 && pointsThere) {
+    if (failure !== 'refused') return [...known, causeAt(gateway, 'unreachable', sinceMs)];
+    // A crash closes the connection at once, which may be long after the last report.
+    const closedMs = latest([sinceMs, pool.lostMs(gateway)].filter((ms) => ms !== undefined));
+    return [...known, causeAt(gateway, 'refused', closedMs)];
+  }
   const affected = [...unexplained, ...(own === undefined ? [] : [own])];
   return [
     ...known,

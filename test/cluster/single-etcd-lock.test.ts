@@ -21,6 +21,7 @@ function setUp() {
   const start = ({
     site = 'beijing',
     node = 'a',
+    registry = 'r',
     formerNames = [] as string[],
     isLost = false,
   }) => {
@@ -31,7 +32,7 @@ function setUp() {
       site,
       node,
       formerNames,
-      registry: 'r',
+      registry,
       clock,
       random: seededRandom(1),
       logger: silentLogger,
@@ -106,6 +107,7 @@ it('fills a lost cache, and drops from both what the registry does not have', as
 
 it.each([
   ['its own name', {}],
+  ['a new address of its registry', { registry: 'other' }],
   ['a new name', { site: 'peking', formerNames: ['beijing'] }],
 ])('lets an intact cache win over a stale etcd, under %s', async (_, options) => {
   const { start, stored, pass } = await afterFirstRun();
@@ -133,6 +135,21 @@ it.each([
   await pass();
   expect(etcd.entries('')).toEqual(before);
   expect(single.mappingLocation?.()).toMatchObject({ isInEtcd: false, problem: { reason } });
+});
+
+it('leaves the mapping of a stopped site to it, although it has the same name', async () => {
+  const { etcd, start, pass } = await afterFirstRun();
+  const before = etcd.entries('');
+  const { single, cached, readRegistry } = start({ node: 'b', registry: 'other', isLost: true });
+  await pass();
+  expect(await cached()).toEqual([]);
+  readRegistry();
+  await pass();
+  expect(etcd.entries('')).toEqual(before);
+  expect(single.mappingLocation?.().problem).toMatchObject({
+    reason: 'namesake',
+    detail: 'a at r',
+  });
 });
 
 it('stops writing at once when a replica leads', async () => {

@@ -161,8 +161,9 @@ async function cutOff({ page }: ManagedPool): Promise<void> {
     .first()
     .waitFor();
   await navigate(page, 'All sites');
+  // The last that anybody has heard of it is the stop of its restart.
   await rowOf(page, 'lab-2')
-    .getByText(/Unknown/)
+    .getByText(/Stopped at/)
     .first()
     .waitFor();
 }
