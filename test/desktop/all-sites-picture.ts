@@ -1,11 +1,12 @@
-// Takes the README's pictures of All sites, into build/pictures: the built program as a workstation, and five daemons with
-// the lab registry. One has a wrong address.
+// Takes the README's pictures of All sites, into build/pictures: the built program as a workstation, and five daemons with a
+// real ServiceCenter each (SERVICECENTER_BIN). One of those is then cut off.
 //   npm run build && npx node test/desktop/all-sites-picture.ts [BUILT]
 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startLabRegistry } from '../../daemon/lab/lab.ts';
 import { newestLevel } from '../../proto/compatibility.ts';
+import type { KindOfSite } from '../interop/kinds/kind-of-site.ts';
+import { serviceCenterSite } from '../interop/kinds/servicecenter-site.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
 import { startPicturedProgram, timeout } from './pictured-program.ts';
@@ -21,7 +22,8 @@ registry: { kind: none }
 gossip: { bind: '127.0.0.1:${await freePort()}' }
 rpc: { bind: '127.0.0.1:${await freePort()}' }
 `;
-const { page, tray, dataDir, syncer, admit } = await startPicturedProgram(built, config, stack);
+const { page, dataDir, syncer, admit } = await startPicturedProgram(built, config, stack);
+const registries = new Map<string, KindOfSite>();
 const hub = await startSite('beijing');
 await page.getByRole('heading', { name: /^No site is managed/ }).waitFor({ timeout });
 await admit(dataDir, hub);
@@ -33,19 +35,23 @@ await Promise.all(
     await allow(site);
   }),
 );
-await tray.waitFor(/^lab-2, the registry does not answer/);
+await page.getByRole('heading', { name: /^All 5 sites/ }).waitFor({ timeout });
+await registries.get('lab-2')?.cut();
 await page.setViewportSize({ width: 1_280, height: 940 });
-await take('all-sites', '1 of 5 sites needs you');
+await take('all-sites', 'The registry of lab-2 does not answer');
 await page.getByText('中文').click();
-await take('all-sites.zh-CN', '5 个站点中有 1 个需要处理');
+await take('all-sites.zh-CN', 'lab-2 的注册中心无应答');
 
 /** Returns its data directory. */
 async function startSite(cluster: string): Promise<string> {
-  const lab = stack.adopt(await startLabRegistry({ name: cluster }), (started) => started.close());
+  const registry = stack.adopt(await serviceCenterSite(), (started) => started.close());
+  registries.set(cluster, registry);
+  const host = `10.${registries.size}.0.10`;
+  await registry.register({ name: `orders-${cluster}`, host, port: 8_080, properties: {} });
   const daemon = await startDaemon({
     cluster,
     node: `${cluster}-1`,
-    registries: [cluster === 'lab-2' ? `http://127.0.0.1:${await freePort()}` : lab.url],
+    registries: [registry.address],
     // Fixed ports, because joining restarts the daemon.
     gossipPort: await freePort(),
     rpcPort: await freePort(),

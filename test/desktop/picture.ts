@@ -1,5 +1,5 @@
 // Takes the README's pictures of the window, into build/pictures. On Linux the panel draws the tray, so this script does,
-// from the menu that the program publishes on D-Bus.
+// from the menu that the program publishes on D-Bus. SERVICECENTER_BIN must be a release, because other builds report 0.0.1.
 //   npm run build && npx node test/desktop/picture.ts [BUILT]
 
 import { readFile } from 'node:fs/promises';

@@ -58,7 +58,9 @@ export async function releasedServerFile(commit: string, folder: string): Promis
   const file = join(folder, 'old.run');
   await runProgram('dpkg-deb', ['--extract', deb, system]);
   await rename(join(system, headlessFolder), program);
-  await rm(join(system, 'usr/bin'), { recursive: true });
+  for (const ofDebian of ['usr/bin', 'usr/share/doc']) {
+    await rm(join(system, ofDebian), { recursive: true });
+  }
   await rename(system, join(program, 'system'));
   const version = (await runProgram('dpkg-deb', ['--field', deb, 'Version'])).trim();
   const input = { root, version, target: thisMachine(), quick: true };
