@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -12,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { replaceFile, replaceFileAsync } from './replace-file.ts';
 
 let directory: string;
@@ -53,6 +54,15 @@ it('replaces a file that somebody else has open for a moment', async () => {
   replaceFile(file, 'new');
   await once(reader, 'exit');
   expect(readFileSync(file, 'utf8')).toBe('new');
+});
+
+it('does not wait for a directory that is in the way', () => {
+  const wait = vi.spyOn(Atomics, 'wait');
+  onTestFinished(() => wait.mockRestore());
+  rmSync(file);
+  mkdirSync(file);
+  expect(() => replaceFile(file, 'new')).toThrow(/EISDIR|EPERM/);
+  expect(wait).not.toHaveBeenCalled();
 });
 
 it('throws the error of the system', () => {

@@ -1,6 +1,6 @@
 // Replaces a file atomically: after a crash there is the old content or the new one, never a mix.
 
-import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import writeFileAtomic, { type Options } from 'write-file-atomic';
@@ -76,5 +76,16 @@ function retryDelayMs(error: unknown, earlierFailures: number): number {
   const isInUse = ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error) ?? '');
   const delayMs = retryDelaysMs[earlierFailures];
   if (process.platform !== 'win32' || !isInUse || delayMs === undefined) throw error;
+  // It refuses to replace a directory with the same codes, and waiting would only block the thread.
+  const { dest } = error as { readonly dest?: string };
+  if (dest !== undefined && isDirectory(dest)) throw error;
   return delayMs;
+}
+
+function isDirectory(file: string): boolean {
+  try {
+    return statSync(file).isDirectory();
+  } catch {
+    return false;
+  }
 }
