@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { configFileOf } from '../config/load.ts';
 import { configInput, orOfService } from './config-options.ts';
 
@@ -10,7 +10,10 @@ it('takes the settings of the packaged service where nothing else is said', () =
   onTestFinished(() => rmSync(home, { recursive: true }));
   const service = { config: join(home, 'syncer.yaml'), dataDir: join(home, 'service') };
   const paths = { configFile: service.config, dataDirectory: service.dataDir };
-  const environment = { XDG_STATE_HOME: join(home, 'state') };
+  // Each system has another place for the user's own settings, which this test writes.
+  vi.stubEnv('HOME', home);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const environment = { LOCALAPPDATA: home };
   const given = { json: true };
   const read = (options: object, more = {}) =>
     orOfService({ ...given, ...options }, { environment: { ...environment, ...more } }, paths);
@@ -23,6 +26,7 @@ it('takes the settings of the packaged service where nothing else is said', () =
   expect(read({}, { SYNCER_LANG: 'en' })).toEqual({ ...given, ...service });
   // A daemon that this user has only tried out.
   const own = configFileOf(configInput({}, { environment })) ?? '';
+  expect(own).toContain(home);
   mkdirSync(dirname(own), { recursive: true });
   expect(read({})).toEqual({ ...given, ...service });
   writeFileSync(own, 'clusterName: beijing');
