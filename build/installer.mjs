@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import process from 'node:process';
+import { parseArgs } from 'node:util';
 
 /** @param {readonly string[]} args */
 function npm(args) {
@@ -13,19 +14,24 @@ function npm(args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-function formOfThisSystem() {
-  if (process.platform === 'win32') return 'nsis';
-  if (process.platform === 'darwin') return 'dmg';
+/** @param {unknown} platform */
+function formOf(platform) {
+  if (platform === 'win32') return 'nsis';
+  if (platform === 'darwin') return 'dmg';
   return existsSync('/etc/debian_version') ? 'deb' : 'AppImage';
 }
 
 const options = process.argv.slice(2);
-const defaults = [
-  ['--form', formOfThisSystem()],
-  // Windows on ARM runs the package for x64.
-  ...(process.platform === 'win32' ? [['--processor', 'x64']] : []),
-].filter(([flag]) => !options.some((option) => option.split('=')[0] === flag));
+const text = /** @type {const} */ ({ type: 'string' });
+const given = parseArgs({
+  options: { form: text, platform: text, processor: text },
+  strict: false,
+});
+const { form, platform = process.platform, processor } = given.values;
+if (form === undefined) options.push('--form', formOf(platform));
+// Windows on ARM runs the package for x64.
+if (processor === undefined && platform === 'win32') options.push('--processor', 'x64');
 
 // npm writes this file last, so an interrupted installation is repeated.
 if (!existsSync('node_modules/.package-lock.json')) npm(['ci', '--include=dev']);
-npm(['run', 'package', '--', ...defaults.flat(), ...options]);
+npm(['run', 'package', '--', ...options]);

@@ -56,7 +56,7 @@ async function builtEtcd(target: PackageTarget): Promise<string> {
     if (spawnSync('go', ['version']).error !== undefined) {
       throw new Error(
         'etcd is built with Go, which is not on the PATH. Install it (https://go.dev/dl), or set SYNCER_ETCD_RUNTIME ' +
-          `to an etcd binary for ${targetName(target)}`,
+          `to the binary for ${targetName(target)} from a release of etcd`,
       );
     }
     console.log(`building ${name}; this takes some minutes, once`);
@@ -84,7 +84,7 @@ function build(file: string, { platform, processor }: PackageTarget): void {
   if (status !== 0) {
     throw new Error(
       'Go could not build etcd, and says why above. It needs the version that build/etcd/go.mod names, and a ' +
-        'reachable GOPROXY. Or set SYNCER_ETCD_RUNTIME to an etcd binary',
+        'reachable GOPROXY. Or set SYNCER_ETCD_RUNTIME to the binary from a release of etcd',
     );
   }
 }

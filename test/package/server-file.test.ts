@@ -18,10 +18,10 @@ const systemctl = `cd /run
 for word; do case $word in --now) now=1 ;; --*|*.service) ;; *) verb=$word ;; esac; done
 case $verb in
   is-enabled) [ -e enabled ] ;;
-  is-active) [ -e active ] ;;
+  is-active) [ ! -e failed ] || echo failed; [ -e active ] ;;
   enable) touch enabled ;;
-  start) touch active ;;
-  try-restart) [ ! -e active ] || { echo restarted >>restarts; [ ! -e broken ] || ! rm active; } ;;
+  start) if [ -e broken ]; then touch failed; exit 1; else touch active; fi ;;
+  try-restart) [ ! -e active ] || { echo restarted >>restarts; [ ! -e broken ] || ! mv active failed; } ;;
   disable) rm -f enabled; [ -z "$now" ] || rm -f active ;;
 esac`;
 
@@ -126,10 +126,30 @@ it('upgrades a running service, keeps its settings, and removes what the new ver
   expect(changes()).not.toMatch(/gone|\.old|\.new/);
 });
 
-it('fails if the service does not start again', async () => {
-  await build('old.run', '1.0.0');
-  output('sh old.run && touch /run/active /run/broken');
-  expect(run('sh new.run')).toMatchObject({ status: 69, stderr: expect.stringMatching(/journal/) });
+it.for(['true', 'sh old.run --uninstall'])(
+  'fails, also when it runs again, if the service does not come back after %s',
+  async (before) => {
+    await build('old.run', '1.0.0');
+    output(`sh old.run && touch /run/active /run/broken && ${before}`);
+    const failed = { status: 69, stderr: expect.stringMatching(/journalctl/) };
+    expect([run('sh new.run'), run('sh new.run')]).toMatchObject([failed, failed]);
+  },
+);
+
+it.for(['/etc/syncer', '/usr/lib/systemd/system/syncer.service', '/usr/bin/syncer'])(
+  'restores %s',
+  (file) => {
+    const before = output(`sh new.run && stat -c '%U %a' ${file} && rm -r ${file}`);
+    expect(output(`sh new.run && stat -c '%U %a' ${file}`)).toBe(before);
+  },
+);
+
+it('warns of a command that hides its own, and of a package whose purge deletes the settings', async () => {
+  expect(run('sh new.run').stderr).not.toContain('Warning');
+  await mock('dpkg-query', '[ "$2" = /etc/syncer/syncer.yaml ] && echo "removed: $2"');
+  expect(run('touch /usr/local/bin/syncer && sh new.run').stderr).toMatch(
+    /may run \/usr\/local\/bin\/syncer.*\n.*package removed would delete/,
+  );
 });
 
 it('goes back to an older version only after an uninstallation, and then starts it', async () => {
@@ -152,7 +172,7 @@ it('leaves only settings, state and the user after an uninstallation', () => {
   expect(output('rm -r /etc/syncer && sh new.run && ls /run')).not.toContain('active');
 });
 
-it.for(['mv', 'ln', 'install', 'dd', 'sync', 'systemd-sysusers'])(
+it.for(['mv', 'ln', 'install', 'sync', 'systemd-sysusers'])(
   'can be repeated after it was killed at %s',
   async (step) => {
     await build('old.run', '1.0.0');
@@ -180,9 +200,19 @@ it.for([
   ['musl', stub('getconf', 'exit 1'), 71, /has no glibc/],
   ['no systemd', 'rm -r /run/systemd', 71, /systemd does not run/],
   ['a full disk', 'mount -t tmpfs -o size=4k none /var/lib', 74, /\/var\/lib needs 10 MB/],
+  [
+    'a full disk for the state',
+    'mkdir /var/lib/syncer && mount -t tmpfs -o size=4k none /var/lib/syncer',
+    74,
+    /syncer needs 10 MB/,
+  ],
+  ['read-only settings', 'mount -o remount,ro,bind /etc', 74, /read-only/],
+  ['settings of another user', 'install -d -o nobody /etc/syncer', 71, /chown/],
+  ['a missing tool', 'rm /usr/bin/flock', 71, /lacks the command flock/],
+  ['a changed script', "sed -i 's/Also waits/also waits/' new.run", 74, /checksum is wrong/],
   ['a read-only disk', 'mount -o remount,ro,bind /usr', 74, /cannot be written/],
   ['a truncated archive', 'truncate -s -1 new.run', 74, /incomplete/],
-  ['a truncated script', 'truncate -s 3000 new.run', 74, /incomplete/],
+  ['a truncated script', 'truncate -s 400 new.run', 74, /incomplete/],
   ['a transfer as text', "sed -i 's/$/\\r/' new.run", 74, /binary mode/],
   ['a changed byte', 'truncate -s -1 new.run && printf x >>new.run', 74, /checksum is wrong/],
   ['a user who is not root', stub('id', 'echo 1000'), 77, /sudo/],
@@ -228,7 +258,13 @@ it('explains itself in both languages, and takes a misplaced flag for no install
   expect(output('sh new.run --cluster-name lab --help')).toContain('Example: sudo sh new.run');
   expect(output('LANG=zh_CN.UTF-8 sh new.run -h')).toContain('示例');
   expect(output('sh new.run --version')).toBe('2.0.0');
-  for (const flags of ['--json --uninstall', '--extract', '--extract a b']) {
+  for (const flags of [
+    '--json --uninstall',
+    '--extract',
+    '--extract a b',
+    'uninstall',
+    '--unistall',
+  ]) {
     expect(run(`sh new.run ${flags}`).status).toBe(64);
   }
   expect(changes()).toBe('');

@@ -1,8 +1,9 @@
 #!/bin/sh
 # shellcheck disable=SC1111
-# ServiceCenter Syncer @version@ for Linux servers: this script, and a tar.gz behind it. Run "sh FILE --help".
-# The size is checked first, and without an empty line before it, so that the check also runs in a damaged file.
 [ "$(wc -c 2>/dev/null <"$0")" = '@fileBytes@' ] || { echo 'This file is incomplete or damaged. Copy it again, in binary mode, and run it as "sh FILE". 此文件不完整或已损坏。请以二进制模式重新复制，并用“sh 文件名”运行。' >&2 && exit 74; } #
+sha256='@sha256@'
+# ServiceCenter Syncer @version@ for Linux servers: this script, and a tar.gz behind it. Run "sh FILE --help".
+# The size is checked first, so that the check also runs in a damaged file. The checksum is that of all lines below it.
 
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
@@ -11,13 +12,13 @@ version='@version@'
 processor='@processor@'
 oldest_glibc='@oldestGlibc@'
 archive_bytes='@archiveBytes@'
-archive_sha256='@archiveSha256@'
 unpacked_kb='@unpackedKb@'
 
 place='@place@'
 command=/usr/bin/syncer
 unit=/usr/lib/systemd/system/syncer.service
-# Has the version and the checksum. It is written last, so an interrupted installation is repeated.
+settings=/etc/syncer/syncer.yaml
+# Has the version, and the checksum once the installation is complete.
 receipt=$place/installed
 
 # say ENGLISH CHINESE. Standard output is left to "syncer setup --json".
@@ -50,7 +51,7 @@ help() {
 Example: sudo sh $0 --cluster-name lab-3 --registry-addr 10.3.0.5
 
 Exit codes: 64 wrong usage, 71 unsuitable machine, 74 damaged file or full disk, 77 needs root,
-69 the service has not started again; otherwise that of “syncer setup”." \
+69 the service has failed; otherwise that of “syncer setup”." \
     "在 $processor 的 Linux 上，将 ServiceCenter Syncer $version 安装或升级为 systemd 服务。
 
   sudo sh 文件 [选项]…       安装，然后将选项（如有）传给“syncer setup”
@@ -61,17 +62,21 @@ Exit codes: 64 wrong usage, 71 unsuitable machine, 74 damaged file or full disk,
 示例：sudo sh $0 --cluster-name lab-3 --registry-addr 10.3.0.5
 
 退出码：64 用法错误，71 机器不适用，74 文件损坏或磁盘已满，77 需要 root，
-69 服务未能重新启动；其他情况为“syncer setup”的退出码。" 2>&1
+69 服务启动失败；其他情况为“syncer setup”的退出码。" 2>&1
 }
 
 archive() { tail -c "$archive_bytes" <"$0"; }
 
-check_archive() {
-  for tool in sha256sum gzip; do
-    has $tool || refuse 71 "This machine lacks the command $tool. Install it." "本机缺少命令 ${tool}，请先安装。"
+need() {
+  for tool; do
+    has "$tool" || refuse 71 "This machine lacks the command $tool. Install it." "本机缺少命令 ${tool}，请先安装。"
   done
+}
+
+check_archive() {
+  need sha256sum gzip
   has tar || has cpio || refuse 71 'This machine has neither tar nor cpio. Install one.' '本机没有 tar 或 cpio，请先安装其一。'
-  [ "$(archive | sha256sum)" = "$archive_sha256  -" ] ||
+  [ "$(tail -n +5 <"$0" | sha256sum)" = "$sha256  -" ] ||
     refuse 74 'This file is damaged: its checksum is wrong. Copy it again.' '此文件已损坏：校验和不符。请重新复制。'
 }
 
@@ -84,6 +89,7 @@ check_machine() {
   [ "$found" = "$processor" ] || refuse 71 \
     "This file is for Linux on $processor, but this machine is $found. There is a file for x64, and one for arm64." \
     "此文件适用于 $processor 的 Linux，但本机是 ${found}。x64 和 arm64 各有一个文件。"
+  need getconf
   found=$(getconf GNU_LIBC_VERSION 2>/dev/null) || refuse 71 \
     "The syncer needs glibc $oldest_glibc or newer, and this machine has no glibc. Use the container image or the npm package." \
     "同步器需要 glibc $oldest_glibc 或更高版本，但本机没有 glibc。请改用容器镜像或 npm 包。"
@@ -110,10 +116,11 @@ check_right_to_change() {
   if package=$(dpkg-query --search "$unit" 2>/dev/null); then
     package=${package%%:*}
     refuse 71 \
-      "The Debian package $package is installed, so use apt. To change to this file, first run “apt remove ${package}”; “purge” would delete the settings." \
-      "已安装 Debian 软件包 ${package}，请使用 apt。若要改用此文件，请先运行“apt remove ${package}”；“purge”会删除配置。"
+      "The Debian package $package is installed, so use apt. To change to this file, first run “apt remove ${package}”. Never purge it, which deletes the settings." \
+      "已安装 Debian 软件包 ${package}，请使用 apt。若要改用此文件，请先运行“apt remove ${package}”。切勿 purge，那会删除配置。"
   fi
   [ "$(id -u)" = 0 ] || refuse 77 'This needs root. Run it with sudo.' '需要 root 权限，请用 sudo 运行。'
+  need find flock
   umask 077
   exec 9>/run/syncer.installing
   umask 022
@@ -148,13 +155,28 @@ before_remove() {
   : '@before-remove.sh@'
 }
 
+# The folders of the syncer may have disks of their own.
+check_folders() {
+  check_space /usr/lib "$unpacked_kb"
+  if [ -d /var/lib/syncer ]; then check_space /var/lib/syncer 10000; else check_space /var/lib 10000; fi
+  for folder in /etc /etc/syncer; do
+    [ -d $folder ] || continue
+    [ -w $folder ] || refuse 74 "$folder is read-only." "$folder 是只读的。"
+    check_space $folder 100
+  done
+  case $(stat -Lc %U /etc/syncer 2>/dev/null) in
+    '' | root | syncer) ;;
+    *) refuse 71 '/etc/syncer belongs to another user. If it has the settings of this site, run “chown -R root: /etc/syncer”.' \
+      '/etc/syncer 属于其他用户。如果其中是本站点的配置，请运行“chown -R root: /etc/syncer”。' ;;
+  esac
+}
+
 unpack_beside() {
   rm -rf "$place.new"
-  check_space /usr/lib "$unpacked_kb"
-  for folder in /etc /var/lib; do check_space "$folder" 10000; done
+  check_folders
   trap 'rm -rf "$place.new"' EXIT
   trap 'exit 75' HUP INT TERM
-  { mkdir "$place.new" && unpack "$place.new" && sync -f "$place.new"; } ||
+  { mkdir "$place.new" && unpack "$place.new" && echo "$version" >"$place.new/installed" && sync -f "$place.new"; } ||
     refuse 74 "The program cannot be written to $place.new; the reason is above." "无法将程序写入 $place.new，原因见上。"
   "$place.new/node/node" --version >/dev/null || refuse 71 \
     'The program does not start on this machine; the reason is above. It needs libstdc++ and libgcc.' \
@@ -171,8 +193,9 @@ replace_files() {
   for file in $(system_files "$place"); do install -D -m 644 "$place/system$file" "$file"; done
   for file in $(system_files "$place.old"); do [ -e "$place/system$file" ] || rm -f "$file"; done
   mkdir -p /etc/syncer
-  # "excl" keeps existing settings, and follows no link that the service's user has put there.
-  if dd if="$place/system/etc/syncer/syncer.yaml" of=/etc/syncer/syncer.yaml conv=excl 2>/dev/null; then
+  if [ ! -e $settings ] && [ ! -L $settings ]; then
+    # "excl" follows no link that the service's user has put there meanwhile.
+    dd if="$place/system$settings" of=$settings conv=excl status=none
     # The service that ran before an uninstallation has lost its settings, and must not start by itself.
     rm -f /run/syncer.removed
   fi
@@ -185,29 +208,54 @@ replace_files() {
   trap - HUP INT TERM EXIT
 }
 
+is_complete() {
+  for file in "$command" $settings $(system_files "$place"); do [ -e "$file" ] || return 1; done
+}
+
 install_or_upgrade() {
-  former=''
-  if ! is_installed; then
-    check_no_other_syncer
-  elif [ -x "$command" ] && [ -f "$receipt" ] && read -r former former_sha256 <"$receipt"; then
-    if [ "$former_sha256" = "$archive_sha256" ]; then
-      say "ServiceCenter Syncer $version is installed already." "ServiceCenter Syncer $version 已安装。"
-      return
-    fi
-    ! is_older "$version" "$former" || refuse 71 \
-      "Version $former is installed, and this file has the older $version. To go back, first run it with --uninstall, which keeps settings and state." \
-      "已安装版本 ${former}，而此文件是较旧的 ${version}。若要回退，请先用 --uninstall 运行（保留配置和状态）。"
+  former='' former_sha256=''
+  is_installed || check_no_other_syncer
+  if [ -x "$command" ] && [ -f "$receipt" ]; then read -r former former_sha256 <"$receipt" || true; fi
+  if [ "$former_sha256" = "$sha256" ] && is_complete; then
+    say "ServiceCenter Syncer $version is installed already." "ServiceCenter Syncer $version 已安装。"
+    return
   fi
+  ! is_older "$version" "$former" || refuse 71 \
+    "Version $former is installed, and this file has the older $version. To go back, first run it with --uninstall, which keeps settings and state." \
+    "已安装版本 ${former}，而此文件是较旧的 ${version}。若要回退，请先用 --uninstall 运行（保留配置和状态）。"
   say "Installing ServiceCenter Syncer $version …" "正在安装 ServiceCenter Syncer ${version}……"
   unpack_beside
-  if systemctl is-active --quiet syncer.service; then was_running=yes; fi
   replace_files
   after_install >&2
   rm -rf "$place.old"
-  echo "$version $archive_sha256" >"$receipt"
+  echo "$version $sha256" >"$receipt"
   sync -f "$place"
   say "Installed in $place${former:+, in place of $former}." "已安装到 $place${former:+，替换了 $former}。"
   [ -n "$former" ] || name_firewall_command
+}
+
+warn_of_other_installations() {
+  for other in /usr/local/bin/syncer "$(command -v syncer)"; do
+    if [ ! -e "$other" ] || [ "$(realpath "$other")" = "$(realpath "$command")" ]; then continue; fi
+    say "Warning: the command “syncer” may run $other, of another installation such as the npm package. Stop and uninstall that." \
+      "警告：命令“syncer”可能会运行另一个安装（如 npm 包）的 ${other}。请停止并卸载它。"
+    break
+  done
+  if package=$(dpkg-query --search $settings 2>/dev/null); then
+    say "Warning: purging the removed Debian package ${package%%:*} would delete $settings. Save that file before you do, and put it back." \
+      "警告：purge 已卸载的 Debian 软件包 ${package%%:*} 会删除 ${settings}。请先保存该文件，之后再放回。"
+  fi
+}
+
+# A service that somebody has stopped is "inactive".
+report_service() {
+  case $(systemctl is-active syncer.service) in
+    failed | activating)
+      say 'The service does not run. To see why: journalctl -u syncer' '服务未运行。查看原因：journalctl -u syncer'
+      exit 69
+      ;;
+  esac
+  systemctl is-enabled --quiet syncer.service || say 'Next, run: sudo syncer setup' '下一步请运行：sudo syncer setup'
 }
 
 name_firewall_command() {
@@ -220,6 +268,7 @@ $line"
 
 uninstall() {
   check_right_to_change
+  rm -rf "$place.new"
   if ! is_installed; then
     say 'Nothing is installed from such a file.' '没有通过此类文件安装的程序。'
     return
@@ -227,7 +276,7 @@ uninstall() {
   trap '' HUP INT TERM
   if [ -f "$unit" ]; then before_remove remove ''; fi
   for file in $(system_files "$place.old") $(system_files "$place"); do rm -f "$file"; done
-  rm -rf "$place" "$place.old" "$place.new" /var/cache/syncer
+  rm -rf "$place" "$place.old" /var/cache/syncer
   if is_installed; then rm "$command"; fi
   rmdir /usr/lib/syncer 2>/dev/null || true
   systemctl daemon-reload || true
@@ -246,28 +295,25 @@ extract() {
 }
 
 wrong_usage() {
-  refuse 64 'Use --uninstall alone, and --extract with one folder. See --help.' \
-    '--uninstall 须单独使用，--extract 须带一个目录。参见 --help。'
+  refuse 64 'Pass --uninstall alone, --extract with one folder, or flags of “syncer setup”. See --help.' \
+    '请单独使用 --uninstall，或 --extract 加一个目录，或“syncer setup”的选项。参见 --help。'
 }
 
 install_and_set_up() {
   for word; do
     case $word in
       -h | --help) help && return ;;
-      --uninstall | --extract | --extract=* | --version) wrong_usage ;;
+      --un* | --extr* | --version) wrong_usage ;;
     esac
   done
+  case ${1:---} in --*) ;; *) wrong_usage ;; esac
   check_machine
   check_archive
   check_right_to_change
-  was_running=no
   install_or_upgrade
+  warn_of_other_installations
   if [ $# -gt 0 ]; then exec "$command" setup "$@" 9>&-; fi
-  if [ "$was_running" = yes ]; then
-    systemctl is-active --quiet syncer.service || exit 69
-  elif ! systemctl is-enabled --quiet syncer.service; then
-    say 'Next, run: sudo syncer setup' '下一步请运行：sudo syncer setup'
-  fi
+  report_service
 }
 
 case $#:${1:-} in

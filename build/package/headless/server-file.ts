@@ -44,23 +44,28 @@ export async function packServerFile(
   const entries = await readEntries(program);
   const archive = gzipSync(ustarArchive(entries), { level: input.quick ? 1 : 6 });
   const sizesKb = entries.map(({ content }) => (content?.length ?? 0) / 1024 + blockKb);
-  const values = {
+  const template = await readTemplate(path.join(input.root, 'build/package'));
+  const split = template.indexOf('\n', template.indexOf('@sha256@')) + 1;
+  const script = fill(template.slice(split), {
     version: input.version,
     processor: input.target.processor,
     oldestGlibc,
     place: headlessFolder,
     archiveBytes: archive.length,
-    archiveSha256: hash('sha256', archive, 'hex'),
     unpackedKb: Math.ceil(sizesKb.reduce((sum, size) => sum + size)),
-  };
-  const template = await readTemplate(path.join(input.root, 'build/package'));
-  // The script states the size of the whole file, to which the digits of that size belong.
+  });
+  const body = Buffer.concat([script, archive]);
+  const sha256 = hash('sha256', body, 'hex');
+  // The first lines state the size of the whole file, to which the digits of that size belong.
   for (let fileBytes = 0; ;) {
-    const all: Readonly<Record<string, string | number>> = { ...values, fileBytes };
-    const script = Buffer.from(template.replaceAll(/@(\w+)@/g, (_, key: string) => `${all[key]}`));
-    if (script.length + archive.length === fileBytes) return Buffer.concat([script, archive]);
-    fileBytes = script.length + archive.length;
+    const head = fill(template.slice(0, split), { fileBytes, sha256 });
+    if (head.length + body.length === fileBytes) return Buffer.concat([head, body]);
+    fileBytes = head.length + body.length;
   }
+}
+
+function fill(template: string, values: Readonly<Record<string, string | number>>): Buffer {
+  return Buffer.from(template.replaceAll(/@(\w+)@/g, (_, key: string) => String(values[key])));
 }
 
 async function readEntries(folder: string): Promise<readonly ArchiveEntry[]> {

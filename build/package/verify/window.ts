@@ -121,8 +121,10 @@ function commandFor(executable: string, environment: Environment): readonly stri
 function systemFlags(): readonly string[] {
   // macOS finds no keychain below another HOME, and would ask for one in a dialog.
   if (process.platform === 'darwin') return ['--use-mock-keychain'];
-  // Chromium has no sandbox for root.
-  return process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+  if (process.platform !== 'linux') return [];
+  // Chromium has no sandbox for root. Where user namespaces are restricted, as on Ubuntu 24.04, only an installed package has one.
+  const hasSandbox = process.getuid?.() !== 0 && spawnSync('unshare', ['-Ur', 'true']).status === 0;
+  return hasSandbox ? [] : ['--no-sandbox'];
 }
 
 /** Ends the application with everything that it started, and the screen that was started for it. */

@@ -88,6 +88,8 @@ function packagedEtcd(): string | undefined {
 /** By the family of a system (`ID` and `ID_LIKE` of os-release). */
 const installers: Readonly<Record<string, string>> = {
   debian: 'sudo apt-get install etcd-server',
+  // RHEL and its relatives are like Fedora, but their repositories have no etcd.
+  rhel: 'none',
   fedora: 'sudo dnf install etcd',
   suse: 'sudo zypper install etcd',
   darwin: 'brew install etcd',
