@@ -1,3 +1,5 @@
+// @module-tag tar
+
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

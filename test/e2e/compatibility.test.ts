@@ -87,7 +87,7 @@ it.each([
   const killed = await start();
   await killed.stop('SIGKILL');
   const running = await start();
-  onTestFinished(async () => void (await running.stop()));
+  onTestFinished(async () => expect(await running.stop()).toBe(0));
 
   const { out } = await askSyncer(dataDir, ['logs', '--json']);
   expect(out).toContain(String(running.log[0]!.time));
