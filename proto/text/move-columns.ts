@@ -1,4 +1,5 @@
-// The columns of the saved list of a move, shared by the page and the command line.
+// The columns of the saved list of a move, shared by the page and the command line. Scripts read the CSV, so its titles and
+// words stay as they were released.
 
 import type { ExportColumn } from './csv.ts';
 import type { MoveReport, MoveService } from '../gen/syncer/control/v1/move.ts';

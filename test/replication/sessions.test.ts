@@ -2,7 +2,7 @@
 // import equals the export in the end, and nothing is removed that was not removed at the origin.
 
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { ReplicationLimits } from '../../daemon/mesh/replication/limits.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { MemoryExport } from './models/memory-export.ts';
@@ -247,6 +247,21 @@ describe('a stream between two sites', () => {
     source.notify();
     clock.advance(100);
     expect(isEqual(source, sink)).toBe(true);
+  });
+
+  it('names the kind of the registry in every health, also before the first read', () => {
+    const { clock, source, sink } = world(5);
+    const registryNames = { kind: 'eureka', ignoresCase: true };
+    const snapshotEnd = vi.spyOn(sink, 'snapshotEnd');
+    source.ready = false;
+    source.setHealth({ state: 'unknown', reason: 'the cache is cold', registryNames });
+    source.startEpoch('epoch-2');
+    clock.advance(3_000);
+    expect(sink.beats.at(-1)?.health).toMatchObject({ registryNames });
+    source.ready = true;
+    source.notify();
+    clock.advance(100);
+    expect(snapshotEnd.mock.lastCall).toMatchObject([{}, { state: 'unknown', registryNames }]);
   });
 
   it('tells why a registry has never been read', () => {

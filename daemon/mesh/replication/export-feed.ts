@@ -154,7 +154,11 @@ export class ExportFeed {
     };
     const reason = source.health.reason || 'the registry was not trusted';
     const isHealthy = job.healthy && source.health.state === 'healthy';
-    const health = isHealthy ? source.health : ({ state: 'unknown', reason } as const);
+    // Without the kind of the registry, a site up to 0.4.0 would change the status of some copies.
+    const { registryNames } = source.health;
+    const health = isHealthy
+      ? source.health
+      : ({ state: 'unknown', reason, registryNames } as const);
     return { content: { type: 'snapshot-end', position, digests, health }, bytes: 0 };
   }
 

@@ -252,9 +252,9 @@ export class OutgoingHeartbeats {
 const here = { roundTripMs: 0, clockOffsetMs: 0 } as const;
 
 /** A registry that fails from the start, as at a wrong address, is not just being read. */
-function beforeFirstRead({ reason }: ExportHealth): ExportHealth {
+function beforeFirstRead({ reason, registryNames }: ExportHealth): ExportHealth {
   const starting = 'starting: nothing was read completely yet';
-  return { state: 'unknown', reason: isRegistryFailure(reason) ? reason : starting };
+  return { state: 'unknown', reason: isRegistryFailure(reason) ? reason : starting, registryNames };
 }
 
 /** An unknown state proves no absence. The end of a move would remove copies whose replacements have not been sent. */

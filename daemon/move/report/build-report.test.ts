@@ -73,7 +73,7 @@ describe('a move from Eureka to Nacos', () => {
     expect(lines).toEqual([
       'invoices | not-moved | 2 | 0 | Probably | registered only there | Point it at Nacos and restart it',
       'prices | moving | 2 | 2 | Probably | 1 of its 3 instances | Restart 10.0.2.1:80',
-      'routes | twice | 1 | 1 | Unknown | not seen to subscribe at Nacos | Point its discovery at Nacos',
+      'routes | twice | 1 | 1 | Unknown | not seen to subscribe at Nacos | Let it look up at Nacos',
       'coupons | twice | 2 | 2 | Unlikely | all 2 subscribe at Nacos | Turn off its Eureka client',
       'stock | moved | 0 | 1 | Unknown | not seen to subscribe at Nacos | Nothing',
     ]);
