@@ -120,7 +120,7 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
     try {
       const button = (await shell.window()).getByRole('button', { name: 'sample sites' });
       const page = await nextWindow(shell, () => button.click());
-      await page.getByRole('heading', { name: 'In sync with both sites' }).waitFor();
+      await page.getByRole('heading', { name: 'In sync with all 4 sites' }).waitFor();
       await shell.close({ keep: true });
       expect(existsSync(path.join(shell.folder, 'sample-sites'))).toBe(false);
     } finally {
