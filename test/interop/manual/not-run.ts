@@ -8,9 +8,10 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
       'npm ci && npm pack',
       'npm install -g',
     ],
-    'They change the system, and need systemd. The release workflow installs the package.': [
-      'sudo apt install',
-      'sudo syncer setup',
+    'It downloads Electron. The Installers workflow runs it.': ['npm run installer'],
+    'They take minutes, and need systemd. ../systemd/server-file.test.ts runs them.': [
+      'npm run package -- --form server',
+      'sudo sh servicecenter-syncer-server',
     ],
     'They need Podman and a built image. The release workflow starts the image.': [
       'podman load',
@@ -34,7 +35,7 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
     'They need systemd, and the installed service with its folders.': [
       'systemctl stop',
       'for folder in',
-      'apt install',
+      'sh NEW.run',
       'systemctl start',
       'systemctl stop',
       'tar czf',

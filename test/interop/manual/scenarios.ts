@@ -29,7 +29,7 @@ async function allowCalls(machine: Machine, line: string): Promise<string> {
 export const scenarios: Readonly<Record<string, Scenario>> = {
   async 'start/install.md'(page, add) {
     const version = (await add('10.0.0.10').run(page.take('--version'))).trim();
-    const named = page.commands.filter((line) => /syncer(?:-headless)?[-:]\d/.test(line));
+    const named = page.commands.filter((line) => /syncer(?:-server)?[-:]\d/.test(line));
     for (const line of named) expect(line).toContain(version);
   },
 
