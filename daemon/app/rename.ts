@@ -5,6 +5,7 @@ import { shellWord } from '../../proto/text/typed-text.ts';
 import { applyEdits } from '../config/live/edit.ts';
 import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
+import { maxPredecessors } from '../model/succession.ts';
 import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from '../move/record.ts';
@@ -75,8 +76,10 @@ async function updateSettings(
 ): Promise<void> {
   const { dataDir } = config;
   const flags = input === undefined ? [] : siteFlagsOf(input, (key) => key === 'clusterName');
+  const { ignored, renamedFrom = [] } = readMoveRecord(dataDir);
   updateMoveRecord(dataDir, {
-    ignored: [...new Set([...readMoveRecord(dataDir).ignored, ...flags])],
+    ignored: [...new Set([...ignored, ...flags])],
+    renamedFrom: [config.clusterName, ...renamedFrom].slice(0, maxPredecessors),
   });
   await applyEdits(configAccess, [{ key: 'clusterName', value: name }]);
 }

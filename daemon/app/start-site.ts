@@ -21,6 +21,7 @@ import { rememberOwnCa } from '../mesh/stay-closed.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
 import { maxPredecessors } from '../model/succession.ts';
+import { readMoveRecord } from '../move/record.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { handleRestore } from '../store/data-dir/restore.ts';
@@ -96,8 +97,14 @@ export async function openSite(context: StartContext) {
     clock,
     logger: loggerOf('membership'),
   });
-  const reportPredecessors = (moved: readonly string[] = []): void =>
-    directory.successors.report(site, [...renamedFrom, ...moved].slice(0, maxPredecessors));
+  // In a new pool, what the rules of other sites refuse to a former name must still hold.
+  const unproven = (readMoveRecord(dataDir).renamedFrom ?? []).filter(
+    (name) => security.pool?.roster.has(name) === false,
+  );
+  const reportPredecessors = (moved: readonly string[] = []): void => {
+    const names = new Set([...renamedFrom, ...moved, ...unproven]);
+    directory.successors.report(site, [...names].slice(0, maxPredecessors));
+  };
   reportPredecessors(succeeds);
   context.rules?.onChange(() => reportPredecessors(context.rules?.config.move.succeeds));
   return {

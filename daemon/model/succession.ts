@@ -17,6 +17,8 @@ export interface Succession {
   readonly renamedFrom?: readonly string[];
   /** The rules that name it were written for an earlier key, and nobody has accepted the present one. */
   readonly hasNewKey?: boolean;
+  /** A predecessor to which rules grant something, if the site only claims it and no other site has that name. */
+  readonly unprovenName?: string;
 }
 
 /** By the name of the successor. */

@@ -59,14 +59,19 @@ export class SiteKeys {
       const hasNewKey = this.namesOf(site).some(
         (name) => granted.has(name) && (this.#accepted.get(name) ?? firstKey) !== firstKey,
       );
-      if (site === cluster || (!hasNewKey && renamedFrom.length === 0)) continue;
       const { predecessors = [], isProven = true } = all.get(site) ?? {};
+      const unprovenName = (isProven ? [] : predecessors).find(
+        (name) => granted.has(name) && !renamedFrom.includes(name) && !this.identities.has(name),
+      );
+      const isPlain = !hasNewKey && renamedFrom.length === 0 && unprovenName === undefined;
+      if (site === cluster || isPlain) continue;
       const names = renamedFrom.filter((name) => !predecessors.includes(name));
       all.set(site, {
         predecessors: [...names, ...predecessors],
         isProven,
         renamedFrom,
         hasNewKey,
+        ...(unprovenName !== undefined && { unprovenName }),
       });
     }
     return all;

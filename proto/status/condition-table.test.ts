@@ -50,6 +50,7 @@ it.each<HealthCode>([
   'same-registry',
   'peers-same-registry',
   'peer-key-changed',
+  'peer-name-unproven',
   'successor-not-granted',
   'successor-without-rules',
   'waits-for-single',

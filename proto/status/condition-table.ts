@@ -39,6 +39,7 @@ export const conditionTable = {
     'peer-origin-unknown':  ['warning', 'all',    'degrades', 'registry-unknown', _,         'own', ['site']],
     'peer-foreign-version': ['warning', 'all',    'degrades', 'foreign',          _,         _,     ['diagnose']],
     'peer-key-changed':     ['warning', 'all',    'degrades', 'warning',          _,         'own', ['accept-key']],
+    'peer-name-unproven':   ['warning', 'all',    'degrades', 'warning',          _,         'own', ['rules']],
     'peer-left':            ['info',    'all',    _,          'left',             'absence', _,     [_, 'retire'], { badge: 'site' }],
     'peer-expelled':        ['info',    'all',    _,          'expelled',         _,         _,     [_, 'retire'], { badge: 'site' }],
     'peer-away':            ['info',    'all',    _,          'away',             'away',    'own', [], { badge: 'site' }],

@@ -20,6 +20,7 @@ import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
 import {
   changedKeys,
+  unprovenNames,
   mergedServices,
   ownNameRefused,
   refusedPeerNames,
@@ -96,6 +97,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...secondDaemonConditions(input.secondDaemon),
     ...changedKeys(input),
+    ...unprovenNames(input),
     ...grantConditions('successor-not-granted', input.sync.awaitedGrants),
     ...grantConditions('successor-cannot-call', input.sync.awaitedCalls),
     ...grantConditions('successor-without-rules', input.sync.uninheritedRules),

@@ -45,6 +45,13 @@ export function changedKeys({ sync, pool }: HealthInput): readonly Condition[] {
     .map((subject) => condition('peer-key-changed', { subject }));
 }
 
+/** Returns a condition for each member that rules know by a former name, of which the pool has no proof. */
+export function unprovenNames({ sync, pool }: HealthInput): readonly Condition[] {
+  return (sync.unprovenNames ?? [])
+    .filter(({ site }) => pool?.expelled.includes(site) !== true)
+    .map(({ site, name }) => condition('peer-name-unproven', { subject: site, values: { name } }));
+}
+
 /** Returns a condition for each name under which consumers here get services that are apart at home. */
 export function mergedServices({ merges = [] }: HealthInput['sync']): readonly Condition[] {
   return merges.slice(0, maxMerges).map((merge, index) => {

@@ -179,6 +179,8 @@ export interface SyncStatus {
   readonly conflicts: number;
   /** The sites that rules name, and that have joined again with a key which nobody here has accepted. */
   readonly newKeys?: readonly string[];
+  /** `Succession.unprovenName`. */
+  readonly unprovenNames?: readonly { readonly site: string; readonly name: string }[];
   readonly awaitedGrants?: readonly AwaitedGrant[];
   readonly awaitedCalls?: readonly AwaitedGrant[];
   /** The same for import rules that a successor has not inherited. */

@@ -114,6 +114,9 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     newKeys: [...(state.rules.source.moves?.successions ?? [])].flatMap(([site, { hasNewKey }]) =>
       hasNewKey === true ? site : [],
     ),
+    unprovenNames: [...(state.rules.source.moves?.successions ?? [])].flatMap(
+      ([site, { unprovenName: name }]) => (name === undefined ? [] : { site, name }),
+    ),
     move: state.moves.own,
     moves: state.moves.active,
     contested: sources.tamperDetector.figures(),

@@ -104,6 +104,7 @@ const table: readonly Advice[] = [
       syncer.run(`${remedy.includes('syncer retire') ? 'retire' : 'expel'} ${subject} --yes`),
   },
   { remedy: /“syncer move grant [\w-]+( --calls)?”/, applies: () => true, follow: grant },
+  { remedy: /replace [\w-]+ with [\w-]+ in the rules/, follow: replaceName },
   { remedy: /This warning ends .* with a restart/, follow: restart },
   {
     // The operator finds that the syncer there has another address.
@@ -188,6 +189,15 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
       ),
     }));
   }
+}
+
+async function replaceName({ site, syncer, condition: { remedy } }: Case): Promise<void> {
+  const [, former, present] = /replace ([\w-]+) with ([\w-]+)/.exec(remedy)!;
+  const shown = await syncer.read('getRules', {});
+  if (shown === undefined) return;
+  const rules = shown.rules.replaceAll(new RegExp(`\\b${former}(?![\\w-])`, 'g'), present!);
+  site.undo = undefined;
+  await syncer.request('applyRules', { expectedVersion: shown.version, rules });
 }
 
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
