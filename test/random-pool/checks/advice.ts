@@ -195,9 +195,14 @@ async function replaceName({ site, syncer, condition: { remedy } }: Case): Promi
   const [, former, present] = /replace ([\w-]+) with ([\w-]+)/.exec(remedy)!;
   const shown = await syncer.read('getRules', {});
   if (shown === undefined) return;
-  const rules = shown.rules.replaceAll(new RegExp(`\\b${former}(?![\\w-])`, 'g'), present!);
+  const replaced = (text: string): string =>
+    text.replaceAll(new RegExp(`\\b${former}(?![\\w-])`, 'g'), present!);
+  const request = { expectedVersion: shown.version, rules: replaced(shown.rules) };
+  const answer = await syncer.request('applyRules', request);
   site.undo = undefined;
-  await syncer.request('applyRules', { expectedVersion: shown.version, rules });
+  decide(site, answer?.problems.length === 0, ({ exports, imports, allowed, requested }) =>
+    JSON.parse(replaced(JSON.stringify({ exports, imports, allowed, requested }))),
+  );
 }
 
 async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
