@@ -104,7 +104,7 @@ need_desktop() {
 need_suites() {
   need_peers
   need_desktop
-  debian nsis mariadb-server qemu-system-x86 debootstrap e2fsprogs openssh-client
+  debian nsis mariadb-server qemu-system-x86 systemd-container debootstrap e2fsprogs openssh-client
   [ -n "${SERVICECENTER_2_BIN:-}" ] || without servicecenter-2 'ServiceCenter 2.2.0: it needs SERVICECENTER_2_BIN'
   [ -n "${NACOS_RELEASES:-}" ] || without nacos-releases 'Nacos 1.4, 2.0, 2.1 and 2.5: they need NACOS_RELEASES'
   [ -n "${JAVA_CHASSIS_3_REGISTRY_JAR:-}" ] || without java-chassis-3 'java-chassis 3: it needs JAVA_CHASSIS_3_REGISTRY_JAR'

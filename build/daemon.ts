@@ -6,6 +6,7 @@ import { build, type Plugin } from 'esbuild';
 import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { storeFormat } from '../daemon/store/sqlite/migrations.ts';
 import manifest from '../package.json' with { type: 'json' };
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -86,10 +87,11 @@ await build({
   external: [...Object.keys(manifest.dependencies), '@grpc/proto-loader'],
   plugins: [lazyCatalogues, lazyImports, smallerUndici],
   logLevel: 'warning',
-  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts, registry/plugin/
-  // and the chart.
+  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts, registry/plugin/,
+  // bin/syncer and the chart.
   entryPoints: {
     index: 'daemon/index.ts',
+    starter: 'daemon/upgrade/starter.ts',
     'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
     'sqlite-worker': 'daemon/store/sqlite/worker.ts',
     'rules-worker': 'daemon/config/rules-worker.ts',
@@ -120,7 +122,14 @@ for (const file of ['launch.mjs', 'bundled-node.mjs']) {
 }
 await cp(`${root}daemon/driver-kit/template`, `${outdir}/driver-kit/template`, { recursive: true });
 
-/** The program reads its version from this package.json, wherever the folder is installed. */
+/** The program reads its version from this package.json, wherever the folder is installed. An upgrade reads its store format. */
 const { name, version, license } = manifest;
-const facts = { name: `${name}-daemon`, version, license, type: 'module', private: true };
+const facts = {
+  name: `${name}-daemon`,
+  version,
+  license,
+  type: 'module',
+  private: true,
+  storeFormat,
+};
 await writeFile(`${outdir}/package.json`, `${JSON.stringify(facts, undefined, 2)}\n`);

@@ -23,7 +23,8 @@ import { daemonPaths, ensureConfigFile } from './daemon/paths.ts';
 import { createSampleSites, type SampleSites, type ShownDaemon } from './daemon/sample-sites.ts';
 import { showAbout } from './desktop/about.ts';
 import { setApplicationMenu } from './desktop/application-menu.ts';
-import { desktopHandlers, saveDialog } from './desktop/desktop-handlers.ts';
+import { desktopHandlers } from './desktop/desktop-handlers.ts';
+import { saveDialog } from './desktop/file-dialogs.ts';
 import { localeFor, translatorFor } from './desktop/language.ts';
 import { mayEndCalls, mayQuit } from './desktop/stop-questions.ts';
 import { listenToSystem } from './desktop/system-events.ts';
@@ -196,6 +197,8 @@ export async function startApp(commandLine: CommandLine): Promise<void> {
       openLogs,
       openHelp: () => act({ do: 'help' }),
       configFile: paths.configFile,
+      layout,
+      keyFile: path.join(profile, 'upgrade.key'),
       window: () => window.window,
       t: () => t,
     }),

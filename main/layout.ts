@@ -16,6 +16,8 @@ export interface Layout {
   readonly utilityHost: string;
   /** Names the publisher's update feed, if it exists. */
   readonly updateConfig: string;
+  /** The folder with the server file of this version. In a checkout, it is built there when it is needed. */
+  readonly serverFiles: string;
   /** Of this product. */
   readonly license: string;
 }
@@ -36,6 +38,7 @@ export function layoutOf(folder: string, packaged: boolean, resources: string): 
     updateConfig: packaged
       ? path.join(resources, 'app-update.yml')
       : path.join(folder, 'dev-app-update.yml'),
+    serverFiles: packaged ? path.join(resources, 'server') : path.join(folder, '..', 'package'),
     license: packaged ? path.join(resources, 'LICENSE') : path.join(folder, '..', '..', 'LICENSE'),
   };
 }

@@ -32,6 +32,7 @@ export const layers = [
   ...['registry/catalog', 'registry/drivers', 'registry/plugin', 'registry/assemble.ts'],
   ...['registry/writer', 'registry/informer', 'registry/http', 'registry/servers'],
   ...['registry/codec', 'registry'],
+  'upgrade',
   ...['store/etcd', 'store/sqlite', 'store/go-syncer', 'store', 'store/data-dir'],
   'model',
   'support',

@@ -8,7 +8,12 @@ import type { PackageTarget } from './target.ts';
 const shell = `#!/bin/sh
 # The command line of ServiceCenter Syncer, on the Node that its package brings.
 resources=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
-exec "$resources/node/node" "$resources/daemon/index.js" "$@"
+entry=index.js
+# The service may run a version that came from afar. Root never does, and the desktop program has its own updates.
+if [ -n "$UPGRADE_PROGRAMS" ] && [ "$1" = daemon ] && [ "$(id -u)" -gt 0 ] && [ ! -e "$resources/app.asar" ]; then
+  entry=starter.js
+fi
+exec "$resources/node/node" "$resources/daemon/$entry" "$@"
 `;
 
 const batch = `@rem The command line of ServiceCenter Syncer, on the Node that its package brings.\r

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { path7za } from '7zip-bin';
 import { Arch, build, Platform } from 'electron-builder';
 import { packageConfiguration } from './configuration.ts';
+import { makeServerFile } from './headless/server-file.ts';
 import { desktopPackage } from './linux/configuration.ts';
 import { writeDebScripts } from './linux/deb-scripts.ts';
 import { writeLinuxRoot } from './linux/root.ts';
@@ -14,7 +15,7 @@ import { readManifest } from './manifest.ts';
 import { publisherFrom } from './publisher.ts';
 import { writeShellFiles } from './shell-files.ts';
 import { fillStage, type StageInput } from './stage.ts';
-import { targetName, type PackageTarget } from './target.ts';
+import { serverTarget, targetName, type PackageTarget } from './target.ts';
 import { checkElectron, explainedFailure } from './tools.ts';
 import { writeInstallerPart } from './windows/installer.ts';
 
@@ -36,6 +37,7 @@ export async function makePackages(input: MakeInput): Promise<readonly string[]>
   if (electronFolder !== undefined) checkElectron(electronFolder, target);
   const stage = path.join(output, 'stage', targetName(target));
   await fillStage({ ...input, stage });
+  await addServerFile(input, stage);
   await fillSystemParts(root, stage, target);
   await nameTools(root, stage);
   return build({
@@ -54,6 +56,19 @@ export async function makePackages(input: MakeInput): Promise<readonly string[]>
   }).catch((error: unknown) => {
     throw explainedFailure(error, forms);
   });
+}
+
+/** The window sends it to other machines. */
+async function addServerFile(input: MakeInput, stage: string): Promise<void> {
+  const { version } = await readManifest(input.root);
+  const file = await makeServerFile({
+    ...input,
+    version,
+    forms: [],
+    target: serverTarget,
+    output: stage,
+  });
+  await cp(file, path.join(stage, 'resources/server', path.basename(file)));
 }
 
 /** What only one system's packages have. */

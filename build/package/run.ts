@@ -11,6 +11,7 @@ import { readManifest } from './manifest.ts';
 import {
   formsOf,
   headlessForms,
+  serverTarget,
   targetName,
   targets,
   thisMachine,
@@ -126,7 +127,7 @@ async function whyNoEtcd(): Promise<string | undefined> {
   // The image has both processors.
   const all = wanted.includes('image')
     ? targets.filter((one) => one.platform === 'linux')
-    : [target];
+    : [target, ...(desktopForms().length > 0 ? [serverTarget] : [])];
   try {
     for (const one of all) await findEtcd(one, process.env);
     return undefined;

@@ -21,6 +21,9 @@ export const formsOf: Readonly<Record<Platform, readonly string[]>> = {
 export const headlessForms = ['deb-headless', 'server', 'image'] as const;
 export type HeadlessForm = (typeof headlessForms)[number];
 
+/** Of the server file in a desktop package. */
+export const serverTarget: PackageTarget = { platform: 'linux', processor: 'x64' };
+
 const machines: readonly PackageTarget[] = (['linux', 'darwin', 'win32'] as const).flatMap(
   (platform) => (['x64', 'arm64'] as const).map((processor) => ({ platform, processor })),
 );

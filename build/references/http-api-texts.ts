@@ -244,6 +244,34 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Reports whether a pool member answers at an address.',
     'zh-CN': '检测某个地址上是否有集群池成员。',
   },
+  upgradeState: {
+    en: 'The keys that may upgrade this syncer, and how far an upgrade is.',
+    'zh-CN': '可升级此同步器的公钥，以及升级的进度。',
+  },
+  offerUpgrade: {
+    en: 'Verifies a signed version, and lists the parts of its files that are missing.',
+    'zh-CN': '验证已签名的版本，并列出其文件中缺少的部分。',
+  },
+  offerInstaller: {
+    en: 'Serves a server file while an invitation is open, and says how much of it is missing.',
+    'zh-CN': '在邀请有效期间提供服务器安装文件，并告知其缺少的部分。',
+  },
+  sendProgram: {
+    en: 'Stores pieces of the offered files, compressed with DEFLATE and in Base64.',
+    'zh-CN': '保存所提供文件的片段（DEFLATE 压缩，Base64 编码）。',
+  },
+  startUpgrade: {
+    en: 'Checks a signed version, and restarts with it on trial.',
+    'zh-CN': '检查已签名的版本，并重启以试用。',
+  },
+  confirmUpgrade: {
+    en: 'Keeps the version on trial, if it is as healthy as its predecessor.',
+    'zh-CN': '若试用的版本与上一版本同样正常，则保留它。',
+  },
+  revokeUpgradeKey: {
+    en: 'Refuses all further upgrades from a pinned key.',
+    'zh-CN': '此后拒绝某个已固定公钥签署的所有升级。',
+  },
   changeDemo: {
     en: 'Makes something happen at a sample site. Only `syncer demo` takes it.',
     'zh-CN': '在示例站点上触发一个操作。仅 `syncer demo` 接受。',

@@ -119,7 +119,7 @@ export const suites: Readonly<Record<string, Suite>> = {
       'build/package/{linux,headless}',
       'daemon/app/{run-daemon,shutdown,systemd-notifier}.ts',
       'daemon/calls/gateway/{main,handover}.ts',
-      'daemon/cli/setup',
+      'daemon/{cli/setup,upgrade}',
       'proto/service',
     ],
   },
@@ -137,7 +137,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   pool: {
     tests: ['test/random-pool/**'],
-    paths: ['daemon/{app,ha,mesh,sync}', 'daemon/monitor/health', 'daemon/api/control'],
+    paths: ['daemon/{app,ha,mesh,sync,upgrade}', 'daemon/monitor/health', 'daemon/api/control'],
   },
   browser: {
     tests: ['test/ui/**'],

@@ -21,6 +21,7 @@ import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
 import { formerView } from '../api/control/former-view.ts';
 import { trySites } from '../monitor/explain/calls.ts';
+import { startsAtBoot } from '../upgrade/installation.ts';
 
 /** A name may stand for several machines, and none of them answers. Readers expect one failure for it. */
 export function onePerAddress({ failures, ...join }: JoinState): JoinState {
@@ -34,7 +35,16 @@ export function onePerAddress({ failures, ...join }: JoinState): JoinState {
 export function controlBackend(
   context: StartContext,
   parts: ControlParts,
-  listeners: Pick<ControlBackend, 'uiLink' | 'failingWebhooks' | 'history' | 'fleet'>,
+  listeners: Pick<
+    ControlBackend,
+    | 'uiLink'
+    | 'failingWebhooks'
+    | 'history'
+    | 'fleet'
+    | 'upgrades'
+    | 'installers'
+    | 'stopForUpgrade'
+  >,
 ): ControlBackend {
   const { config, clock, requestExit } = context;
   const { site, engine, calls, membership, replication, claim, sameRegistry } = parts;
@@ -62,6 +72,9 @@ export function controlBackend(
       },
       dataDirectory: config.dataDir,
       poolSite: site.security.pool?.site,
+      get startsAtBoot() {
+        return startsAtBoot(process.env);
+      },
     },
     isStrict: config.notify.strict,
     compatibility: config.compatibility,
@@ -142,6 +155,12 @@ export function controlBackend(
     auth: site.auth,
     shutdown: () => requestExit('shutdown'),
     restart: () => requestExit('restart'),
+    hasUnsettledConfig: () =>
+      [
+        context.configAccess.status().restartKeys,
+        context.trials.change.keys,
+        context.trials.modeSwitch.keys,
+      ].some((keys) => keys.length > 0),
     accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
     rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,

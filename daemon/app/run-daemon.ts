@@ -242,6 +242,8 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   run.systemd?.enter('stopping', reason);
   await stop(syncer, logger);
   if (reason === 'data-dir-gone') return exitCodes.io;
+  // systemd only starts a service again that has ended with an error.
+  if (reason === 'upgrade') return exitCodes.temporary;
   return isRefused ? exitCodes.config : exitCodes.ok;
 }
 

@@ -18,6 +18,7 @@ import type { ControlParts } from './control-parts.ts';
 import { servePage, servePrometheus } from './listeners.ts';
 import { startNotifications } from './notifications.ts';
 import type { StartContext } from './start-context.ts';
+import { createUpgrades } from './start-upgrades.ts';
 
 /** Starts the control API, management, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
@@ -26,7 +27,9 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   // These need the backend, which in turn asks them for links and failed deliveries.
   const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
+  const { watchTrial, ...upgrading } = createUpgrades(context, parts);
   const backend = controlBackend(context, parts, {
+    ...upgrading,
     history,
     fleet: await fleetOf(context, parts),
     uiLink(person) {
@@ -53,6 +56,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     logger: loggerOf('notify'),
   });
   onStop('notifications', () => started.notifier?.stop());
+  watchTrial(backend);
   return { control, web: started.web, metrics, fleet: backend.fleet };
 }
 

@@ -28,7 +28,7 @@ export interface SyncerDependencies {
 }
 
 /** Why a syncer ends by itself. `refused`: a replica cannot continue. */
-export type ExitReason = 'shutdown' | 'restart' | 'leave' | 'evicted' | 'refused';
+export type ExitReason = 'shutdown' | 'restart' | 'leave' | 'upgrade' | 'evicted' | 'refused';
 
 export interface StartContext extends SyncerDependencies {
   readonly config: Config;

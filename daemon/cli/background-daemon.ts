@@ -9,6 +9,7 @@ import { connectControl, type ControlClient } from '../../proto/control/client.t
 import { dataPath } from '../store/data-dir/table.ts';
 import { ownProgram } from '../support/own-program.ts';
 import type { Session } from './session.ts';
+import { backgroundVariable } from '../upgrade/installation.ts';
 
 const startTimeoutMs = 60_000;
 
@@ -32,7 +33,7 @@ export async function startInBackground(
   const errors = openSync(errorFile, 'w', 0o600);
   const { node, entry } = ownProgram();
   const child = spawn(node, [entry, 'daemon', '--data-dir', dataDir, ...flags], {
-    env,
+    env: { ...env, [backgroundVariable]: '1' },
     stdio: ['ignore', 'ignore', errors],
     detached: true,
     windowsHide: true,

@@ -71,6 +71,12 @@ export interface CommandSpec {
     args: readonly string[],
     options: OptionValues,
   ) => Promise<number> | Promise<void>;
+  /** Runs once, before `run` or `actionOf` is called for any site. */
+  readonly before?: (
+    session: Session,
+    args: readonly string[],
+    options: OptionValues,
+  ) => Promise<unknown>;
   /** Set if it runs an action. */
   readonly actionOf?: ActionOf;
   readonly allowsSeveralSites?: boolean;

@@ -174,6 +174,7 @@ export const commands: readonly CommandEntry[] = [
       '[options]',
       async () => (await import('./commands/restart.ts')).restartCommand,
     ),
+    entry('upgrade', '', async () => (await import('./fleet/upgrade.ts')).upgradeCommand),
     entry('stop', '[options]', async () => (await import('./commands/restart.ts')).stopCommand),
     entry('ui', '[options]', async () => (await import('./commands/ui.ts')).uiCommand),
     entry('token', '', async () => (await import('./commands/token.ts')).tokenCommand),

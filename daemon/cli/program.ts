@@ -169,8 +169,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     // Commander gives the arguments, then the options, then the command.
     const own = command.args;
     const options = received.at(-2) as OptionValues;
-    if (parts.io.ownsProcess === true)
-      (await import('../config/service-user.ts')).guardRoot(spec.name === 'daemon');
+    if (parts.io.ownsProcess === true) await guardProcess(pathOf(command), options);
     const session = createSession(
       parts.io,
       parts,
@@ -185,6 +184,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
       parts.version,
     );
     try {
+      await spec.before?.(session, own, options);
       if (options.at === undefined) done((await run(session, own, options)) ?? 0);
       else {
         const { runWithAt } = await import('./fleet/at-sites.ts');
@@ -199,6 +199,14 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
       session.close();
     }
   });
+}
+
+async function guardProcess(path: string, options: OptionValues): Promise<void> {
+  const { guardRoot } = await import('../config/service-user.ts');
+  // Only root may be able to read a file of changes.
+  const readsSettings = /^syncer (?:config|doctor)\b/.test(path) && options.changes === undefined;
+  const upgrade = readsSettings ? await import('./follow-upgrade.ts') : undefined;
+  guardRoot(path === 'syncer daemon', () => upgrade?.followUpgrade(process.argv.slice(2)));
 }
 
 /** Every option of a command, its own first. */

@@ -27,7 +27,9 @@ export interface Layer {
 /** Variables of the environment that are not keys of the configuration. */
 const otherVariables = new Set([
   'SYNCER_CONFIG',
+  'SYNCER_IN_BACKGROUND',
   'SYNCER_INVITATION',
+  'SYNCER_KEY_PASSPHRASE',
   'SYNCER_LANG',
   'SYNCER_MANAGED_BY',
   'SYNCER_MANAGER_ROLE',

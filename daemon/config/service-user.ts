@@ -24,14 +24,23 @@ const maxLinks = 40;
 const posix = process as Required<NodeJS.Process>;
 
 /** Set while this process is root. `users` are those of the daemons that the command has to do with. */
-let guard: { readonly users: Set<number>; readonly isDaemon: boolean } | undefined;
+let guard:
+  | {
+      readonly users: Set<number>;
+      readonly isDaemon: boolean;
+      readonly afterwards?: (() => void) | undefined;
+    }
+  | undefined;
 let daemonUser: number | undefined;
 let wasRoot = false;
 
-/** Call it before a command runs. Without it, and for other users than root, the functions below change nothing. */
-export function guardRoot(isDaemon: boolean): void {
-  if (process.getuid?.() !== 0) return;
-  guard = { users: new Set(), isDaemon };
+/**
+ * Call it before a command runs. Without it, and for other users than root, the functions below change nothing. `afterwards`
+ * is called once the process is not root, and cannot become it again.
+ */
+export function guardRoot(isDaemon: boolean, afterwards?: () => void): void {
+  if (process.getuid?.() !== 0) return afterwards?.();
+  guard = { users: new Set(), isDaemon, afterwards };
   wasRoot = true;
   const service = servicePaths();
   if (service === undefined) return;
@@ -91,6 +100,7 @@ export function withRightsFor<Result>(file: string, use: () => Result): Result {
 
 function become(uid: number | undefined): void {
   if (guard === undefined || uid === undefined) return;
+  const { afterwards } = guard;
   // A daemon must rather fail than start without the data that it had as root.
   const keepsHome =
     guard.isDaemon && existsSync(stateRoot(process.platform, homeDirectory(), process.env));
@@ -104,6 +114,7 @@ function become(uid: number | undefined): void {
   if (keepsHome) return;
   process.env.HOME = accountOf(uid).home;
   delete process.env.XDG_STATE_HOME;
+  afterwards?.();
 }
 
 function switchTo(uid: number, setGroup: (id: number) => void, setUser: (id: number) => void) {

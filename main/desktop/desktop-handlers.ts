@@ -1,15 +1,12 @@
 // The shell's own half of the contract: the daemon's process, settings, probes, the bundle.
 
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { app, dialog, type BrowserWindow } from 'electron';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Addressed, BundlePreview, DesktopHandlers } from '../../proto/ipc/contract.ts';
 import type { SystemSupport } from '../../proto/ipc/settings.ts';
-import type { Translate } from '../../proto/text/translate.ts';
 import { bundleFileName, zipBundle } from '../../proto/support-bundle/zip.ts';
 import { collectDesktopBundle, type BundleSources } from '../bundle/desktop-bundle.ts';
 import { setConfigAside } from '../daemon/config-file.ts';
@@ -20,9 +17,11 @@ import { probeListen } from '../../proto/probes/listen-probe.ts';
 import { findRegistry } from '../../proto/probes/find-registry.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Updater } from '../update/updater.ts';
+import { askWhatToOpen, askWhereToSave } from './file-dialogs.ts';
+import { programHandlers, type ProgramOptions } from './program-handlers.ts';
 import { pushed } from './pushed.ts';
 
-export interface DesktopOptions {
+export interface DesktopOptions extends ProgramOptions {
   readonly daemon: LocalDaemon;
   readonly samples: SampleSites;
   readonly settings: SettingsStore;
@@ -35,8 +34,6 @@ export interface DesktopOptions {
   readonly openHelp: () => void;
   /** The daemon's. */
   readonly configFile: string;
-  readonly window: () => BrowserWindow | undefined;
-  readonly t: () => Translate;
 }
 
 /** Largest settings file that is taken in. */
@@ -48,6 +45,7 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
   /** The bundle from the last preview, which is the one that is saved. */
   let previewed: Addressed<BundlePreview> | undefined;
   return {
+    ...programHandlers(parts),
     watchProcess: (_, signal) =>
       pushed(
         () => shown().process,
@@ -168,40 +166,6 @@ async function isServiceSetUp({ process, handlers }: LocalDaemon): Promise<boole
   const isAnswered = ({ key, source }: ConfigEntry): boolean =>
     ['clusterName', 'registry.addresses'].includes(key) && !['default', 'derived'].includes(source);
   return config?.entries.some(isAnswered) ?? true;
-}
-
-/** Without a folder, the dialog would open the working directory, on Windows that of the program. */
-export function saveDialog(
-  title: string,
-  name: string,
-  folder: 'documents' | 'downloads',
-): Electron.SaveDialogOptions {
-  return { title, defaultPath: join(app.getPath(folder), name) };
-}
-
-async function askWhereToSave(
-  { window, t }: DesktopOptions,
-  title: 'desktop.bundle.title' | 'desktop.export.title',
-  name: string,
-): Promise<string> {
-  const options = saveDialog(t()(title), name, 'documents');
-  const parent = window();
-  const { canceled, filePath } = await (parent === undefined
-    ? dialog.showSaveDialog(options)
-    : dialog.showSaveDialog(parent, options));
-  if (canceled || filePath === '') throw new SyncerError('request.cancelled');
-  return filePath;
-}
-
-async function askWhatToOpen(
-  { window }: DesktopOptions,
-  options: Electron.OpenDialogOptions,
-): Promise<string | undefined> {
-  const parent = window();
-  const { filePaths } = await (parent === undefined
-    ? dialog.showOpenDialog(options)
-    : dialog.showOpenDialog(parent, options));
-  return filePaths[0];
 }
 
 async function write(file: string, content: string | Uint8Array): Promise<void> {

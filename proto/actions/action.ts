@@ -21,6 +21,8 @@ export interface Site extends Waiting {
   readonly replicas?: Replicas | undefined;
   /** Set for one of several sites. Those of a higher rank have their turn later. */
   readonly rank?: number;
+  /** In a roll-out: another site has had its turn before. */
+  readonly isLater?: boolean;
   readonly onProgress?: (text: (t: Translate) => string) => void;
 }
 
@@ -68,6 +70,8 @@ export interface Action<Plan, Result> {
    * only asks at several sites.
    */
   readonly unattended?: 'proceed' | 'skip' | 'fail' | undefined;
+  /** Its sites have their turns one at a time, and the first failure ends it. */
+  readonly isRollOut?: boolean;
   /** Stands in for a plan that nobody would read. */
   readonly unplanned?: Plan;
   heading(t: Translate): { title: string; verb: string; about?: string; isDangerous?: boolean };

@@ -3,7 +3,7 @@
 
 import type { ManagedSite } from '../gen/syncer/control/v1/control.ts';
 import type { Translate } from '../text/translate.ts';
-import type { Action, Effects, Report, Site, Summary } from './action.ts';
+import type { Action, AnyAction, Effects, Report, Site, Summary } from './action.ts';
 
 export interface Planned<Plan> {
   readonly state: 'planned';
@@ -65,6 +65,19 @@ export async function applyAt<Plan, Result>(
 ): Promise<Applied<Result>> {
   const result = await action.apply(site, plan);
   return { state: 'applied', result, report: action.report(result, t) };
+}
+
+/** Gives each row its turn at an action. `step` must not reject, and returns whether the site is done. */
+export async function applyInOrder<Row extends { readonly site: Site }>(
+  { isRollOut = false }: Pick<AnyAction, 'isRollOut'>,
+  rows: readonly Row[],
+  step: (row: Row, site: Site) => Promise<boolean>,
+): Promise<void> {
+  if (!isRollOut) return runAtSites(rows, async (row) => void (await step(row, row.site)), true);
+  const ordered = rows.toSorted((a, b) => (a.site.rank ?? 0) - (b.site.rank ?? 0));
+  for (const [at, row] of ordered.entries()) {
+    if (!(await step(row, { ...row.site, isLater: at > 0 }))) return;
+  }
 }
 
 /** Runs `step`, which must not reject, for each row. With `inOrder`, only edges have their turn together. */

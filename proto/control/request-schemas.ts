@@ -94,3 +94,19 @@ export const siteInvitation = invitation.extend({
 export function withAddresses<Given extends z.output<typeof invitation>>(given: Given) {
   return { ...given, addresses: given.addresses ?? [] };
 }
+
+export const signed = z.strictObject({
+  manifest: z.string().max(4_194_304),
+  signatures: z.array(z.strictObject({ key: name, signature: name })).max(100),
+});
+
+export const pieces = mapped(
+  z.strictObject({
+    pieces: z
+      .array(z.strictObject({ sha256: name, offset: z.uint32(), data: z.string().max(2_097_152) }))
+      .max(1000),
+  }),
+  (given) => ({
+    pieces: given.pieces.map((piece) => ({ ...piece, data: Buffer.from(piece.data, 'base64') })),
+  }),
+);

@@ -19,11 +19,13 @@ import {
   mapped,
   name,
   page,
+  pieces,
   probe,
   rulesText,
   selection,
   selectionMessage,
   sharing,
+  signed,
   siteInvitation,
   withAddresses,
 } from './request-schemas.ts';
@@ -412,6 +414,28 @@ export const requests = {
   watchManagedSites: { ...local('viewer'), stream: true, routes: { watchManagedSites: empty } },
   // The request in it needs its own role, too.
   forward: { ...local('viewer'), stream: true },
+
+  getUpgrade: { ...managed('viewer'), routes: { upgradeState: empty } },
+  offerUpgrade: {
+    ...managed('administrator'),
+    routes: { offerUpgrade: body({ signed, dryRun: z.boolean() }) },
+  },
+  offerInstaller: {
+    ...managed('administrator'),
+    routes: {
+      offerInstaller: body({ invitation: name, path: name, sha256: name, size: z.uint32() }),
+    },
+  },
+  sendProgram: { ...managed('administrator'), routes: { sendProgram: pieces } },
+  startUpgrade: { ...managed('administrator'), routes: { startUpgrade: body({ signed }) } },
+  confirmUpgrade: {
+    ...managed('administrator'),
+    routes: { confirmUpgrade: body({ version: name }) },
+  },
+  revokeUpgradeKey: {
+    ...managed('administrator'),
+    routes: { revokeUpgradeKey: body({ key: name }) },
+  },
 
   changeDemo: {
     ...managed('operator'),

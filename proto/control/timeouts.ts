@@ -50,6 +50,11 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   rollBackConfig: slow,
   restart: slow,
   probeAddress: slow,
+  offerUpgrade: slow,
+  offerInstaller: slow,
+  // A megabyte on a line with 32 kbit/s.
+  sendProgram: () => 300_000,
+  startUpgrade: () => 300_000,
 };
 
 /** Whether a late answer is usual, and so no sign of a slow daemon. */

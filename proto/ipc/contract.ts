@@ -20,6 +20,8 @@ import {
 } from './settings.ts';
 import { updateSteps, type UpdateState } from './update.ts';
 import type { Route } from '../control/request-spec.ts';
+import type { SignedManifest } from '../gen/syncer/control/v1/upgrade.ts';
+import type { Piece, Program } from '../program/manifest.ts';
 
 const name = z.string().max(1024);
 const nothing = z.strictObject({});
@@ -132,6 +134,28 @@ export const desktopContract = {
   choosePath: call<{ readonly path: string }>()(
     z.strictObject({ kind: z.enum(['file', 'directory']), current: z.string().max(4096) }),
   ),
+  /** Opens the server file of this version, or one that the person chooses. */
+  openProgram: call<ProgramFacts>()(z.strictObject({ which: z.enum(['own', 'chosen']) })),
+  /** `Program.read` of the server file with this checksum. */
+  readProgram: call<Piece[]>()(
+    z.strictObject({
+      sha256: name,
+      ranges: z
+        .array(z.strictObject({ sha256: name, offset: z.uint32(), length: z.uint32() }))
+        .max(1000),
+    }),
+  ),
+  /** Without a passphrase, returns the signature beside the file. */
+  signProgram: call<SignedManifest>()(
+    z.strictObject({ sha256: name, passphrase: name.optional() }),
+  ),
+  /** Each step returns the public key of this workstation, which is empty if it has none. */
+  upgradeKey: call<{ readonly publicKey: string }>()(
+    z.strictObject({
+      step: z.enum(['show', 'create', 'restore', 'back-up']),
+      passphrase: name.optional(),
+    }),
+  ),
   /** The support bundle: what it would hold, then the file. */
   previewBundle: call<BundlePreview>()(addressed),
   saveBundle: call<{ readonly path: string }>()(addressed),
@@ -141,6 +165,13 @@ export const desktopContract = {
   /** Opens the manual at the page that fits the present route. */
   openHelp: call<null>()(nothing),
 } as const;
+
+export interface ProgramFacts extends Omit<Program, 'read'> {
+  /** Of the file, without its folder. */
+  readonly name: string;
+  /** Whether a file with a signature is beside it. */
+  readonly isSigned: boolean;
+}
 
 export interface BundleFile {
   readonly name: string;

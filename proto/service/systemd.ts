@@ -6,7 +6,7 @@ import { expectSuccess, type ServiceManager, type ServiceState } from './manager
 
 const unit = 'syncer.service';
 const unitFile = `/usr/lib/systemd/system/${unit}`;
-const enabledLink = `/etc/systemd/system/multi-user.target.wants/${unit}`;
+export const enabledLink = `/etc/systemd/system/multi-user.target.wants/${unit}`;
 /** Members may open the socket in the operator directory. */
 const operatorGroup = 'syncer';
 /** The exit code of pkexec if its dialog was dismissed. */

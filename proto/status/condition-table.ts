@@ -234,6 +234,13 @@ export const conditionTable = {
     'config-restart':       ['info',    'all', _,     _,        _,       _,     []],
   }),
 
+  // An upgrade from afar.
+  ...area('machine', { isOfMachine: true }, {
+    //                 severity   view   effect siteState incident clause actions
+    'upgrade-undone': ['warning', 'all', _,     _,        _,       _,     ['dismiss-trial']],
+    'upgrade-trial':  ['info',    'all', _,     _,        _,       _,     []],
+  }),
+
   // The rules that the replicas of this site share.
   ...area('rules', {}, {
     //                       severity   view   effect      siteState incident clause actions

@@ -68,7 +68,7 @@ export interface FleetSite {
   readonly problems: readonly Condition[];
   /** Empty if it is not known. */
   readonly version: string;
-  /** Whether another site runs a newer version. */
+  /** Whether another site or the manager runs a newer version. */
   readonly isBehind: boolean;
 }
 
@@ -110,7 +110,9 @@ export function fleetSites(
   const listed = new Set(names);
   const tagged = syncerVersions(state);
   const versionOf = (name: string) => byName.get(name)?.report?.version ?? tagged.get(name) ?? '';
-  const newest = names.map(versionOf).sort(compareVersions).at(-1) ?? '';
+  // A workstation is no site, but it has the server file of its own version.
+  const newest =
+    [...names.map(versionOf), state?.identity?.version ?? ''].sort(compareVersions).at(-1) ?? '';
 
   return names
     .map((name): FleetSite => {

@@ -40,6 +40,7 @@ export function siteReport(state: State, level: string): SiteReport {
     held: (state.peers?.peers ?? []).reduce((sum, { held }) => sum + held, 0),
     paused: conditions.some(({ code }) => code === 'paused-all'),
     dialsOut: identity?.dialsOut === true,
+    ...(identity?.startsAtBoot !== undefined && { startsAtBoot: identity.startsAtBoot }),
     peers: sites.map(({ name, kind, relay = '', sinceMs }) => ({
       site: name,
       state: kind,

@@ -1,10 +1,11 @@
 // Replaces a file atomically: after a crash there is the old content or the new one, never a mix.
 
-import { closeSync, fsyncSync, openSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import writeFileAtomic, { type Options } from 'write-file-atomic';
 import { errorCode } from '../error-message.ts';
+import { syncDirectory } from './sync-directory.ts';
 
 /** A second in all, which is enough for a virus scanner, the search indexer or a command that reads the file. */
 const retryDelaysMs = [5, 15, 30, 50, 100, 200, 300, 300];
@@ -39,19 +40,6 @@ function optionsFor(content: Content): Options {
     tmpfileCreated: (temporary) =>
       writeFileSync(temporary, typeof content === 'string' ? content : content(temporary)),
   };
-}
-
-/** Without this, a power failure can undo the rename. */
-function syncDirectory(directory: string): void {
-  let handle: number | undefined;
-  try {
-    handle = openSync(directory, 'r');
-    fsyncSync(handle);
-  } catch {
-    // Windows and some network file systems cannot do it. The file is replaced all the same.
-  } finally {
-    if (handle !== undefined) closeSync(handle);
-  }
 }
 
 /** `renameSync`, which on Windows waits for other programs to close the files. The caller must have closed both. */

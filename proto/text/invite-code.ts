@@ -28,6 +28,11 @@ export function plainCode(typed: string): string {
   );
 }
 
+/** Returns a code for a line that people run. It may come from a stolen site. */
+export function codeWord(code: string): string {
+  return code.replaceAll(/[^0-9A-Z-]/g, '');
+}
+
 /** Returns how long a whole code is: two bytes come before its content, and two after it. */
 export function sizeOfCode(contentBytes: number): {
   readonly bytes: number;

@@ -26,6 +26,7 @@
     if (status.state === 'planned') return status.summary.lines;
     if (status.state === 'applied') return status.report.lines;
     if (status.state === 'running') return [status.text];
+    if (status.state === 'stopped') return [t('action.stopped')];
     return status.state === 'left-out' ? [t('ui.many.left-out')] : [];
   }
 </script>

@@ -3,6 +3,7 @@
 import { codeOf, type Action, type Site } from '../../proto/actions/action.ts';
 import {
   applyAt,
+  applyInOrder,
   grownPlan,
   isFeasible,
   planAt,
@@ -16,7 +17,7 @@ import { isOfConnection } from '../lib/failure.ts';
 export type Status<Plan, Result> =
   | Planned<Plan>
   | (Applied<Result> & { readonly plan: Plan })
-  | { readonly state: 'asking' | 'left-out' }
+  | { readonly state: 'asking' | 'left-out' | 'stopped' }
   | { readonly state: 'running'; readonly plan: Plan; readonly text: string }
   /** `unconfirmed`: the request was sent, and its answer was lost. */
   | { readonly state: 'failed' | 'unconfirmed'; readonly error: unknown };
@@ -71,8 +72,15 @@ export class Run<Plan, Result> {
   async apply(): Promise<void> {
     if (this.phase !== 'planned') return;
     this.phase = 'running';
-    await runAtSites(this.rows, (row) => this.#applyAt(row), true);
-    const hasGrown = this.rows.some(({ status }) => 'hasGrown' in status && isFeasible(status));
+    const open = () =>
+      this.rows.filter(({ status }) => status.state === 'planned' && isFeasible(status));
+    for (const row of open()) if (!row.isChosen) row.status = { state: 'left-out' };
+    await applyInOrder(this.#action, open(), async (row, site) => {
+      await this.#applyAt(row, site);
+      return ['done', 'skipped'].includes(outcomeOf(row.status));
+    });
+    for (const row of open()) if (!('hasGrown' in row.status)) row.status = { state: 'stopped' };
+    const hasGrown = open().length > 0;
     this.phase = hasGrown ? 'planned' : 'over';
   }
 
@@ -81,10 +89,9 @@ export class Run<Plan, Result> {
     for (const row of this.rows) row.isChosen = false;
   }
 
-  async #applyAt(row: Row<Plan, Result>): Promise<void> {
+  async #applyAt(row: Row<Plan, Result>, site: Site): Promise<void> {
     const { status } = row;
-    if (status.state !== 'planned' || !isFeasible(status)) return;
-    if (!row.isChosen) {
+    if (status.state !== 'planned' || !row.isChosen) {
       row.status = { state: 'left-out' };
       return;
     }
@@ -94,10 +101,10 @@ export class Run<Plan, Result> {
     onProgress(() => '');
     let isSent = false;
     try {
-      const grown = await grownPlan(this.#action, row.site, plan, this.#t);
+      const grown = await grownPlan(this.#action, site, plan, this.#t);
       isSent = grown === undefined;
       row.status = grown ?? {
-        ...(await applyAt(this.#action, { ...row.site, onProgress }, plan, this.#t)),
+        ...(await applyAt(this.#action, { ...site, onProgress }, plan, this.#t)),
         plan,
       };
     } catch (error) {
@@ -112,5 +119,5 @@ export function outcomeOf(status: Status<unknown, unknown>) {
   if (status.state === 'planned') return status.summary.kind === 'skipped' ? 'skipped' : 'not-done';
   if (status.state === 'applied') return status.report.isIncomplete === true ? 'not-done' : 'done';
   if (status.state === 'left-out') return 'skipped';
-  return status.state === 'failed' ? 'not-done' : status.state;
+  return status.state === 'failed' || status.state === 'stopped' ? 'not-done' : status.state;
 }

@@ -1,5 +1,6 @@
 <!-- Asks what a new machine is to be, and makes its invitation at a site that it can reach. -->
 <script lang="ts">
+  import { onMount } from 'svelte';
   import { isBefore040 } from '../../proto/compatibility.ts';
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { DaemonClient } from '../../proto/ipc/contract.ts';
@@ -21,25 +22,29 @@
   import { formatRouteAt } from '../lib/router.svelte.ts';
   import { target } from '../lib/target.ts';
   import { ownSite, shownSite } from '../manage/names.ts';
-  import { invitersOf, isRegistryAddress, nameProblem } from './answers.ts';
+  import UpgradeKey from '../program/UpgradeKey.svelte';
+  import { invitersOf, isProxy, isRegistryAddress, nameProblem } from './answers.ts';
   import Arrival from './Arrival.svelte';
 
   const { onclose }: { onclose: () => void } = $props();
   const { t } = language;
-  const { daemon } = getHost();
+  const { daemon, shell } = getHost();
   const id = $props.id();
   const kinds = ['site', 'syncers'] as const;
 
   let kind = $state<(typeof kinds)[number]>('site');
-  const typed = $state({ name: '', registry: '', site: '', address: '' });
-  const wishes = $state({ limited: true, managed: true });
+  const typed = $state({ name: '', registry: '', site: '', address: '', proxy: '' });
+  const wishes = $state({ limited: true, managed: true, upgrades: false });
+  let publicKey = $state('');
   let isBusy = $state(false);
   let error = $state.raw<unknown>();
-  let made = $state.raw<{ invitation: InviteResponse; inviter: DaemonClient }>();
+  let made = $state.raw<{ invitation: InviteResponse; inviter: DaemonClient; site: string }>();
 
   const current = $derived(daemonState.state);
   const name = $derived(withoutOuterBlanks(typed.name));
   const registry = $derived(withoutOuterBlanks(typed.registry));
+  const proxy = $derived(withoutOuterBlanks(typed.proxy));
+  const allowsUpgrades = $derived(wishes.managed && wishes.upgrades);
   const addresses = $derived([...wordsOf(typed.address)]);
   const sites = $derived(
     invitersOf(shownSite(), current, target === undefined ? managedSites.sites : []).filter(
@@ -60,9 +65,18 @@
     name !== '' &&
       problem === undefined &&
       isRegistryAddress(registry) &&
+      isProxy(proxy) &&
+      !(allowsUpgrades && publicKey === '') &&
       (site?.dialsOut === false || addresses.length > 0),
   );
   const isBlocked = $derived(site === undefined || (kind === 'site' && !isComplete));
+
+  onMount(() => {
+    shell?.upgradeKey({ step: 'show' }).then(
+      (key) => ([publicKey, wishes.upgrades] = [key.publicKey, key.publicKey !== '']),
+      (thrown: unknown) => (error = thrown),
+    );
+  });
 
   async function proceed(): Promise<void> {
     if (site === undefined) return;
@@ -76,7 +90,7 @@
     try {
       // A daemon before 0.4.0 refuses this request, but would ignore the limit.
       await inviter.invitations({});
-      made = { inviter, invitation: await inviter.invite({ addresses, limited }) };
+      made = { inviter, site: site.name, invitation: await inviter.invite({ addresses, limited }) };
     } catch (thrown) {
       error = thrown;
     }
@@ -107,9 +121,13 @@
 {#if made !== undefined}
   <Arrival
     {...made}
-    {name}
-    {registry}
-    manager={wishes.managed ? ownSite() : ''}
+    answers={{
+      name,
+      registry,
+      proxy,
+      manager: wishes.managed ? ownSite() : '',
+      upgradeKey: allowsUpgrades ? publicKey : '',
+    }}
     onback={() => (made = undefined)}
     onanother={another}
     {onclose}
@@ -161,6 +179,14 @@
           hint={site.dialsOut ? '' : t('ui.add.address-hint')}
           bind:value={typed.address}
         />
+        <TextField
+          label={t('ui.add.proxy')}
+          flag="--proxy"
+          placeholder="proxy.example.com:3128"
+          bind:value={typed.proxy}
+        >
+          {#if !isProxy(proxy)}{@render remark('bad', t('ui.add.problem.proxy'))}{/if}
+        </TextField>
       </div>
       {#if site.dialsOut || site.isWorkstation}
         <p class="note" data-tone="warn">
@@ -192,6 +218,16 @@
           <span class="small quiet">{t('ui.add.managed-about')}</span>
         </span>
       </label>
+      {#if shell !== undefined && wishes.managed}
+        <label class="row wish">
+          <Switch checked={wishes.upgrades} onchange={(is: boolean) => (wishes.upgrades = is)} />
+          <span>
+            <span class="medium">{t('ui.add.upgrades')}</span>
+            <span class="small quiet">{t('ui.add.upgrades-about')}</span>
+          </span>
+        </label>
+        {#if wishes.upgrades}<UpgradeKey {shell} bind:publicKey />{/if}
+      {/if}
       {#if error !== undefined}<Notice
           tone="bad"
           word={t('ui.state.failed')}

@@ -1,13 +1,13 @@
 <!-- The line for a new machine while its code works, and the steps of its arrival. -->
 <script lang="ts">
-  import Copy from '@lucide/svelte/icons/copy';
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { DaemonClient } from '../../proto/ipc/contract.ts';
+  import type { SetupAnswers } from '../../proto/setup/setup-line.ts';
   import { withCommandsAt } from '../../proto/text/commands-at.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
-  import { copyText } from '../lib/copy-text.ts';
+  import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -17,27 +17,32 @@
   import { target } from '../lib/target.ts';
   import TickRow from '../wizard/TickRow.svelte';
   import { followInvitations } from './invitations.svelte.ts';
-  import { setupLine } from './setup-line.ts';
-  import SetupLine from './SetupLine.svelte';
-  import { arrivalSteps } from './steps.ts';
+  import LineToPaste from './LineToPaste.svelte';
+  import { arrivalSteps, type ArrivalFacts } from './steps.ts';
 
   interface Props {
-    name: string;
-    registry: string;
-    manager: string;
+    answers: Required<Omit<SetupAnswers, 'code'>>;
+    site: string;
     invitation: InviteResponse;
     inviter: DaemonClient;
     onback: () => void;
     onanother: () => void;
     onclose: () => void;
   }
-  const { name, registry, manager, invitation, inviter, onback, onanother, onclose }: Props =
-    $props();
+  const { answers, site, invitation, inviter, onback, onanother, onclose }: Props = $props();
   const { t } = language;
   const open = followInvitations(() => inviter);
   let error = $state.raw<unknown>();
 
-  const line = $derived(setupLine({ code: invitation.code, name, registry, manager }));
+  let installs = $state(getHost().shell !== undefined);
+  /** It stays after the invitation is used up, and so no longer listed. */
+  let download = $state.raw<ArrivalFacts['download']>();
+  $effect(() => {
+    const listed = open.value?.invitations.find(({ id }) => id === invitation.id);
+    if (listed !== undefined) ({ download } = listed);
+  });
+
+  const { name, manager } = $derived(answers);
   const managed = $derived(managedSites.get(name));
   const hasJoined = $derived(daemonState.state?.pool?.sites.includes(name) === true);
   const hasEnded = $derived(
@@ -51,6 +56,7 @@
       name,
       manager,
       managed,
+      download: installs ? (download ?? { size: 1, sentBytes: 0 }) : undefined,
       state: current,
       isOutdated: connection.state !== 'connected',
     };
@@ -58,7 +64,11 @@
     // At a managed site, `t` has aimed the commands of a remedy at that site already.
     return target === undefined ? found : found.map((step) => ({ ...step, remedy: '' }));
   });
-  const isDone = $derived(hasJoined && steps.every(({ tone }) => tone === 'good'));
+  const title = $derived.by(() => {
+    const left = steps.filter(({ tone }) => tone !== 'good');
+    if (!hasJoined || left.some(({ id }) => id !== 'boot')) return t('ui.add.adding', { name });
+    return t(left.length === 0 ? 'ui.add.done' : 'ui.add.until-reboot', { name });
+  });
 
   function revoke(): void {
     inviter
@@ -67,22 +77,12 @@
   }
 </script>
 
-<Dialog
-  ofSeveralSites
-  title={t(isDone ? 'ui.add.done' : 'ui.add.adding', { name })}
-  oncancel={onclose}
->
+<Dialog ofSeveralSites {title} oncancel={onclose}>
   {#if hasEnded && !hasJoined}
     <p class="note" role="status">{t('ui.add.ended', { name })}</p>
   {:else}
     {#if !hasJoined}
-      <p class="second">{t('ui.add.paste')}</p>
-      <div class="note row">
-        <SetupLine {line} />
-        <Button kind="main" icon={Copy} onclick={() => void copyText(line, t)}>
-          {t('ui.do.copy')}
-        </Button>
-      </div>
+      <LineToPaste {answers} {invitation} {inviter} {site} bind:installs />
       <p class="small quiet">
         {t('ui.invite.until', {
           until: formatTime(invitation.expiresMs, clock.todayMs, language.locale),

@@ -3,7 +3,9 @@
   const { line }: { line: string } = $props();
 </script>
 
-<code>
+<!-- It scrolls, so the keyboard has to reach it. -->
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<code tabindex="0">
   {#each line.split(/(?<= )/) as word, at (at)}<span class:flag={word.startsWith('--')}>
       {word}
     </span>{/each}
@@ -13,6 +15,8 @@
   code {
     flex: 1;
     min-width: 0;
+    max-height: 6lh;
+    overflow-y: auto;
     overflow-wrap: anywhere;
     white-space: pre-wrap;
     user-select: all;

@@ -61,3 +61,8 @@ export function isRegistryAddress(typed: string): boolean {
     !/\p{Cc}/u.test(typed)
   );
 }
+
+/** Empty, or without a login, because the line ends up in the history of a shell. */
+export function isProxy(typed: string): boolean {
+  return typed === '' || /^(?:http:\/\/)?(?:\w[\w.-]*|\[[\d:.a-f]+\]):\d{1,5}\/?$/i.test(typed);
+}

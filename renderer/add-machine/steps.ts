@@ -6,6 +6,7 @@ import type {
   SiteReport,
   State,
 } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { InstallerDownload } from '../../proto/gen/syncer/control/v1/upgrade.ts';
 import { having } from '../../proto/status/conditions.ts';
 import { presentReport } from '../../proto/status/fleet.ts';
 import { renderText } from '../../proto/status/health.ts';
@@ -22,7 +23,7 @@ interface Finding {
 }
 
 export interface Step extends Finding {
-  readonly id: 'pool' | 'manager' | 'registry' | 'sync';
+  readonly id: 'download' | 'pool' | 'manager' | 'registry' | 'sync' | 'boot';
 }
 
 export interface ArrivalFacts {
@@ -32,12 +33,16 @@ export interface ArrivalFacts {
   readonly state: State;
   readonly isOutdated: boolean;
   readonly managed: ManagedSite | undefined;
+  /** Set if the line installs the program. */
+  readonly download?: InstallerDownload | undefined;
 }
 
 export function arrivalSteps(facts: ArrivalFacts, t: Translate): readonly Step[] {
   const { name, manager, state, isOutdated } = facts;
   const report = presentReport(facts.managed);
   const findings: [Step['id'], Finding | undefined][] = [['pool', membership(facts, t)]];
+  const download = downloadOf(facts, t);
+  if (download !== undefined) findings.unshift(['download', download]);
   if (manager !== '') {
     const text = t('ui.add.tick.manager', { manager, reports: report !== undefined });
     findings.push(
@@ -56,10 +61,21 @@ export function arrivalSteps(facts: ArrivalFacts, t: Translate): readonly Step[]
     tone: 'unknown',
     text: t(isOutdated ? 'ui.state.unknown' : 'ui.wizard.tick.later'),
   };
-  return findings.map(([id, finding = unknown], at) => {
+  const steps = findings.map(([id, finding = unknown], at): Step => {
     const isDue = findings.slice(0, at).every(([, before]) => before?.tone === 'good');
     return { id, ...(isDue && !isOutdated ? finding : unknown) };
   });
+  if (report?.startsAtBoot !== false) return steps;
+  const [text, remedy] = [t('ui.add.tick.no-boot'), t('ui.add.tick.no-boot-remedy')];
+  return [...steps, { id: 'boot', tone: 'warn', text, remedy }];
+}
+
+/** A machine that joins without the whole file has got the program in another way. */
+function downloadOf({ name, state, download }: ArrivalFacts, t: Translate): Finding | undefined {
+  if (download === undefined) return undefined;
+  const percent = Math.floor((100 * download.sentBytes) / download.size);
+  if (percent < 100 && state.pool?.sites.includes(name) === true) return undefined;
+  return { tone: percent < 100 ? 'busy' : 'good', text: t('ui.add.tick.download', { percent }) };
 }
 
 function membership({ name, state }: ArrivalFacts, t: Translate): Finding {

@@ -10,6 +10,7 @@
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import type { MenuItem } from '../components/menu.ts';
+  import { getHost } from '../lib/context.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { loadPart } from '../lib/load-part.ts';
@@ -17,7 +18,8 @@
 
   const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
   const { t } = language;
-  let choosing = $state<'setting' | 'add' | 'remove'>();
+  const { shell } = getHost();
+  let choosing = $state<'setting' | 'add' | 'remove' | 'upgrade'>();
   const oncancel = (): void => (choosing = undefined);
   const reports = $derived(sites.flatMap(({ managed }) => presentReport(managed) ?? []));
   const peers = $derived(reports.flatMap((report) => report.peers));
@@ -69,6 +71,11 @@
   {t('ui.many.setting.open')}
 </Button>
 <Menu label={t('ui.page.rules')} items={ruleItems} />
+{#if shell !== undefined}
+  <Button does="startUpgrade" onclick={() => (choosing = 'upgrade')}>
+    {t('action.upgrade.verb')} …
+  </Button>
+{/if}
 <Menu compact label={t('desktop.tray.more-menu')} items={others} />
 
 {#snippet failed(error: unknown)}<p role="alert">{describeFailure(error, t).text}</p>{/snippet}
@@ -78,7 +85,11 @@
   {#await loadPart(import('./SettingDialog.svelte')) then { default: SettingDialog }}
     <SettingDialog count={sites.length} onchoose={begin} {oncancel} />
   {:catch error}{@render failed(error)}{/await}
-{:else if choosing !== undefined}
+{:else if choosing === 'upgrade' && shell !== undefined}
+  {#await loadPart(import('./UpgradeDialog.svelte')) then { default: UpgradeDialog }}
+    <UpgradeDialog {shell} count={sites.length} onchoose={begin} {oncancel} />
+  {:catch error}{@render failed(error)}{/await}
+{:else if choosing === 'add' || choosing === 'remove'}
   {#await loadPart(import('./RuleDialog.svelte')) then { default: RuleDialog }}
     <RuleDialog kind={choosing} {sites} onchoose={begin} {oncancel} />
   {:catch error}{@render failed(error)}{/await}

@@ -4,6 +4,7 @@ import type { AnyAction } from '../../proto/actions/action.ts';
 import { dismiss } from '../../proto/actions/dismiss.ts';
 import { decideHeld } from '../../proto/actions/held.ts';
 import { retire } from '../../proto/actions/retire.ts';
+import { dismissUpgrade } from '../../proto/actions/upgrade.ts';
 import { textArgument } from '../../proto/status/health.ts';
 import { heldOrigins } from '../../proto/status/fleet-incidents.ts';
 import { isAbsence } from '../../proto/status/conditions.ts';
@@ -75,6 +76,11 @@ export function offersFor(condition: Condition, propose: Propose): readonly Menu
     return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));
   // Its subject is no member of the pool.
   if (isAbsence(condition) || code === 'unknown-copies') return [retireOffer(subject, propose)];
+  if (code === 'upgrade-undone') {
+    const sites = () => sitesWhere(({ problems }) => problems.some((one) => one.code === code));
+    const onselect = () => propose({ action: dismissUpgrade(), sites: sites() });
+    return [{ text: `${t('health.action.dismiss')} …`, does: 'dismissTrial', onselect }];
+  }
   if (code !== 'service-down') return [];
   const isSame = (one: Condition): boolean => one.code === code && one.subject === subject;
   const reports = ({ problems }: FleetSite) => problems.some(isSame);

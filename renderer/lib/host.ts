@@ -33,6 +33,10 @@ export interface Host {
         | 'endSamples'
         | 'previewBundle'
         | 'saveBundle'
+        | 'openProgram'
+        | 'readProgram'
+        | 'signProgram'
+        | 'upgradeKey'
       >
     | undefined;
   /** Only in a browser, which somebody has signed in with. */

@@ -9,7 +9,7 @@
 <script lang="ts">
   import Copy from '@lucide/svelte/icons/copy';
   import type { ReplicaSetup } from '../../proto/gen/syncer/control/v1/replicas.ts';
-  import { setupLine } from '../add-machine/setup-line.ts';
+  import { setupLine } from '../../proto/setup/setup-line.ts';
   import SetupLine from '../add-machine/SetupLine.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';

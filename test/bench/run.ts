@@ -111,6 +111,10 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./edges/fleet.ts')).runFleetBench(context),
     hasQuick: true,
   },
+  delivery: {
+    run: async (context) => (await import('./edges/delivery.ts')).runDeliveryBench(context),
+    hasQuick: false,
+  },
   calls: {
     run: async (context) => (await import('./calls/run.ts')).runCallsBench(context),
     hasQuick: true,

@@ -220,6 +220,11 @@ install_or_upgrade() {
     say "ServiceCenter Syncer $version is installed already." "ServiceCenter Syncer $version 已安装。"
     return
   fi
+  if [ "$version" != "$former" ]; then
+    # This file would take the place of an upgrade from afar.
+    afar=$(readlink "/var/lib/syncer/programs/$former/current" | tr -cd '[:alnum:].-')
+    if is_older "$former" "$afar"; then former=$afar; fi
+  fi
   ! is_older "$version" "$former" || refuse 71 \
     "Version $former is installed, and this file has the older $version. To go back, first run it with --uninstall, which keeps settings and state." \
     "已安装版本 ${former}，而此文件是较旧的 ${version}。若要回退，请先用 --uninstall 运行（保留配置和状态）。"

@@ -5,6 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { serverFileName } from '../../../proto/program/server-file.ts';
 import { headlessFolder, writeServiceFiles } from '../linux/root.ts';
 import { writeShellFiles } from '../shell-files.ts';
 import { fillResources } from '../stage.ts';
@@ -28,10 +29,7 @@ export async function makeServerFile(input: HeadlessInput): Promise<string> {
   await fillResources({ ...input, stage }, program);
   await writeShellFiles(share, version);
   await writeServiceFiles({ root, share, destination: path.join(program, 'system') });
-  const file = path.join(
-    output,
-    `servicecenter-syncer-server-${version}-${targetName(target)}.run`,
-  );
+  const file = path.join(output, serverFileName(version, target.processor));
   await writeFile(file, await packServerFile(program, input), { mode: 0o755 });
   return file;
 }

@@ -18,6 +18,15 @@ if getent passwd syncer >/dev/null; then
   fi
 fi
 
+# Each version of the package has its own upgrades from afar, so this one takes the place of the others.
+own=$(/usr/bin/syncer --version 2>/dev/null) || true
+for link in /var/lib/syncer/programs/*/current; do
+  afar=$(readlink "$link" | tr -cd '[:alnum:].-')
+  if [ "$link" != "/var/lib/syncer/programs/$own/current" ] && ! printf '%s\n' "$afar" "$own" | tr - '~' | sort -CV; then
+    echo "Warning: the service was upgraded to $afar from afar, and now goes back to $own." >&2
+  fi
+done
+
 # The first installation starts nothing: the service is there to be enabled. One that runs, or ran until its
 # package was removed (before-remove.sh), goes on with the new version.
 if [ -d /run/systemd/system ]; then

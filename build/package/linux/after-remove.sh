@@ -9,6 +9,6 @@ if [ ! -e /usr/lib/systemd/system/syncer.service ]; then
   elif [ "$1" = purge ]; then
     echo 'Deleting the settings in /etc/syncer and the state in /var/lib/syncer.'
     # A folder on a disk of its own is emptied, and stays.
-    rm -rf /run/syncer.removed /var/cache/syncer /var/lib/syncer /etc/syncer || true
+    rm -rf /run/syncer.removed /var/cache/syncer /var/lib/syncer /etc/syncer /etc/syncer-upgrade-keys || true
   fi
 fi

@@ -14,6 +14,8 @@ if [ "$1" = remove ] && [ -z "$2" ] && [ -d /run/systemd/system ]; then
   systemctl disable --now --quiet syncer.service || true
   # systemd would stop it a moment later, when its script may be gone.
   systemctl stop --quiet syncer-cleanup.service || true
+  # Upgrades from afar belong to the program, not to the state.
+  rm -rf --one-file-system /var/lib/syncer/programs
 fi
 
 # dpkg follows a link in place of its configuration file, and would replace or purge what the service's user has chosen.

@@ -82,6 +82,7 @@ function wantedFiles(expected: Expected): readonly string[] {
     'daemon/sqlite-worker.js',
     'daemon/rules-worker.js',
     'daemon/etcd-pod.js',
+    'daemon/starter.js',
     'daemon/gateway.js',
     'daemon/driver-worker.js',
     'daemon/describe-worker.js',

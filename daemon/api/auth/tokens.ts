@@ -47,6 +47,8 @@ type Kept = ContentOf<'tokens.json'>;
 const largestCount = 1_000;
 /** How many withdrawn tokens are remembered. */
 const maxWithdrawn = 10_000;
+/** A revoked upgrade key is stored and shared as a withdrawal with this id, which older versions keep too. */
+const keyPrefix = 'upgrade key ';
 /** How exactly the last use is known. A lower value writes the file more often. */
 const usedWithinMs = 60_000;
 /** How far the clock may be behind that of the syncer that made a token. */
@@ -169,6 +171,19 @@ export class Tokens {
     }
   }
 
+  get revokedKeys(): readonly string[] {
+    return [...this.#withdrawn.keys()].flatMap((id) =>
+      id.startsWith(keyPrefix) ? id.slice(keyPrefix.length) : [],
+    );
+  }
+
+  /** Throws `store.not-durable`, after which it is revoked, too. */
+  revokeKey(key: string): void {
+    this.#save(this.#tokens, new Map(this.#withdrawn).set(keyPrefix + key, {}));
+    this.#tell();
+    this.#file.confirm();
+  }
+
   /** Returns false if there is nothing to withdraw. */
   #withdraw(subject: string, isGone: (token: Token) => boolean): boolean {
     const { tokens, withdrawn } = this.#without(isGone);
@@ -259,7 +274,11 @@ export class Tokens {
   #save(tokens: TokenMap, withdrawn = this.#withdrawn): void {
     this.#tokens = tokens;
     // Not by their expiry: a clock that is ahead would drop them too early.
-    this.#withdrawn = new Map([...withdrawn].slice(-maxWithdrawn));
+    const firstKept = withdrawn.size - maxWithdrawn;
+    // A manager must not bring a key back by withdrawing many grants.
+    this.#withdrawn = new Map(
+      [...withdrawn].filter(([id], at) => at >= firstKept || id.startsWith(keyPrefix)),
+    );
     this.#file.save(textOf(this.#tokens, this.#withdrawn));
   }
 }

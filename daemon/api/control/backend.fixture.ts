@@ -14,6 +14,8 @@ import type { ConfigView } from '../../config/live/types.ts';
 import { engineOf, never } from './engine.fixture.ts';
 import type { ControlBackend, PoolAccess } from './ports.ts';
 import { lag, poolMember, startedMs, syncStatus } from './samples.fixture.ts';
+import { Installers } from '../../upgrade/installers.ts';
+import { Upgrades } from '../../upgrade/upgrades.ts';
 
 export interface FixtureBackend extends ControlBackend {
   /** The commands so far, such as `pause shanghai`. */
@@ -155,6 +157,17 @@ export function fixtureBackend(
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),
     },
+    upgrades: new Upgrades({
+      dataDir: '',
+      version: '0.1.0',
+      environment: {},
+      revokedKeys: () => [],
+      clock: systemClock,
+      logger: silentLogger,
+    }),
+    installers: new Installers('', undefined, systemClock),
+    hasUnsettledConfig: () => false,
+    stopForUpgrade: () => order('upgrade'),
     clock: systemClock,
     logger: silentLogger,
     replicas: undefined,

@@ -42,6 +42,8 @@ import type {
 import type { DemoAccess } from './demo.ts';
 import type { Level } from '../../../proto/compatibility.ts';
 import type { Fleet } from './fleet/fleet.ts';
+import type { Installers } from '../../upgrade/installers.ts';
+import type { Upgrades } from '../../upgrade/upgrades.ts';
 
 export interface DaemonIdentity {
   readonly cluster: string;
@@ -51,6 +53,8 @@ export interface DaemonIdentity {
   /** Milliseconds since 1970. */
   readonly startedMs: number;
   readonly dataDirectory: string;
+  /** `undefined`: not known. */
+  readonly startsAtBoot?: boolean | undefined;
   /** The name by which a closed pool knows this site. */
   readonly poolSite?: string | undefined;
 }
@@ -138,6 +142,8 @@ export interface ControlBackend {
   /** Missing without a closed pool. */
   readonly fleet?: Fleet | undefined;
   readonly guide: ReplicaGuide;
+  readonly upgrades: Upgrades;
+  readonly installers: Installers;
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;
   /** Problems of the last minutes, one per code and source. */
@@ -188,6 +194,10 @@ export interface ControlBackend {
   rename(name: string, dryRun: boolean): Promise<void>;
   /** Stores that a person accepts this machine or its registry (app/accept.ts). */
   accept(dryRun: boolean): AcceptResponse;
+  /** Whether settings wait for a restart, or are on trial. */
+  hasUnsettledConfig(): boolean;
+  /** Tells the peers that it will be back, and ends the daemon so that systemd starts it again. */
+  stopForUpgrade(): void;
   /** Restarts the daemon with the current configuration file. */
   restart(): void;
   /**

@@ -18,6 +18,7 @@ import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { RequestSpec } from '../../../proto/control/request-spec.ts';
 import { isAllowedInDemo } from './demo.ts';
+import { checkDuringUpgrade } from './during-upgrade.ts';
 import { checkDuringMove, type MovingBackend } from '../../move/report/during-move.ts';
 import type { ControlBackend } from './ports.ts';
 import type { RequestScheduler } from './scheduler.ts';
@@ -56,7 +57,10 @@ export interface Serve {
 /** Returns the functions that make handlers. `closing` ends streams when the server stops. By default, callers are those of the socket. */
 export function createServe(
   backend: MovingBackend &
-    Pick<ControlBackend, 'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls' | 'demo'>,
+    Pick<
+      ControlBackend,
+      'logger' | 'auth' | 'identity' | 'engine' | 'replicaCalls' | 'demo' | 'upgrades'
+    >,
   scheduler: RequestScheduler,
   closing: AbortSignal,
   identify = (call: Asked): Access =>
@@ -88,6 +92,7 @@ export function createServe(
       throw new SyncerError('demo.refused');
     }
     if (isReadOnly(call)) checkSize(call.request);
+    else checkDuringUpgrade(backend, methodOf(call));
     engine.asked();
     return access;
   };

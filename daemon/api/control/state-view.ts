@@ -54,6 +54,7 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
       ...(replicas && viewTolerance(replicas)),
       dialsOut: routes.dialsOut,
       uplink: routes.uplink,
+      startsAtBoot: backend.identity.startsAtBoot,
       mappingEtcd: mapping && { addresses: [...mapping.addresses], current: mapping.isInEtcd },
     },
     summary: viewSummary(
@@ -109,6 +110,7 @@ export function gatherConditions(
     secondDaemon: backend.moves.health(),
     webhooks: backend.failingWebhooks(),
     config: backend.config.status(),
+    upgrade: backend.upgrades,
   });
   return view.conditions(conditions, sync);
 }

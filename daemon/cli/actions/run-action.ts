@@ -17,6 +17,8 @@ import { canAsk, isConfirmed } from '../confirm.ts';
 import { fetchManagedSites } from '../fleet/targets.ts';
 import type { Session } from '../session.ts';
 import type { ActionCommand } from './action-command.ts';
+import { wrap } from '../width.ts';
+import { harmless } from '../../../proto/text/harmless.ts';
 
 export function atOneSite(actionOf: ActionOf): Pick<CommandSpec, 'run' | 'actionOf'> {
   return {
@@ -87,7 +89,7 @@ async function hasStrictLevel(session: Session, level: string | undefined): Prom
 
 /** Returns the site of a session. Only a manager reaches all its syncers. */
 export async function siteFor(session: Session, managed: readonly ManagedSite[]): Promise<Site> {
-  const { io, json, target, t } = session;
+  const { io, target } = session;
   const daemonOf = ({ link, version }: Session) => contractHandlers(link, version);
   const replicas: Replicas | undefined = target && {
     daemonOf: (node) => daemonOf(session.at({ ...target, node })),
@@ -100,13 +102,27 @@ export async function siteFor(session: Session, managed: readonly ManagedSite[])
     replicas: target?.node === undefined ? replicas : undefined,
     interrupt: io.interrupt,
     clock: io.clock,
-    onProgress(text) {
-      if (!json && io.isTerminal) io.out(`${clearLine}${text(t)}`);
-    },
+    onProgress: progressOf(session),
   };
 }
 
 const clearLine = '\r\x1b[K';
+
+/** A terminal gets one line that changes. A log gets each step once, without its changing figures, beside the output. */
+export function progressOf({ io, json, t }: Session, prefix = ''): NonNullable<Site['onProgress']> {
+  let lastStep = '';
+  return (text) => {
+    const line = harmless(prefix + text(t));
+    const step = line.replaceAll(/\d+/g, '');
+    if (io.isTerminal && !json) io.out(`${clearLine}${wrap(line, io.columns - 1)[0]}`);
+    else if (!json && step !== lastStep) io.error(`${line}\n`);
+    lastStep = step;
+  };
+}
+
+export function endProgress({ io, json }: Session): void {
+  if (!json && io.isTerminal) io.out(clearLine);
+}
 
 /** Returns the exit code of a plan that cannot be carried out, and otherwise 0. */
 export function printPlan(
@@ -133,10 +149,10 @@ export async function carryOut(
   site: Site,
   plan: unknown,
 ): Promise<number> {
-  const { io, json, t } = session;
-  const { result, report } = await applyAt(command.action, site, plan, t).finally(() => {
-    if (!json && io.isTerminal) io.out(clearLine);
-  });
+  const { json, t } = session;
+  const { result, report } = await applyAt(command.action, site, plan, t).finally(() =>
+    endProgress(session),
+  );
   if (json) session.printJson(command.resultJson(result, plan));
   else if (command.printResult !== undefined) await command.printResult(result);
   else for (const text of report.lines) session.paragraph(text);

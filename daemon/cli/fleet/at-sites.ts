@@ -1,6 +1,14 @@
 // Runs a command at the sites that `--at` names. Several sites get one plan, one question, and a result for each.
 
-import { grownPlan, isFeasible, planAt, rankOf, runAtSites } from '../../../proto/actions/run.ts';
+import type { Site } from '../../../proto/actions/action.ts';
+import {
+  applyInOrder,
+  grownPlan,
+  isFeasible,
+  planAt,
+  rankOf,
+  runAtSites,
+} from '../../../proto/actions/run.ts';
 import type { Target } from '../../../proto/control/transport.ts';
 import { asSyncerError, describeError, exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -82,7 +90,8 @@ async function decide(
   options: OptionValues,
 ): Promise<number> {
   const { t, json, io } = session;
-  const { carryOut, printPlan, siteFor } = await import('../actions/run-action.ts');
+  const { carryOut, endProgress, printPlan, progressOf, siteFor } =
+    await import('../actions/run-action.ts');
   const rows = await Promise.all(
     outputs.map(async (output) => {
       const site = await siteFor(output.session, managed);
@@ -91,7 +100,12 @@ async function decide(
         planned: Outcome;
         result?: Outcome;
       } = { planned: { site: site.name, exitCode: exitCodes.ok, output: '' } };
-      return { ...output, ...state, site: { ...site, rank: rankOf(site.name, managed) } };
+      const onProgress = progressOf(session, `${site.name}: `);
+      return {
+        ...output,
+        ...state,
+        site: { ...site, rank: rankOf(site.name, managed), onProgress },
+      };
     }),
   );
   await runAtSites(rows, async (row) => {
@@ -112,25 +126,31 @@ async function decide(
     const question = t('cli.fleet.ask', { count: turn.length });
     if (options.yes !== true && !(await isConfirmed(session, question))) break;
     rounds += 1;
-    const step = async (row: (typeof rows)[number]): Promise<void> => {
-      if (row.open === undefined || io.interrupt.aborted) return;
+    const step = async (row: (typeof rows)[number], site: Site): Promise<boolean> => {
+      if (row.open === undefined || io.interrupt.aborted) return false;
       const { command, plan } = row.open;
       row.open = undefined;
       // `--yes` also holds for a plan that has grown, which may go on growing.
       const isFinal = options.yes === true && rounds > 1;
       const next: { of: 'planned' | 'result' } = { of: 'result' };
       const outcome = await row.attempt(async () => {
-        const grown = isFinal ? undefined : await grownPlan(command.action, row.site, plan, t);
-        if (grown === undefined) return carryOut(row.session, command, row.site, plan);
+        const grown = isFinal ? undefined : await grownPlan(command.action, site, plan, t);
+        if (grown === undefined) return carryOut(row.session, command, site, plan);
         next.of = 'planned';
         if (isFeasible(grown)) row.open = { command, plan: grown.plan };
         return printPlan(row.session, command, grown);
       });
       row[next.of] = outcome;
       const mark = outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ';
+      endProgress(session);
       print(session, outcome, next.of === 'result' ? mark : '');
+      return outcome.exitCode === exitCodes.ok;
     };
-    await runAtSites(turn, step, true);
+    const action = turn[0]?.open?.command.action ?? {};
+    await applyInOrder(action, turn, step);
+    if (!('isRollOut' in action)) continue;
+    if (!json && openRows().length > 0) session.paragraph(t('cli.fleet.stopped'));
+    break;
   }
 
   const left = rows.filter(

@@ -2,7 +2,11 @@
 
 import { renderUnicodeCompact } from 'uqr';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import { maxUses } from '../../../proto/text/invite-code.ts';
+import type { InviteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Program } from '../../../proto/program/manifest.ts';
+import { persist } from '../../../proto/program/send.ts';
+import { ServerFile } from '../../../proto/program/server-file.ts';
+import { codeWord, maxUses } from '../../../proto/text/invite-code.ts';
 import { wordsOf } from '../../../proto/text/typed-text.ts';
 import { afterRestart } from '../after-restart.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
@@ -16,6 +20,7 @@ export const inviteCommand: CommandSpec = {
     'syncer invite',
     'syncer invite --for 3d --addr sync.example.com:30191',
     'syncer invite --at hub --uses 10 --limited',
+    'syncer invite --at hub --program servicecenter-syncer-server-0.5.0-linux-x64.run',
     'syncer invite --list',
     'syncer invite --revoke 3fa94c1e',
   ],
@@ -25,6 +30,7 @@ export const inviteCommand: CommandSpec = {
     { flags: '--uses <number>', about: 'cli.option.invite-uses' },
     { flags: '--limited', about: 'cli.option.invite-limited' },
     { flags: '--own-site', about: 'cli.option.invite-own-site' },
+    { flags: '--program <file>', about: 'cli.option.invite-program' },
     { flags: '--qr', about: 'cli.option.invite-qr' },
     { flags: '--list', about: 'cli.option.invite-list' },
     { flags: '--revoke <id>', about: 'cli.option.invite-revoke' },
@@ -39,6 +45,7 @@ export const inviteCommand: CommandSpec = {
       'uses',
       'limited',
       'own-site',
+      'program',
       'qr',
     ].filter((name) => options[name === 'own-site' ? 'ownSite' : name] !== undefined);
     if (option !== 'list' && option !== 'revoke') return invite(session, options);
@@ -52,19 +59,26 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   const uses = usesFrom(textOption(options, 'uses') ?? '1');
   const limited = options.limited === true;
   const ownSite = options.ownSite === true;
+  const file = textOption(options, 'program');
+  const program = file === undefined ? undefined : await ServerFile.open(file);
   const client = await session.connect();
   // A daemon before 0.4.0 refuses this request, but would ignore these fields and admit a full member.
   if (uses > 1 || limited || ownSite) await client.call('listInvitations', {});
-  const { code, expiresMs, addresses, id, restarts } = await client.call('invite', {
+  // Before an invitation is made that an older daemon would serve nothing for.
+  if (program !== undefined) await client.call('getUpgrade', {});
+  const invitation = await client.call('invite', {
     forMs: validity === undefined ? undefined : durationFrom('--for', validity),
     addresses: [...wordsOf(textOption(options, 'addr') ?? '')],
     uses,
     limited,
     ownSite,
   });
+  const { expiresMs, addresses, id, restarts } = invitation;
+  const code = codeWord(invitation.code);
   if (restarts) (await afterRestart(session, client))?.close();
+  const line = program && (await lineThatInstalls(session, invitation, program));
   if (session.json) {
-    session.printJson({ code, expiresMs, addresses, id, uses, limited });
+    session.printJson({ code, expiresMs, addresses, id, uses, limited, line });
     return;
   }
   const { t, words } = session;
@@ -74,7 +88,12 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   session.line();
   session.line(`  syncer join ${code}`);
   session.line();
-  if (!ownSite) {
+  if (line !== undefined) {
+    session.paragraph(t('cli.say.invited-bare'));
+    session.line();
+    session.line(`  ${line}`);
+    session.line();
+  } else if (!ownSite) {
     session.paragraph(t('cli.say.invited-new'));
     session.line();
     session.line(`  syncer setup --cluster-name NAME --registry-addr ADDRESS --invitation ${code}`);
@@ -84,6 +103,20 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   session.paragraph(t('cli.say.invited-at', { addresses: addresses.join(', ') }));
   if (limited) session.paragraph(t('invitations.limited-about'));
   if (uses > 1) session.paragraph(t('invitations.revoke-hint', { id: id ?? '' }));
+}
+
+async function lineThatInstalls(
+  session: Session,
+  invitation: InviteResponse,
+  program: Program,
+): Promise<string> {
+  const { endProgress, siteFor } = await import('../actions/run-action.ts');
+  const { installLine, offerInstaller } = await import('../../../proto/setup/setup-line.ts');
+  const site = await persist(session.io, () => siteFor(session, []));
+  const download = await offerInstaller(site, invitation, program, (percent) =>
+    site.onProgress?.((t) => t('ui.add.sending', { site: site.name, percent })),
+  ).finally(() => endProgress(session));
+  return installLine(download, { code: invitation.code });
 }
 
 function usesFrom(text: string): number {

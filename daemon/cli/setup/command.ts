@@ -2,11 +2,13 @@
 
 import { roles } from '../../../proto/control/roles.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { checkPublicKey } from '../../../proto/program/keys.ts';
 import { installedService } from '../../../proto/service/service.ts';
 import { connectedNames } from '../../../proto/status/workstation.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
-import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
+import { keysFile } from '../../upgrade/installation.ts';
+import { repeatedOption, textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { configOptions } from '../config-options.ts';
 import { durationFrom } from '../duration.ts';
 import type { Session } from '../session.ts';
@@ -28,7 +30,7 @@ import {
 } from './root-helper.ts';
 import { becomeUserOf } from '../../config/service-user.ts';
 
-type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted';
+type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted' | 'pinned';
 
 export const setupCommand: CommandSpec = {
   name: 'setup',
@@ -44,6 +46,7 @@ export const setupCommand: CommandSpec = {
     { flags: '--invitation <code>', about: 'cli.setup.option.invitation' },
     { flags: '--managed-by <member>', about: 'cli.setup.option.managed-by' },
     { flags: '--role <role>', about: 'cli.setup.option.role', choices: [...roles, 'admin'] },
+    { flags: '--upgrade-key <public-key>', about: 'cli.setup.option.upgrade-key', repeats: true },
     { flags: '--proxy <url>', about: 'cli.setup.option.proxy' },
     { flags: '--wait <duration>', about: 'cli.setup.option.wait' },
     ...configOptions,
@@ -57,7 +60,11 @@ export const setupCommand: CommandSpec = {
       return runSetup(session, options, service);
     if (isRootHelper(environment))
       return serveAsRootHelper(service, environment).then(() => exitCodes.ok);
-    const helper = startRootHelper(service, textOption(options, 'proxy'), environment);
+    const helper = startRootHelper(
+      service,
+      { proxy: textOption(options, 'proxy'), keys: upgradeKeys(options) },
+      environment,
+    );
     return runSetup(session, options, helper).finally(() => helper.close());
   },
 };
@@ -95,6 +102,9 @@ async function setUp(
   requireOwnDirectory(target);
   if (options.proxy !== undefined && service !== undefined && service.environmentFile === undefined)
     throw new SyncerError('setup.machine-proxy');
+  const pinKeys = service && installed?.pinKeys;
+  if (upgradeKeys(options).length > 0 && pinKeys === undefined)
+    throw new SyncerError('upgrade.cannot-pin');
   const proxy = planProxy(textOption(options, 'proxy'), io.environment, service?.environmentFile);
   // The checks must take the same way as the daemon.
   if (io.ownsProcess === true) Object.assign(process.env, proxy.variables);
@@ -126,6 +136,7 @@ async function setUp(
     else await installed.saveProxy();
     done('proxy', service?.environmentFile);
   }
+  if ((await pinKeys?.()) === true) done('pinned', keysFile(io.environment));
   if ((await service?.enable()) === true) done('enabled');
   if (!wasRunning || proxy.save !== undefined) {
     await start(session, target, proxy.variables);
@@ -143,6 +154,12 @@ async function setUp(
   const progress = await awaitFirstSync(dialogue, daemon, part, waitMs);
   report(dialogue, { ...target, file: file.path }, progress, changes);
   return progress.isDone ? exitCodes.ok : exitCodes.unavailable;
+}
+
+function upgradeKeys(options: OptionValues): readonly string[] {
+  return repeatedOption(options, 'upgradeKey').map((typed) =>
+    checkPublicKey('--upgrade-key', typed),
+  );
 }
 
 async function joinAsPlanned(

@@ -1,4 +1,4 @@
-// `sudo syncer setup` becomes the service's user (../../config/service-user.ts). A second process stays root, for the four steps
+// `sudo syncer setup` becomes the service's user (../../config/service-user.ts). A second process stays root, for the five steps
 // that need it. It takes no arguments from the first, so whoever controls that one can do no more than those steps.
 
 import { fork } from 'node:child_process';
@@ -7,12 +7,14 @@ import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
 import type { SystemService } from '../../../proto/service/service.ts';
 import { ownProgram } from '../../support/own-program.ts';
+import { keysFile, pinKeys } from '../../upgrade/installation.ts';
 import { planProxy } from './proxy.ts';
 
 /** Marks the helper, and has the value of `--proxy`, which must not be in the list of processes. */
 const helperVariable = 'SETUP_HELPER_PROXY';
+const keysVariable = 'SETUP_HELPER_KEYS';
 
-type Step = 'enable' | 'start' | 'stop' | 'save-proxy';
+type Step = 'enable' | 'start' | 'stop' | 'save-proxy' | 'pin-keys';
 interface Answer {
   readonly isChanged?: boolean;
   readonly error?: Pick<SyncerError, 'code' | 'parameters'>;
@@ -21,17 +23,19 @@ interface Answer {
 export interface ServiceToSetUp extends SystemService {
   /** Only if this process will not be able to. */
   readonly saveProxy?: () => Promise<unknown>;
+  /** Only for root. Returns whether a key was new. */
+  readonly pinKeys?: () => Promise<boolean>;
 }
 
 export function startRootHelper(
   service: SystemService,
-  proxy: string | undefined,
+  { proxy = '', keys }: { readonly proxy: string | undefined; readonly keys: readonly string[] },
   environment: Environment,
 ): ServiceToSetUp & { close(): void } {
   const { node, entry } = ownProgram();
   const child = fork(entry, ['setup'], {
     execPath: node,
-    env: { ...environment, [helperVariable]: proxy ?? '' },
+    env: { ...environment, [helperVariable]: proxy, [keysVariable]: keys.join() },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
   const gone: readonly Answer[] = [{ error: new SyncerError('setup.interrupted') }];
@@ -53,6 +57,7 @@ export function startRootHelper(
     start: () => ask('start').then(() => undefined),
     stop: () => ask('stop').then(() => undefined),
     saveProxy: () => ask('save-proxy'),
+    pinKeys: () => ask('pin-keys'),
     close() {
       if (child.connected) child.disconnect();
     },
@@ -75,6 +80,10 @@ export async function serveAsRootHelper(
     ['start', () => service.start()],
     ['stop', () => service.stop()],
     ['save-proxy', () => planProxy(proxy, environment, service.environmentFile).save?.()],
+    [
+      'pin-keys',
+      () => pinKeys(keysFile(environment), environment[keysVariable]?.match(/[^,]+/g) ?? []),
+    ],
   ]);
   const answer = (message: Answer) => process.send?.(message, () => undefined);
   if (!process.connected) return;

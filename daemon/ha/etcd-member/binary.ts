@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { isSupportedEtcd } from './version.ts';
+import { packageVariable } from '../../upgrade/program-folder.ts';
 
 export interface EtcdProgram {
   readonly file: string;
@@ -78,8 +79,10 @@ async function inspect(binary: string): Promise<EtcdProgram> {
   return { file: binary, version };
 }
 
-/** Returns the etcd of the package, beside `daemon` or, in a checkout, in `dist`. */
+/** Returns the etcd of the package, beside `daemon` or, in a checkout, in `dist`. An upgrade from afar brings none. */
 function packagedEtcd(): string | undefined {
+  const installed = process.env[packageVariable];
+  if (installed !== undefined) return [path.join(installed, 'etcd', 'etcd')].find(isProgram);
   return ['../etcd/etcd', '../../etcd/etcd', '../../../dist/etcd/etcd']
     .map((candidate) => fileURLToPath(new URL(candidate + programEnding, import.meta.url)))
     .find(isProgram);

@@ -7,12 +7,13 @@ import { ConnectionLimiter } from '../../support/connection-limiter.ts';
 import type { Logger } from '../../support/logger.ts';
 import { readBytes } from './read-bytes.ts';
 import { handshakeTimeoutMs } from './tls-client.ts';
-import type { HandOff, Identity, Trust } from './types.ts';
+import type { Downloads, HandOff, Identity, Trust } from './types.ts';
 
 /** The first byte of a TLS connection. */
 const tlsHandshake = 22;
 /** Type, version and length of a TLS record. */
 const recordHeaderBytes = 5;
+const http1 = 'http/1.1';
 const greetAfterMs = 400;
 /** Beyond this many unauthenticated connections, the host with the most of them loses one. */
 const maxUnauthenticated = 64;
@@ -41,6 +42,7 @@ interface GateHandlers {
 
 export class Gate {
   handOff: HandOff | undefined;
+  downloads: Downloads | undefined;
   readonly #options: GateOptions;
   readonly #handlers: GateHandlers;
   readonly #tls: Server;
@@ -63,7 +65,10 @@ export class Gate {
       requestCert: true,
       // Callers without a certificate may still have an invitation.
       rejectUnauthorized: false,
-      ALPNProtocols: [...protocols, 'h2'],
+      ALPNCallback: ({ protocols: asked }) =>
+        [...protocols, 'h2', ...(this.downloads?.isOffered() === true ? [http1] : [])].find(
+          (name) => asked.includes(name),
+        ),
       handshakeTimeout: handshakeTimeoutMs,
     });
     this.#tls.on('secureConnection', (socket) => this.#identify(socket));
@@ -139,12 +144,14 @@ export class Gate {
     const identity = this.#options.trust.identify(socket);
     socket.on('error', () => undefined);
     if (!this.#track(socket, identity)) return;
+    let timeout: NodeJS.Timeout | undefined;
     if (identity.site === undefined) {
       if (!this.#unauthenticated.take(socket)) return;
-      const timeout = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
+      timeout = setTimeout(() => socket.destroy(), unauthenticatedTimeoutMs);
       socket.once('close', () => clearTimeout(timeout));
     }
-    this.#handlers.secured(socket, identity);
+    if (socket.alpnProtocol === http1) this.downloads?.take(socket, () => clearTimeout(timeout));
+    else this.#handlers.secured(socket, identity);
   }
 
   /** Refuses a second connection from one address, whose calls gRPC could not tell from those of the first. */

@@ -20,7 +20,17 @@ import { AcceptedStreams, openMemberStream } from './member-streams.ts';
 import { Paths } from './paths.ts';
 import { answersDirectly, secure, withHandshakeTimeout } from './tls-client.ts';
 import { TunnelServer } from './tunnel-server.ts';
-import type { Caller, Channel, Endpoint, HandOff, Identity, Path, Trust, Tunnel } from './types.ts';
+import type {
+  Caller,
+  Channel,
+  Downloads,
+  Endpoint,
+  HandOff,
+  Identity,
+  Path,
+  Trust,
+  Tunnel,
+} from './types.ts';
 
 export interface TransportOptions {
   /** Only in a closed pool. */
@@ -123,6 +133,10 @@ export class Transport {
   /** Lets another process take the connections of a protocol, before TLS. `undefined` ends that. */
   handOff(handOff: HandOff | undefined): void {
     if (this.#gate !== undefined) this.#gate.handOff = handOff;
+  }
+
+  serveDownloads(downloads: Downloads): void {
+    if (this.#gate !== undefined) this.#gate.downloads = downloads;
   }
 
   /** Takes the streams of one of the offered protocols, on whichever path they come. */

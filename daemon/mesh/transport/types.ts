@@ -94,3 +94,10 @@ export interface Caller {
   readonly identity: Identity | undefined;
   readonly tunnel: Tunnel | undefined;
 }
+
+/** What the port serves over HTTP/1.1. While nothing is offered, it does not speak that protocol. */
+export interface Downloads {
+  isOffered(): boolean;
+  /** `onDownload` lifts the time limit for callers that are no members. */
+  take(socket: TLSSocket, onDownload: () => void): void;
+}

@@ -6,6 +6,7 @@ import type {
   OpenInvitation,
   UsedInvitation,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { OfferInstallerRequest } from '../../../proto/gen/syncer/control/v1/upgrade.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry, type Lifetime } from '../../support/expiry.ts';
 import { boundedMap } from '../../support/expiring-map.ts';
@@ -103,6 +104,25 @@ export class Invitations {
   /** `node` is the name of this syncer. */
   open(node: string): OpenInvitation[] {
     return this.kept.filter((one) => this.#isOpen(one)).map((one) => viewOf(one, node));
+  }
+
+  /** Returns the installers of the open invitations. */
+  installers(): (OfferInstallerRequest & { readonly uses: number })[] {
+    return this.kept.flatMap((one) =>
+      one.installer !== undefined && this.#isOpen(one)
+        ? { ...one.installer, invitation: shortId(one.hash), uses: one.uses ?? 1 }
+        : [],
+    );
+  }
+
+  /** Returns the list in which an open invitation has this installer. Throws `invite.not-found`. */
+  withInstaller({
+    invitation: id,
+    ...installer
+  }: OfferInstallerRequest): readonly StoredInvitation[] {
+    const meant = this.kept.find((one) => shortId(one.hash) === id && this.#isOpen(one));
+    if (meant === undefined) throw new SyncerError('invite.not-found', { id: id.slice(0, 8) });
+    return this.kept.map((one) => (one === meant ? { ...one, installer } : one));
   }
 
   /** Returns those with this id, also if they had ended before. */

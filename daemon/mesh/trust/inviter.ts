@@ -5,6 +5,7 @@ import type {
   OpenInvitation,
   UsedInvitation,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { OfferInstallerRequest } from '../../../proto/gen/syncer/control/v1/upgrade.ts';
 import type {
   JoinRequest,
   JoinResponse,
@@ -95,6 +96,17 @@ export class Inviter {
     this.#pool.retryWrites();
     const code = writeCode({ addresses, root: this.#pool.key.id, secret });
     return { code, id: shortId(hashOf(secret, kind)), expiresMs };
+  }
+
+  get installers(): ReturnType<Invitations['installers']> {
+    return this.#invitations.installers();
+  }
+
+  /** Throws `invite.not-found` or `store.unwritable`. */
+  offerInstaller(request: OfferInstallerRequest): void {
+    const kept = this.#invitations.withInstaller(request);
+    this.#pool.write({ invitations: [...kept] });
+    this.#invitations.kept = kept;
   }
 
   /** `node` is the name of this syncer. */

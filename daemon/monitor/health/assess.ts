@@ -45,6 +45,7 @@ import {
 import { viewConditions } from './view-conditions.ts';
 import { visibilityConditions } from './visibility-conditions.ts';
 import { workstationConditions } from './workstation.ts';
+import { upgradeConditions } from './upgrade-conditions.ts';
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
@@ -95,6 +96,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...mappingConditions(input.storage ?? {}, hasChange(input.level, 'single-etcd-warns')),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
+    ...upgradeConditions(input),
     ...secondDaemonConditions(input.secondDaemon),
     ...changedKeys(input),
     ...unprovenNames(input),

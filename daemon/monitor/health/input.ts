@@ -2,6 +2,7 @@
 
 import type { Level } from '../../../proto/compatibility.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { UpgradeState } from '../../../proto/gen/syncer/control/v1/upgrade.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
 import type { Admission, Member, Routes } from '../../mesh/directory/types.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
@@ -60,6 +61,7 @@ export interface HealthInput {
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> &
     Partial<Pick<Pool, 'sites' | 'workstations' | 'limited'>>;
   readonly storage?: StorageState;
+  readonly upgrade?: Pick<UpgradeState, 'trial' | 'undone'>;
   readonly webhooks?: readonly FailingWebhook[];
   /** Only while this daemon runs that of the new site of a move. */
   readonly secondDaemon?: SecondDaemonHealth | undefined;

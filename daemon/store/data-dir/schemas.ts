@@ -130,6 +130,8 @@ export const schemas = {
           usedBy: joiner.optional(),
           /** Those after the first. */
           alsoUsedBy: z.array(joiner).optional(),
+          /** The server file that is served while it is open. */
+          installer: z.object({ path: z.string(), sha256: z.string(), size: z.int() }).optional(),
         }),
       ),
       /** Where the others were last seen, for a syncer that was away. */

@@ -64,6 +64,8 @@ const table = {
   'trial.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'setup.pending': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'site-files': { owner: 'machine' },
+  programs: { owner: 'machine', backup: 'optional' },
+  installers: { owner: 'machine', backup: 'optional' },
   // A member cannot continue from an old copy.
   etcd: { owner: 'machine', backup: 'never' },
   lock: { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },

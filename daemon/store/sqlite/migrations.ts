@@ -57,7 +57,7 @@ const migrations: readonly Migration[] = [
   },
 ];
 
-const newestVersion = migrations.at(-1)?.version ?? 0;
+export const storeFormat = migrations.at(-1)?.version ?? 0;
 
 /**
  * The error `store.newer-version`. It is a plain class, so that the worker need not load the message catalogues and
@@ -83,8 +83,8 @@ export function migrate(database: Database, file: string, nowMs: number): void {
   const newest = database.prepare('SELECT max(version) AS found FROM migration');
   const { found } = newest.get() as { readonly found: unknown };
   const version = typeof found === 'number' ? found : 0;
-  if (version > newestVersion) {
-    throw new NewerVersionError({ file, found: version, known: newestVersion });
+  if (version > storeFormat) {
+    throw new NewerVersionError({ file, found: version, known: storeFormat });
   }
   const note = database.prepare('INSERT INTO migration VALUES (?, ?, ?)');
   for (const migration of migrations) {

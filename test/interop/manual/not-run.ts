@@ -31,6 +31,10 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
       'syncer replicas upgrade',
     ],
   },
+  'guides/several-machines.md': {
+    'They need a server file, and the installed service. test/fleet and test/interop/systemd run them.':
+      ['syncer upgrade', 'syncer setup --upgrade-key'],
+  },
   'guides/upgrade-and-backup.md': {
     'They need systemd, and the installed service with its folders.': [
       'systemctl stop',

@@ -67,3 +67,10 @@ export async function releasedServerFile(commit: string, folder: string): Promis
   await writeFile(file, await packServerFile(program, input));
   return file;
 }
+
+/** Unpacks a server file into `folder`, for `laterVersion`. Returns the program. */
+export async function unpacked(serverFile: string, folder: string): Promise<string> {
+  const program = join(folder, 'program');
+  await runProgram('sh', [serverFile, '--extract', program]);
+  return program;
+}

@@ -10,7 +10,7 @@ cd "$1"
 release=$(. /etc/os-release && echo "$VERSION_CODENAME")
 # shellcheck disable=SC2016
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' "Codename: $release" | head -n 1)
-debootstrap --variant=minbase --include=systemd-sysv,udev,dbus,kmod,sudo,dropbear,procps \
+debootstrap --variant=minbase --include=systemd-sysv,udev,dbus,kmod,sudo,dropbear,procps,curl \
   "$release" root "${mirror:?apt knows no mirror of Debian: run apt-get update}"
 
 # The cloud kernel boots from NVMe without an initrd, so it only has to be unpacked.

@@ -78,5 +78,14 @@ export async function startManagedMachine(
     }
   };
 
-  return { machine, ops, lab, ownAddress, manage, addInstances, expectInSync };
+  return {
+    machine,
+    ops,
+    lab,
+    ownAddress,
+    managerDir: manager.dataDir,
+    manage,
+    addInstances,
+    expectInSync,
+  };
 }

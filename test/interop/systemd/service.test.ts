@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { setupLine } from '../../../renderer/add-machine/setup-line.ts';
+import { setupLine } from '../../../proto/setup/setup-line.ts';
 import { call, copyIn, listen, namedServer, openCall, register } from '../../calls/calls.ts';
 import { skipNote } from '../../support/missing.ts';
 import { releasedMissing, third } from '../../support/released-program.ts';

@@ -16,6 +16,7 @@ import type { Choice, Operation, Operations, Place, Target } from './operation.t
 import { replicas } from './replicas.ts';
 import { rules } from './rules.ts';
 import { settings } from './settings.ts';
+import { upgrades } from './upgrades.ts';
 
 export const groups = [
   applications,
@@ -27,6 +28,7 @@ export const groups = [
   management,
   lockouts,
   maintenance,
+  upgrades,
   replicas,
   moves,
   faults,

@@ -67,7 +67,9 @@ export class Console {
     if (this.#route !== undefined) {
       const { site, node } = this.#route.target;
       const confirmation = command.startsWith('leave') ? ` --confirm ${site}` : '';
-      return this.#route.manager.run(`${command} --at ${site}/${node}${confirmation}`);
+      // It goes through all replicas.
+      const at = command.startsWith('upgrade') ? site : `${site}/${node}`;
+      return this.#route.manager.run(`${command} --at ${at}${confirmation}`);
     }
     const words = command.replace(/^join \S+/, 'join CODE').split(' ');
     const comment = this.#recorder.say(

@@ -1,15 +1,18 @@
 // A machine with its own network namespace, host name and disk, on which the built program runs.
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { stringify } from 'yaml';
-import { realTime, type TestClock } from '../../support/clock/shared-clock.ts';
+import manifest from '../../../package.json' with { type: 'json' };
+import { exitCodes } from '../../../proto/errors.ts';
+import type { TestClock } from '../../support/clock/shared-clock.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../../support/daemon.ts';
 import type { Host } from '../../support/netns.ts';
-import { syncerProgram, testProgram } from '../../support/syncer-program.ts';
+import { syncerProgram } from '../../support/syncer-program.ts';
 import { Console, type Recorder } from './console.ts';
+import { releases } from './releases.ts';
 
 /** etcd reserves 128 MB. */
 const diskSize = '512m';
@@ -48,6 +51,8 @@ export class RealMachine {
   clockOffset: string | undefined;
   /** Called if the daemon does not start, or ends although nobody has asked for that. */
   onCrash: (reason: string, hadStarted: boolean) => void = () => undefined;
+  /** Resolves when the last start after an upgrade has ended. */
+  restarted = Promise.resolve();
   readonly #disk: string;
   readonly #recorder: Recorder;
   readonly #clock: TestClock;
@@ -90,13 +95,14 @@ export class RealMachine {
       `${shown.join(' ')} daemon --config syncer.yaml --data-dir data ${[...flags, '&'].join(' ')}${version}`,
     );
     const isFramed = this.isFramed && program === syncerProgram;
-    const entry =
-      isFramed || this.#clock !== realTime ? testProgram('clock/clocked-syncer.ts') : program;
+    const { starter, keysFile } = await releases();
+    const entry = program === syncerProgram ? starter : program;
     const command = [
       ...['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...faked],
       ...[process.execPath, entry, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
       ...['--data-dir', syncer.dataDir, '--log-format', 'json', ...flags],
     ];
+    const isTrial = this.#awaitsTrial;
     try {
       const daemon = await startDaemon({
         cluster: name,
@@ -105,6 +111,8 @@ export class RealMachine {
         dataDir: syncer.dataDir,
         env: {
           XDG_STATE_HOME: this.#disk,
+          UPGRADE_PROGRAMS: path.join(syncer.dataDir, 'programs'),
+          UPGRADE_KEYS: keysFile,
           FAKETIME_DONT_FAKE_MONOTONIC: '1',
           ...(isFramed && { TEST_FRAMED: '1' }),
           ...this.env,
@@ -116,11 +124,15 @@ export class RealMachine {
       this.#logs.push(daemon.log);
       void daemon.exited.then((code) => {
         this.#daemon = undefined;
-        if (!this.#mayEnd)
+        // As systemd does.
+        if (code === exitCodes.temporary && !this.#mayEnd && (this.#awaitsTrial || isTrial))
+          this.restarted = this.start(...flags);
+        else if (!this.#mayEnd)
           this.onCrash(`it ended with ${code}: ${JSON.stringify(daemon.log.at(-1))}`, true);
       });
     } catch (error) {
-      this.onCrash(String(error), false);
+      if (isTrial) await this.start(...flags);
+      else this.onCrash(String(error), false);
     }
   }
 
@@ -184,6 +196,11 @@ export class RealMachine {
     this.#say(command);
     const [file = '', ...args] = this.host.wrap(['sh', '-ec', command]);
     execFileSync(file, args, { cwd: this.#disk, stdio: 'pipe' });
+  }
+
+  get #awaitsTrial(): boolean {
+    const file = path.join(this.syncer.dataDir, 'programs', manifest.version, 'next');
+    return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   }
 
   /** A process may end between the list and the signal. */

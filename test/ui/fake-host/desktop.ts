@@ -93,6 +93,19 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     update: async () => null,
     ...fakeProbes,
     choosePath: async () => ({ path: '/etc/syncer/chosen.pem' }),
+    openProgram: async () => ({
+      name: 'servicecenter-syncer-server-0.6.0-linux-x64.run',
+      version: '0.6.0',
+      processor: 'x64',
+      sha256: 'a'.repeat(64),
+      size: 61_000_000,
+      isSigned: false,
+    }),
+    readProgram: async () => [],
+    signProgram: async () => ({ manifest: '{}', signatures: [] }),
+    upgradeKey: async ({ step }) => ({
+      publicKey: step === 'show' ? '' : `ed25519:${'A'.repeat(43)}`,
+    }),
     previewBundle: async () => ({
       files: [
         { name: 'versions.json', bytes: 212, text: '{\n  "syncer": "0.1.0"\n}\n' },

@@ -122,7 +122,12 @@ export class ManagedSites {
   }
 
   #view(name: string): ManagedSite | undefined {
-    const [heard] = this.reporters(name);
+    const reporters = this.reporters(name);
+    // Followers are upgraded first, and their leader does not learn of a failure.
+    const heard =
+      reporters.find(({ report }) =>
+        report.conditions.some(({ code }) => code === 'upgrade-undone'),
+      ) ?? reporters[0];
     if (heard !== undefined) {
       const { role, report } = heard;
       const trustedSyncers = this.#trustedAt(name);

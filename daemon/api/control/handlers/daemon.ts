@@ -45,6 +45,7 @@ export function daemonHandlers(
     | 'shutdown'
     | 'accept'
     | 'restart'
+    | 'upgrades'
   >,
   serve: Serve,
 ) {
@@ -86,6 +87,7 @@ export function daemonHandlers(
     }),
     dismissTrial: serve.unary(() => {
       config.dismissTrial();
+      backend.upgrades.dismissUndone();
       return {};
     }),
     probeAddress: serve.unary(async ({ kind, address }, _signal, by) => {

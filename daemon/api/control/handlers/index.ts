@@ -12,6 +12,7 @@ import { siteHandlers } from './site.ts';
 import { rulesHandlers } from './rules.ts';
 import { stateHandlers } from './state.ts';
 import { syncHandlers } from './sync.ts';
+import { upgradeHandlers } from './upgrade.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 
@@ -27,6 +28,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...poolHandlers(backend, serve),
     ...accessHandlers(backend, serve),
     ...fleetHandlers(backend, serve),
+    ...upgradeHandlers(backend, serve),
     ...daemonHandlers(backend, serve),
   };
 }

@@ -13,7 +13,10 @@ import type { Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
 
 export function invitationHandlers(
-  backend: Pick<ControlBackend, 'identity' | 'poolAdmin' | 'audit' | 'clock' | 'replicas'>,
+  backend: Pick<
+    ControlBackend,
+    'identity' | 'poolAdmin' | 'audit' | 'clock' | 'replicas' | 'installers'
+  >,
   serve: Serve,
 ) {
   const atAllSyncers = async (ask: (node: string) => Promise<OpenInvitation[]>) => {
@@ -45,9 +48,11 @@ export function invitationHandlers(
       );
       return invitation;
     }),
-    listInvitations: serve.unary(() =>
-      atAllSyncers((node) => backend.poolAdmin.invitations.openAt(node)),
-    ),
+    listInvitations: serve.unary(async () => {
+      const all = await atAllSyncers((node) => backend.poolAdmin.invitations.openAt(node));
+      for (const one of all.invitations) one.download = backend.installers.downloadOf(one.id);
+      return all;
+    }),
     revokeInvitation: serve.unary((request, _signal, by) => {
       const id = request.id.trim().toLowerCase();
       // A long text may be the code itself, which is a secret.

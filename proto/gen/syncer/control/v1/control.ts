@@ -72,6 +72,22 @@ import {
 } from "./service_matrix.ts";
 import { AddressChecks, ConfigField, TrialPlan, WebhookTest } from "./settings.ts";
 import { SiteHistory, SiteHistoryRequest } from "./site_history.ts";
+import {
+  ConfirmUpgradeRequest,
+  ConfirmUpgradeResponse,
+  InstallerDownload,
+  MissingFiles,
+  OfferInstallerRequest,
+  OfferUpgradeRequest,
+  RevokeUpgradeKeyRequest,
+  RevokeUpgradeKeyResponse,
+  SendProgramRequest,
+  SendProgramResponse,
+  StartUpgradeRequest,
+  StartUpgradeResponse,
+  UpgradeRequest,
+  UpgradeState,
+} from "./upgrade.ts";
 
 export const protobufPackage = "syncer.control.v1";
 
@@ -130,6 +146,8 @@ export interface OpenInvitation {
   limited: boolean;
   /** It is for another syncer of this site. */
   replica: boolean;
+  /** Set if the answering syncer serves an installer for it. */
+  download?: InstallerDownload | undefined;
 }
 
 export interface RevokeInvitationRequest {
@@ -411,7 +429,11 @@ export interface Identity {
     | Uplink
     | undefined;
   /** The etcd that stores the mapping, with SQLite as its cache. Absent: it is only stored in SQLite. */
-  mappingEtcd?: MappingEtcd | undefined;
+  mappingEtcd?:
+    | MappingEtcd
+    | undefined;
+  /** Absent: not known. */
+  startsAtBoot?: boolean | undefined;
 }
 
 export interface MappingEtcd {
@@ -1843,6 +1865,8 @@ export interface SiteReport {
   paused: boolean;
   dialsOut: boolean;
   peers: ReportedPeer[];
+  /** Absent: not known. */
+  startsAtBoot?: boolean | undefined;
 }
 
 /** Of proto/status/verdict.ts. */
@@ -2334,7 +2358,17 @@ export const ListInvitationsResponse: MessageFns<ListInvitationsResponse> = {
 };
 
 function createBaseOpenInvitation(): OpenInvitation {
-  return { id: "", node: "", createdMs: undefined, expiresMs: 0, uses: 0, usedBy: [], limited: false, replica: false };
+  return {
+    id: "",
+    node: "",
+    createdMs: undefined,
+    expiresMs: 0,
+    uses: 0,
+    usedBy: [],
+    limited: false,
+    replica: false,
+    download: undefined,
+  };
 }
 
 export const OpenInvitation: MessageFns<OpenInvitation> = {
@@ -2362,6 +2396,9 @@ export const OpenInvitation: MessageFns<OpenInvitation> = {
     }
     if (message.replica !== false) {
       writer.uint32(64).bool(message.replica);
+    }
+    if (message.download !== undefined) {
+      InstallerDownload.encode(message.download, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -2443,6 +2480,14 @@ export const OpenInvitation: MessageFns<OpenInvitation> = {
             message.replica = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.download = InstallerDownload.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2468,6 +2513,9 @@ export const OpenInvitation: MessageFns<OpenInvitation> = {
     message.usedBy = object.usedBy?.map((e) => e) || [];
     message.limited = object.limited ?? false;
     message.replica = object.replica ?? false;
+    message.download = (object.download !== undefined && object.download !== null)
+      ? InstallerDownload.fromPartial(object.download)
+      : undefined;
     return message;
   },
 };
@@ -4914,6 +4962,7 @@ function createBaseIdentity(): Identity {
     dialsOut: undefined,
     uplink: undefined,
     mappingEtcd: undefined,
+    startsAtBoot: undefined,
   };
 }
 
@@ -4951,6 +5000,9 @@ export const Identity: MessageFns<Identity> = {
     }
     if (message.mappingEtcd !== undefined) {
       MappingEtcd.encode(message.mappingEtcd, writer.uint32(178).fork()).join();
+    }
+    if (message.startsAtBoot !== undefined) {
+      writer.uint32(184).bool(message.startsAtBoot);
     }
     return writer;
   },
@@ -5056,6 +5108,14 @@ export const Identity: MessageFns<Identity> = {
             message.mappingEtcd = MappingEtcd.decode(reader, reader.uint32());
             continue;
           }
+          case 23: {
+            if (tag !== 184) {
+              break;
+            }
+
+            message.startsAtBoot = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5088,6 +5148,7 @@ export const Identity: MessageFns<Identity> = {
     message.mappingEtcd = (object.mappingEtcd !== undefined && object.mappingEtcd !== null)
       ? MappingEtcd.fromPartial(object.mappingEtcd)
       : undefined;
+    message.startsAtBoot = object.startsAtBoot ?? undefined;
     return message;
   },
 };
@@ -18270,6 +18331,7 @@ function createBaseSiteReport(): SiteReport {
     paused: false,
     dialsOut: false,
     peers: [],
+    startsAtBoot: undefined,
   };
 }
 
@@ -18313,6 +18375,9 @@ export const SiteReport: MessageFns<SiteReport> = {
     }
     for (const v of message.peers) {
       ReportedPeer.encode(v!, writer.uint32(106).fork()).join();
+    }
+    if (message.startsAtBoot !== undefined) {
+      writer.uint32(112).bool(message.startsAtBoot);
     }
     return writer;
   },
@@ -18434,6 +18499,14 @@ export const SiteReport: MessageFns<SiteReport> = {
             message.peers.push(ReportedPeer.decode(reader, reader.uint32()));
             continue;
           }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.startsAtBoot = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18466,6 +18539,7 @@ export const SiteReport: MessageFns<SiteReport> = {
     message.paused = object.paused ?? false;
     message.dialsOut = object.dialsOut ?? false;
     message.peers = object.peers?.map((e) => ReportedPeer.fromPartial(e)) || [];
+    message.startsAtBoot = object.startsAtBoot ?? undefined;
     return message;
   },
 };
@@ -20772,7 +20846,7 @@ export const ControlServiceService = {
     responseSerialize: (value: ApplyConfigResponse): Buffer => Buffer.from(ApplyConfigResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplyConfigResponse => ApplyConfigResponse.decode(value),
   },
-  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  /** Ends the warnings `config-undone`, `config-sites-missing` and `upgrade-undone`. It ends no trial. */
   dismissTrial: {
     path: "/syncer.control.v1.ControlService/DismissTrial" as const,
     requestStream: false as const,
@@ -20886,6 +20960,82 @@ export const ControlServiceService = {
     requestDeserialize: (value: Buffer): ForwardRequest => ForwardRequest.decode(value),
     responseSerialize: (value: ForwardResponse): Buffer => Buffer.from(ForwardResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ForwardResponse => ForwardResponse.decode(value),
+  },
+  /** The keys that may upgrade this syncer, and how far an upgrade is. */
+  getUpgrade: {
+    path: "/syncer.control.v1.ControlService/GetUpgrade" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpgradeRequest): Buffer => Buffer.from(UpgradeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpgradeRequest => UpgradeRequest.decode(value),
+    responseSerialize: (value: UpgradeState): Buffer => Buffer.from(UpgradeState.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpgradeState => UpgradeState.decode(value),
+  },
+  /** Verifies a signed version, and says which of its files this syncer lacks. */
+  offerUpgrade: {
+    path: "/syncer.control.v1.ControlService/OfferUpgrade" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: OfferUpgradeRequest): Buffer => Buffer.from(OfferUpgradeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OfferUpgradeRequest => OfferUpgradeRequest.decode(value),
+    responseSerialize: (value: MissingFiles): Buffer => Buffer.from(MissingFiles.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MissingFiles => MissingFiles.decode(value),
+  },
+  /** Lets this syncer serve a server file while an invitation is open, and says how much of it is missing. */
+  offerInstaller: {
+    path: "/syncer.control.v1.ControlService/OfferInstaller" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: OfferInstallerRequest): Buffer =>
+      Buffer.from(OfferInstallerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OfferInstallerRequest => OfferInstallerRequest.decode(value),
+    responseSerialize: (value: MissingFiles): Buffer => Buffer.from(MissingFiles.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MissingFiles => MissingFiles.decode(value),
+  },
+  /** Stores pieces of the files that were offered. */
+  sendProgram: {
+    path: "/syncer.control.v1.ControlService/SendProgram" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SendProgramRequest): Buffer => Buffer.from(SendProgramRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SendProgramRequest => SendProgramRequest.decode(value),
+    responseSerialize: (value: SendProgramResponse): Buffer => Buffer.from(SendProgramResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SendProgramResponse => SendProgramResponse.decode(value),
+  },
+  /** Checks a signed version, and restarts with it on trial. */
+  startUpgrade: {
+    path: "/syncer.control.v1.ControlService/StartUpgrade" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: StartUpgradeRequest): Buffer => Buffer.from(StartUpgradeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StartUpgradeRequest => StartUpgradeRequest.decode(value),
+    responseSerialize: (value: StartUpgradeResponse): Buffer =>
+      Buffer.from(StartUpgradeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): StartUpgradeResponse => StartUpgradeResponse.decode(value),
+  },
+  /** Ends the trial and keeps the version, if the syncer is as healthy as before. */
+  confirmUpgrade: {
+    path: "/syncer.control.v1.ControlService/ConfirmUpgrade" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ConfirmUpgradeRequest): Buffer =>
+      Buffer.from(ConfirmUpgradeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ConfirmUpgradeRequest => ConfirmUpgradeRequest.decode(value),
+    responseSerialize: (value: ConfirmUpgradeResponse): Buffer =>
+      Buffer.from(ConfirmUpgradeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ConfirmUpgradeResponse => ConfirmUpgradeResponse.decode(value),
+  },
+  /** The syncers of this site accept nothing from this pinned key any more. */
+  revokeUpgradeKey: {
+    path: "/syncer.control.v1.ControlService/RevokeUpgradeKey" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeUpgradeKeyRequest): Buffer =>
+      Buffer.from(RevokeUpgradeKeyRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeUpgradeKeyRequest => RevokeUpgradeKeyRequest.decode(value),
+    responseSerialize: (value: RevokeUpgradeKeyResponse): Buffer =>
+      Buffer.from(RevokeUpgradeKeyResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RevokeUpgradeKeyResponse => RevokeUpgradeKeyResponse.decode(value),
   },
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink: {
@@ -21078,7 +21228,7 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   /** Refused with ABORTED when `expected_version` is not the present one. */
   applyConfig: handleUnaryCall<ApplyConfigRequest, ApplyConfigResponse>;
   rollBackConfig: handleUnaryCall<RollBackConfigRequest, ApplyConfigResponse>;
-  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  /** Ends the warnings `config-undone`, `config-sites-missing` and `upgrade-undone`. It ends no trial. */
   dismissTrial: handleUnaryCall<DismissTrialRequest, DismissTrialResponse>;
   /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
   planCompatibility: handleUnaryCall<CompatibilityRequest, CompatibilityPlan>;
@@ -21100,6 +21250,20 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   watchManagedSites: handleServerStreamingCall<WatchManagedSitesRequest, ManagedSites>;
   /** Passes another request of this API on to a managed site, and returns its answers. */
   forward: handleServerStreamingCall<ForwardRequest, ForwardResponse>;
+  /** The keys that may upgrade this syncer, and how far an upgrade is. */
+  getUpgrade: handleUnaryCall<UpgradeRequest, UpgradeState>;
+  /** Verifies a signed version, and says which of its files this syncer lacks. */
+  offerUpgrade: handleUnaryCall<OfferUpgradeRequest, MissingFiles>;
+  /** Lets this syncer serve a server file while an invitation is open, and says how much of it is missing. */
+  offerInstaller: handleUnaryCall<OfferInstallerRequest, MissingFiles>;
+  /** Stores pieces of the files that were offered. */
+  sendProgram: handleUnaryCall<SendProgramRequest, SendProgramResponse>;
+  /** Checks a signed version, and restarts with it on trial. */
+  startUpgrade: handleUnaryCall<StartUpgradeRequest, StartUpgradeResponse>;
+  /** Ends the trial and keeps the version, if the syncer is as healthy as before. */
+  confirmUpgrade: handleUnaryCall<ConfirmUpgradeRequest, ConfirmUpgradeResponse>;
+  /** The syncers of this site accept nothing from this pinned key any more. */
+  revokeUpgradeKey: handleUnaryCall<RevokeUpgradeKeyRequest, RevokeUpgradeKeyResponse>;
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink: handleUnaryCall<UiLinkRequest, UiLinkResponse>;
   shutdown: handleUnaryCall<ShutdownRequest, ShutdownResponse>;
@@ -22117,7 +22281,7 @@ export interface ControlServiceClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplyConfigResponse) => void,
   ): ClientUnaryCall;
-  /** Ends the warnings `config-undone` and `config-sites-missing`. It ends no trial. */
+  /** Ends the warnings `config-undone`, `config-sites-missing` and `upgrade-undone`. It ends no trial. */
   dismissTrial(
     request: DismissTrialRequest,
     callback: (error: ServiceError | null, response: DismissTrialResponse) => void,
@@ -22275,6 +22439,118 @@ export interface ControlServiceClient extends Client {
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<ForwardResponse>;
+  /** The keys that may upgrade this syncer, and how far an upgrade is. */
+  getUpgrade(
+    request: UpgradeRequest,
+    callback: (error: ServiceError | null, response: UpgradeState) => void,
+  ): ClientUnaryCall;
+  getUpgrade(
+    request: UpgradeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpgradeState) => void,
+  ): ClientUnaryCall;
+  getUpgrade(
+    request: UpgradeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpgradeState) => void,
+  ): ClientUnaryCall;
+  /** Verifies a signed version, and says which of its files this syncer lacks. */
+  offerUpgrade(
+    request: OfferUpgradeRequest,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  offerUpgrade(
+    request: OfferUpgradeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  offerUpgrade(
+    request: OfferUpgradeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  /** Lets this syncer serve a server file while an invitation is open, and says how much of it is missing. */
+  offerInstaller(
+    request: OfferInstallerRequest,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  offerInstaller(
+    request: OfferInstallerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  offerInstaller(
+    request: OfferInstallerRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MissingFiles) => void,
+  ): ClientUnaryCall;
+  /** Stores pieces of the files that were offered. */
+  sendProgram(
+    request: SendProgramRequest,
+    callback: (error: ServiceError | null, response: SendProgramResponse) => void,
+  ): ClientUnaryCall;
+  sendProgram(
+    request: SendProgramRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SendProgramResponse) => void,
+  ): ClientUnaryCall;
+  sendProgram(
+    request: SendProgramRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SendProgramResponse) => void,
+  ): ClientUnaryCall;
+  /** Checks a signed version, and restarts with it on trial. */
+  startUpgrade(
+    request: StartUpgradeRequest,
+    callback: (error: ServiceError | null, response: StartUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  startUpgrade(
+    request: StartUpgradeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: StartUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  startUpgrade(
+    request: StartUpgradeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: StartUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  /** Ends the trial and keeps the version, if the syncer is as healthy as before. */
+  confirmUpgrade(
+    request: ConfirmUpgradeRequest,
+    callback: (error: ServiceError | null, response: ConfirmUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  confirmUpgrade(
+    request: ConfirmUpgradeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ConfirmUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  confirmUpgrade(
+    request: ConfirmUpgradeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ConfirmUpgradeResponse) => void,
+  ): ClientUnaryCall;
+  /** The syncers of this site accept nothing from this pinned key any more. */
+  revokeUpgradeKey(
+    request: RevokeUpgradeKeyRequest,
+    callback: (error: ServiceError | null, response: RevokeUpgradeKeyResponse) => void,
+  ): ClientUnaryCall;
+  revokeUpgradeKey(
+    request: RevokeUpgradeKeyRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RevokeUpgradeKeyResponse) => void,
+  ): ClientUnaryCall;
+  revokeUpgradeKey(
+    request: RevokeUpgradeKeyRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RevokeUpgradeKeyResponse) => void,
+  ): ClientUnaryCall;
   /** A link that opens the page which the daemon serves, once. */
   makeUiLink(
     request: UiLinkRequest,

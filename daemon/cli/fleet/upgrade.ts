@@ -1,0 +1,204 @@
+// `syncer upgrade`: upgrades syncers from afar, and makes the key and the signature for that.
+
+import { existsSync } from 'node:fs';
+import { nodesOf } from '../../../proto/actions/syncers.ts';
+import {
+  defaultObserveMs,
+  dismissUpgrade,
+  longestObserveMs,
+  revokeUpgradeKey,
+  upgrade,
+  type Release,
+} from '../../../proto/actions/upgrade.ts';
+import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import {
+  checkPublicKey,
+  createKeyFile,
+  readPublicKey,
+  unlockKeyFile,
+  type SigningKey,
+} from '../../../proto/program/keys.ts';
+import { ServerFile } from '../../../proto/program/server-file.ts';
+import { actionCommand } from '../actions/action-command.ts';
+import { atAnySites } from '../actions/run-action.ts';
+import {
+  dryRunOption,
+  planOptions,
+  textOption,
+  yesOption,
+  type CommandSpec,
+  type OptionSpec,
+  type OptionValues,
+} from '../command.ts';
+import { canAsk, readAnswer } from '../confirm.ts';
+import { durationOption } from '../duration.ts';
+import type { Session } from '../session.ts';
+
+const example = 'servicecenter-syncer-server-0.6.0-linux-x64.run';
+const keyOption: OptionSpec = { flags: '--key <file>', about: 'cli.option.upgrade-key' };
+
+const startCommand: CommandSpec = {
+  name: 'start',
+  arguments: '<file>',
+  about: 'cli.about.upgrade-start',
+  examples: [
+    `syncer upgrade ${example} --at all`,
+    `syncer upgrade ${example} --key ops.key --at lab-3`,
+  ],
+  options: [
+    keyOption,
+    { flags: '--observe <duration>', about: 'cli.option.upgrade-observe' },
+    yesOption,
+    dryRunOption,
+  ],
+  oneDaemon: true,
+  exits: ['notFound', 'io', 'temporary'],
+  before: releaseOf,
+  ...atAnySites(async (session, args, options) => {
+    const release = await releaseOf(session, args, options);
+    return actionCommand({
+      action: upgrade(release),
+      planJson: ({ steps, away }) => ({
+        action: 'upgrade',
+        version: release.program.version,
+        syncers: steps.map(({ node, from, bytes }) => ({ node, from, bytes })),
+        away,
+      }),
+      resultJson: ({ outcome, ...result }) => ({
+        ...result,
+        ...(typeof outcome === 'string' ? { outcome } : { outcome: 'undone', undone: outcome }),
+      }),
+      failure: ({ outcome }) =>
+        outcome === 'unconfirmed' ? exitCodes.unavailable : exitCodes.failure,
+    });
+  }),
+};
+
+const keyCommand: CommandSpec = {
+  name: 'key',
+  arguments: '<key-file>',
+  about: 'cli.about.upgrade-key',
+  examples: ['syncer upgrade key ops.key'],
+  local: true,
+  exits: ['io'],
+  async run(session, [file = '']) {
+    const created = !existsSync(file);
+    const publicKey = created
+      ? await createKeyFile(file, await newPassphrase(session))
+      : await readPublicKey(file);
+    if (session.json) return session.printJson({ file, publicKey, created });
+    session.line(publicKey);
+    // Not on the output, which a script may pass to `--upgrade-key`.
+    if (created) session.io.error(`${session.t('cli.say.upgrade-key-created', { file })}\n`);
+  },
+};
+
+const signCommand: CommandSpec = {
+  name: 'sign',
+  arguments: '<file>',
+  about: 'cli.about.upgrade-sign',
+  examples: [`syncer upgrade sign ${example} --key ops.key`],
+  options: [keyOption],
+  local: true,
+  exits: ['io'],
+  async run(session, [file = ''], options) {
+    const keyFile = textOption(options, 'key');
+    if (keyFile === undefined) {
+      const missing = { command: 'syncer upgrade sign', argument: keyOption.flags };
+      throw new SyncerError('request.missing-argument', missing);
+    }
+    const program = await ServerFile.open(file);
+    const signed = await program.sign(await unlock(session, keyFile));
+    await program.saveSignature(signed);
+    const { version, processor, sha256, signaturePath: signature } = program;
+    const keys = signed.signatures.map(({ key }) => key);
+    if (session.json) session.printJson({ version, processor, sha256, signature, keys });
+    else
+      session.paragraph(
+        session.t('cli.say.upgrade-signed', { version, processor, sha256, signature }),
+      );
+  },
+};
+
+const revokeCommand: CommandSpec = {
+  name: 'revoke',
+  arguments: '<public-key>',
+  about: 'cli.about.upgrade-revoke',
+  examples: ['syncer upgrade revoke ed25519:Xq3… --at all'],
+  options: [yesOption, dryRunOption],
+  exits: ['io'],
+  ...atAnySites((_session, [typed = '']) =>
+    actionCommand({
+      action: revokeUpgradeKey(checkPublicKey('public-key', typed)),
+      planJson: (syncers) => ({ action: 'revoke', nodes: nodesOf(syncers) }),
+      resultJson: (result) => result,
+    }),
+  ),
+};
+
+const dismissCommand: CommandSpec = {
+  name: 'dismiss',
+  about: 'cli.about.upgrade-dismiss',
+  examples: ['syncer upgrade dismiss --at lab-3'],
+  options: planOptions,
+  ...atAnySites(() =>
+    actionCommand({
+      action: dismissUpgrade(),
+      planJson: (syncers) => ({ action: 'dismiss', nodes: nodesOf(syncers) }),
+      resultJson: (result) => result,
+    }),
+  ),
+};
+
+export const upgradeCommand: CommandSpec = {
+  name: 'upgrade',
+  about: 'cli.about.upgrade',
+  examples: [],
+  subcommands: [startCommand, keyCommand, signCommand, revokeCommand, dismissCommand],
+  defaultSubcommand: 'start',
+};
+
+/** All sites of one command share it, so that the passphrase is asked for once. */
+const releases = new WeakMap<OptionValues, Release>();
+
+async function releaseOf(
+  session: Session,
+  [file = '']: readonly string[],
+  options: OptionValues,
+): Promise<Release> {
+  const known = releases.get(options);
+  if (known !== undefined) return known;
+  const observeMs = durationOption(options, 'observe') ?? defaultObserveMs;
+  if (observeMs > longestObserveMs)
+    throw wrongArgument('--observe', String(options.observe), '1s … 3m');
+  const program = await ServerFile.open(file);
+  const keyFile = textOption(options, 'key');
+  const signed = await (keyFile === undefined
+    ? program.signed()
+    : program.sign(await unlock(session, keyFile)));
+  if (signed === undefined) throw new SyncerError('upgrade.unsigned', { file, why: 'missing' });
+  const release = { program, signed, observeMs };
+  releases.set(options, release);
+  return release;
+}
+
+async function unlock(session: Session, file: string): Promise<SigningKey> {
+  // A wrong path should not cost a passphrase.
+  await readPublicKey(file);
+  return unlockKeyFile(file, await passphraseOf(session, 'known'));
+}
+
+async function newPassphrase(session: Session): Promise<string> {
+  const passphrase = await passphraseOf(session, 'new');
+  if (passphrase === (await passphraseOf(session, 'again'))) return passphrase;
+  throw new SyncerError('upgrade.passphrase', { why: 'differs', count: 0 });
+}
+
+async function passphraseOf(session: Session, which: 'known' | 'new' | 'again'): Promise<string> {
+  const question = `${session.t('ui.upgrade.passphrase', { which })}: `;
+  const passphrase =
+    session.io.environment.SYNCER_KEY_PASSPHRASE ??
+    (canAsk(session) ? await readAnswer(session, question, true) : undefined);
+  if (passphrase !== undefined) return passphrase;
+  throw new SyncerError('upgrade.passphrase', { why: 'missing', count: 0 });
+}

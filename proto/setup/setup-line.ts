@@ -1,0 +1,98 @@
+// The line that sets up a new machine. It is run as root, and the invitation in it may come from a stolen site.
+
+import type { Site } from '../actions/action.ts';
+import { newestLevel } from '../compatibility.ts';
+import { wrongArgument } from '../errors.ts';
+import type { InviteResponse } from '../gen/syncer/control/v1/control.ts';
+import type { Program } from '../program/manifest.ts';
+import { sendFiles } from '../program/send.ts';
+import { codeWord, plainCode } from '../text/invite-code.ts';
+import { shellWord } from '../text/typed-text.ts';
+
+export interface SetupAnswers {
+  readonly code: string;
+  /** Another syncer of a site needs only the code. */
+  readonly name?: string;
+  readonly registry?: string;
+  readonly manager?: string;
+  readonly upgradeKey?: string;
+  /** Without a password, because the line ends up in histories. */
+  readonly proxy?: string;
+}
+
+/** Where a new machine gets the server file. Only the addresses come from the site that serves it. */
+export interface Download extends Pick<Program, 'sha256' | 'size'> {
+  readonly addresses: readonly string[];
+  readonly path: string;
+}
+
+const hostAndPort = /^(?:\w[\w.-]*|\[[\d:.a-f]+\]):\d{1,5}$/i;
+
+/** For a machine that has the program. */
+export function setupLine(answers: SetupAnswers): string {
+  return `sudo syncer setup ${flagsOf(answers)}`;
+}
+
+/**
+ * For a machine that has only `sh` and `curl`. The flags follow the script, so that people can add some. The certificate is
+ * the pool's own, so the checksum authenticates the file. `ulimit` bounds it, which `--max-filesize` does only since curl 8.4.
+ */
+export function installLine(download: Download, { proxy = '', ...answers }: SetupAnswers): string {
+  const { addresses, path, sha256, size } = download;
+  const curl = `curl -fk# --http1.1 --connect-timeout 10 -y 60 -C - -o "$d/syncer.run" "https://$a/${path}"`;
+  const script = [
+    'd=$(mktemp -d)',
+    String.raw`trap "rm -r \"$d\"" EXIT`,
+    'for i in 1 2 3 4 5',
+    `do for a in ${addresses.map((address) => `"${address}"`).join(' ')}`,
+    `do (ulimit -f ${Math.ceil(size / 512)}; ${curl}) && break 2`,
+    'done; sleep 2; done',
+    `echo "${sha256}  $d/syncer.run" | sha256sum -c >&2`,
+    // sudo drops the variables.
+    'p=${https_proxy:-$HTTPS_PROXY}',
+    '$(command -v sudo >/dev/null && echo sudo) sh "$d/syncer.run" ${p:+--proxy "$p"} "$@"',
+  ].join('; ');
+  const prefix = proxy === '' ? '' : `https_proxy=${shellWord(proxy)} `;
+  return `${prefix}sh -ec '${script}' sh ${flagsOf(answers)}`;
+}
+
+/** Lets the site that has made an invitation serve a server file while that is open. */
+export async function offerInstaller(
+  site: Pick<Site, 'daemon' | 'interrupt' | 'clock'>,
+  { code, id: invitation = '', addresses: given }: InviteResponse,
+  program: Program,
+  onProgress: (percent: number) => void,
+): Promise<Download> {
+  const addresses = given.filter((address) => hostAndPort.test(address));
+  if (addresses.length === 0) throw wrongArgument('--addr', given.join(), 'sync.example.com:30191');
+  const { sha256, size } = program;
+  const path = await pathOf(code);
+  const offer = () => site.daemon.offerInstaller({ invitation, path, sha256, size });
+  await sendFiles(site, program, offer, onProgress);
+  return { addresses, path, sha256, size };
+}
+
+/** One-way, so that the path admits nobody. */
+async function pathOf(code: string): Promise<string> {
+  const text = new TextEncoder().encode(`installer ${plainCode(code)}`);
+  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', text), 0, 16);
+  return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+function flagsOf({ code, name = '', ...answers }: SetupAnswers): string {
+  const flags = {
+    '--cluster-name': name,
+    '--registry-addr': answers.registry,
+    '--invitation': codeWord(code),
+    '--managed-by': answers.manager,
+    '--upgrade-key': answers.upgradeKey,
+    '--proxy': answers.proxy,
+    // Another syncer of a site gets the level of that site.
+    '--compatibility': name === '' ? '' : newestLevel,
+  };
+  return Object.entries(flags)
+    .flatMap(([flag, value = '']) =>
+      value === '' ? [] : `${flag}${value.startsWith('-') ? '=' : ' '}${shellWord(value)}`,
+    )
+    .join(' ');
+}

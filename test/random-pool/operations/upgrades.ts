@@ -1,0 +1,59 @@
+// An operator sends the program through the pool.
+
+import { hasReplicas, isHealthy, isMember } from '../model/model.ts';
+import { releases } from '../pool/releases.ts';
+import { outage, outcomeOf, values, when, type Operations, type Place } from './operation.ts';
+
+/** A site that was upgraded at its machine runs from a package too. */
+const hasStarter = ({ site }: Place): boolean => !site.isReleased;
+
+export const upgrades: Operations = {
+  'upgrade-from-afar': {
+    requests: ['offerUpgrade', 'sendProgram', 'startUpgrade', 'confirmUpgrade'],
+    weight: 1.5,
+    choices: (place) => when(hasStarter(place), values(['none', 'exits'])),
+    mustBeRefused: ({ site }) => site.movingTo !== undefined,
+    async run({ pool, site, syncer, value }) {
+      const file = await (await releases()).next(value as 'none' | 'exits');
+      const { isOk, json } = await syncer.run(`upgrade ${file} --yes --observe 1s`);
+      for (const machine of site.machines) await pool.machine(machine).restarted;
+      if (json?.outcome === undefined) return 'unknown';
+      return isOk || json.outcome === 'undone' ? 'done' : 'unknown';
+    },
+    apply(target, isCertain) {
+      const { site } = target;
+      site.recent.absence = true;
+      // As with `leave --for`.
+      if (!isCertain || hasReplicas(site) || !isHealthy(site)) outage(target);
+    },
+  },
+  'revoke-upgrade-key': {
+    requests: ['revokeUpgradeKey'],
+    weight: 0.3,
+    choices: (place) => when(hasStarter(place)),
+    async run({ pool, site, syncer }) {
+      const { spare, next } = await releases();
+      if (!(await syncer.run(`upgrade revoke ${spare.publicKey} --yes`)).isOk) return 'unknown';
+      if ((await syncer.run(`upgrade ${await next('none', spare)} --dry-run`)).isOk)
+        pool.recorder.fail({
+          kind: 'undone:upgrade-key',
+          sites: [site.id],
+          detail: `${syncer.name} accepts a revoked key`,
+        });
+      return 'done';
+    },
+  },
+  'offer-installer': {
+    requests: ['offerInstaller'],
+    weight: 0.3,
+    choices: (place) =>
+      when(
+        hasStarter(place) &&
+          place.model.isClosed &&
+          isMember(place.site) &&
+          !place.machine.hasLostKey,
+      ),
+    run: async ({ syncer }) =>
+      outcomeOf(syncer.run(`invite --program ${await (await releases()).next('none')}`)),
+  },
+};
