@@ -87,7 +87,7 @@ const table: readonly Advice[] = [
       if (await correctSettings(given.machine)) await restart(given);
     },
   },
-  { remedy: /“syncer (stop-waiting|config apply|accept [\w-]+)”/ },
+  { remedy: /“syncer (stop-waiting|config apply|upgrade dismiss|accept [\w-]+)”/ },
   {
     remedy: /“syncer (dismiss [\w/-]+)”/,
     applies: ({ found, condition }) =>

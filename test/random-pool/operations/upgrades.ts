@@ -1,6 +1,6 @@
 // An operator sends the program through the pool.
 
-import { hasReplicas, isHealthy, isMember } from '../model/model.ts';
+import { hasFault, hasReplicas, isHealthy, isMember } from '../model/model.ts';
 import { releases } from '../pool/releases.ts';
 import { outage, outcomeOf, values, when, type Operations, type Place } from './operation.ts';
 
@@ -15,10 +15,21 @@ export const upgrades: Operations = {
     mustBeRefused: ({ site }) => site.movingTo !== undefined,
     async run({ pool, site, syncer, value }) {
       const file = await (await releases()).next(value as 'none' | 'exits');
-      const { isOk, json } = await syncer.run(`upgrade ${file} --yes --observe 1s`);
+      const { json } = await syncer.run(`upgrade ${file} --yes --observe 1s`);
       for (const machine of site.machines) await pool.machine(machine).restarted;
-      if (json?.outcome === undefined) return 'unknown';
-      return isOk || json.outcome === 'undone' ? 'done' : 'unknown';
+      const expected = value === 'none' ? 'upgraded' : 'undone';
+      const isCalm = !pool.model.sites.some(
+        (one) => hasFault(one) || one.recent.outage === true || one.recent.absence === true,
+      );
+      if (json?.outcome === expected) return 'done';
+      // Without an outcome it was refused, as while settings wait for a restart.
+      if (json?.outcome !== undefined && isCalm)
+        pool.recorder.fail({
+          kind: 'refused:upgrade',
+          sites: [site.id],
+          detail: JSON.stringify(json),
+        });
+      return 'unknown';
     },
     apply(target, isCertain) {
       const { site } = target;
