@@ -266,6 +266,8 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     const ofSite = isLast() ? forMs : undefined;
     const tooShort = ofSite === undefined ? 0 : await engine.extendLeases(ofSite);
     await beforeGoodbye?.(tooShort);
+    // The other replicas depose a leader that has left the pool, and it would be elected again each time.
+    if (!isLast()) await parts.coordinator.resign?.();
     membership.stop();
     goSites.stop();
     await sayGoodbye();

@@ -35,7 +35,7 @@ export function createUpgrades(context: StartContext, parts: ControlParts) {
       // The answer has to be on its way before the links close.
       clock.after(200, () => void leave().catch(() => context.requestExit('upgrade')));
     },
-    watchTrial(backend: ControlBackend): void {
+    watchTrial: (backend: ControlBackend): void => {
       const stopping = new AbortController();
       const health = async () => healthOf(await viewSiteState(backend, true));
       upgrades.watchTrial(health, stopping.signal).catch((error: unknown) => {

@@ -43,6 +43,8 @@ export interface Coordinator extends EngineCoordinator {
   fence(driver: RegistryDriver): RegistryDriver;
   /** Returns the operations of `syncer replicas …`; `undefined` if it takes part in no election. */
   start(context: CoordinatorContext): ClusterOperations | undefined;
+  /** Only of a replica: hands the lead over, and no longer asks for it. */
+  resign?(): Promise<void>;
   /** Hands the lead over and stops etcd. The store stays open. */
   stop(): Promise<void>;
 }

@@ -316,6 +316,8 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       return started;
     },
 
+    resign: async () => election?.leadership.resign(),
+
     async stop() {
       stopping.abort();
       connection?.maintenance.stop();

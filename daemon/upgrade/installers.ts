@@ -110,7 +110,7 @@ export class Installers {
     response: ServerResponse,
     onDownload: () => void,
   ): Promise<void> {
-    const refuse = (status: number): void => void response.writeHead(status).end();
+    const refuse = async (status: number): Promise<void> => void response.writeHead(status).end();
     const find = () => this.#offered.find(({ path }) => url === `/${path}`);
     const offer = method === 'GET' ? find() : undefined;
     if (offer === undefined) return refuse(404);

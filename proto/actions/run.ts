@@ -73,7 +73,7 @@ export async function applyInOrder<Row extends { readonly site: Site }>(
   rows: readonly Row[],
   step: (row: Row, site: Site) => Promise<boolean>,
 ): Promise<void> {
-  if (!isRollOut) return runAtSites(rows, async (row) => void (await step(row, row.site)), true);
+  if (!isRollOut) return runAtSites(rows, (row) => step(row, row.site), true);
   const ordered = rows.toSorted((a, b) => (a.site.rank ?? 0) - (b.site.rank ?? 0));
   for (const [at, row] of ordered.entries()) {
     if (!(await step(row, { ...row.site, isLater: at > 0 }))) return;
@@ -83,7 +83,7 @@ export async function applyInOrder<Row extends { readonly site: Site }>(
 /** Runs `step`, which must not reject, for each row. With `inOrder`, only edges have their turn together. */
 export async function runAtSites<Row extends { readonly site: Site }>(
   rows: readonly Row[],
-  step: (row: Row) => Promise<void>,
+  step: (row: Row) => Promise<unknown>,
   inOrder = false,
 ): Promise<void> {
   const waves = Map.groupBy(rows, ({ site }) => (inOrder ? (site.rank ?? 0) : 0));

@@ -209,3 +209,32 @@ it('adds and removes a rule, and each site keeps its own', async () => {
   expect(lists()).toEqual([[], [hide('printer')]]);
   expect(texts.lab).toContain('# Ours.');
 });
+
+it('rolls out to one site at a time, relays last, and stops at the first failure', async () => {
+  const turns: string[] = [];
+  const action: AnyAction = {
+    ...resume(),
+    isRollOut: true,
+    plan: async ({ name }) => name,
+    describe: (name) => ({ lines: [], kind: name === 'current' ? 'skipped' : undefined }),
+    async apply({ name, isLater }) {
+      turns.push(isLater === true ? name : `${name} first`);
+      await Promise.resolve();
+      return turns.push('end') && name;
+    },
+    report: (name) => ({ lines: [], isIncomplete: name === 'bad' }),
+  };
+  const run = await planned(
+    action,
+    [{ name: 'hub', rank: 3 }, 'current', 'good', 'bad', 'later'],
+    () => ({}),
+  );
+  expect(await resultOf(run)).toEqual({
+    hub: 'not-done',
+    current: 'skipped',
+    good: 'done',
+    bad: 'not-done',
+    later: 'not-done',
+  });
+  expect(turns).toEqual(['good first', 'end', 'bad', 'end']);
+});

@@ -24,6 +24,20 @@ it.each<[string, Partial<ArrivalFacts>, string]>([
   ['has no registry', { managed: managedOf('lab', registryDown) }, 'good good bad unknown'],
   ['hears no site', { managed: managedOf('lab', missing('hub')) }, 'good good good warn'],
   ['is in sync', {}, 'good good good good'],
+  [
+    'downloads',
+    { state: stateOf({}), download: { size: 9, sentBytes: 8 } },
+    'busy unknown unknown unknown unknown',
+  ],
+  ['has downloaded', { download: { size: 9, sentBytes: 9 } }, 'good good good good good'],
+  ['had the program', { download: { size: 9, sentBytes: 0 } }, 'good good good good'],
+  [
+    'will not start at boot',
+    {
+      managed: { ...arrived.managed, report: { ...arrived.managed.report!, startsAtBoot: false } },
+    },
+    'good good good good warn',
+  ],
   ['is not managed', { manager: '', managed: undefined }, 'good good'],
   [
     'was in sync when our daemon last answered',

@@ -53,7 +53,7 @@ class Service {
       detached: true,
     }));
     for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text) => (this.output += text));
+      stream.on('data', (text) => (this.output += String(text)));
     child.once('exit', (code) => {
       killGroup(child);
       if (child === this.#child && !finalCodes.includes(code ?? 1)) this.start();

@@ -13,7 +13,11 @@ const until = (isSo: () => boolean | Promise<boolean>, everyMs = 100) =>
   poll(async () => (await isSo()) || undefined, 400_000, everyMs);
 
 async function start({ onTestFinished, onTestFailed }: TestContext): Promise<UpgradableSite> {
-  const site = await startUpgradableSite((stop) => onTestFinished(async () => void (await stop())));
+  const site = await startUpgradableSite((stop) =>
+    onTestFinished(async () => {
+      await stop();
+    }),
+  );
   onTestFailed(() => console.error(site.service.output.slice(-5_000)));
   return site;
 }

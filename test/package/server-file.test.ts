@@ -160,6 +160,19 @@ it('goes back to an older version only after an uninstallation, and then starts 
   expect(output('sh old.run && ls /run/active /run/enabled >&2 && syncer')).toBe('1.10.0|');
 });
 
+it('does not replace an upgrade from afar by something older, and uninstalls it too', async () => {
+  await build('old.run', '1.0.0');
+  const own = '/var/lib/syncer/programs/1.0.0';
+  output(`sh old.run && mkdir -p ${own} && ln -s 3.0.0 ${own}/current && sh old.run`);
+  expect(run('sh new.run')).toMatchObject({
+    status: 71,
+    stderr: expect.stringContaining('Version 3.0.0 is installed'),
+  });
+  expect(output('sh new.run --uninstall && ls /var/lib/syncer && sh new.run && syncer')).toBe(
+    '2.0.0|',
+  );
+});
+
 it('leaves only settings, state and the user after an uninstallation', () => {
   output('sh new.run && mkdir /var/lib/syncer && touch /var/lib/syncer/state.db /run/active');
   output('sh new.run --uninstall && sh new.run --uninstall');

@@ -101,7 +101,9 @@ it(
     expect(await ticks()).toBe(0);
 
     const machine = await paste(line);
-    await dialog.getByRole('heading', { name: `${name} is set up` }).waitFor();
+    await dialog
+      .getByRole('heading', { name: `${name} runs, but will not start at boot` })
+      .waitFor();
     expect(await ticks()).toBe(4);
     await expect(syncer(machine, 'expel', 'hub')).rejects.toThrow('is a limited member');
 

@@ -137,3 +137,14 @@ it('keeps a grant apart from a token of its name, and shares it and its end with
   tokens.learn(outdated);
   expect(open().grants).toEqual([]);
 });
+
+it('keeps a revoked upgrade key through any number of withdrawals, and shares it', () => {
+  const tokens = open();
+  tokens.revokeKey('ed25519:A');
+  const withdrawn = Array.from({ length: 10_001 }, (_, at) => ({ hash: String(at) }));
+  tokens.learn(JSON.stringify({ format: 1, tokens: [], withdrawn }));
+  expect(open().revokedKeys).toEqual(['ed25519:A']);
+  const replica = open(mkdtempSync(join(folder, 'replica-')));
+  replica.learn(tokens.list);
+  expect(replica.revokedKeys).toEqual(['ed25519:A']);
+});

@@ -86,10 +86,11 @@ const keyCommand: CommandSpec = {
     const publicKey = created
       ? await createKeyFile(file, await newPassphrase(session))
       : await readPublicKey(file);
-    if (session.json) return session.printJson({ file, publicKey, created });
-    session.line(publicKey);
+    if (session.json) session.printJson({ file, publicKey, created });
+    else session.line(publicKey);
     // Not on the output, which a script may pass to `--upgrade-key`.
-    if (created) session.io.error(`${session.t('cli.say.upgrade-key-created', { file })}\n`);
+    if (created && !session.json)
+      session.io.error(`${session.t('cli.say.upgrade-key-created', { file })}\n`);
   },
 };
 

@@ -39,7 +39,9 @@ export async function runDeliveryBench(context: BenchContext): Promise<object> {
   const applications = stack.adopt(startApplications(lab.url), (all) => all.stop());
   await applications.instance(await applications.service({ serviceName: 'edge' }));
   const machine = await startContainer(router.addHost(), folder, (stop) =>
-    stack.defer(async () => void (await stop())),
+    stack.defer(async () => {
+      await stop();
+    }),
   );
   const manage = async (line: string) => {
     const { code, out, error } = await runSyncer(hub.daemon.dataDir, [
