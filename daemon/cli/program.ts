@@ -205,7 +205,7 @@ async function guardProcess(path: string, options: OptionValues): Promise<void> 
   const { guardRoot } = await import('../config/service-user.ts');
   // Only root may be able to read a file of changes.
   const readsSettings = /^syncer (?:config|doctor)\b/.test(path) && options.changes === undefined;
-  const upgrade = readsSettings ? await import('./follow-upgrade.ts') : undefined;
+  const upgrade = readsSettings ? await import('./config/follow-upgrade.ts') : undefined;
   guardRoot(path === 'syncer daemon', () => upgrade?.followUpgrade(process.argv.slice(2)));
 }
 

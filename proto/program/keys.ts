@@ -22,7 +22,7 @@ export interface SigningKey {
   sign(manifest: string): ManifestSignature;
 }
 
-export const shortestPassphrase = 8;
+const shortestPassphrase = 8;
 const prefix = 'ed25519:';
 /** 32 bytes. The last letter has only one spelling, so that a revoked key cannot return under another. */
 const publicKeyPattern = /^ed25519:[\w-]{42}[AEIMQUYcgkosw048]$/;

@@ -12,9 +12,13 @@ const sizes = new Map([
 function send(breaks: (request: number) => boolean) {
   const have = new Map<string, number>();
   let requests = 0;
-  const program = {
+  const program: Program = {
+    version: '9.1.0',
+    processor: 'x64',
+    sha256: '',
+    size: 0,
     read: async (ranges) => ranges.map((one) => ({ ...one, data: String(one.length) })),
-  } as Program;
+  };
   async function sendProgram({ pieces }: { pieces: Piece[] }): Promise<void> {
     if (breaks(++requests)) throw new SyncerError('manage.interrupted', { site: 'lab' });
     expect(pieces.reduce((sum, { data }) => sum + Number(data), 0)).toBeLessThanOrEqual(pieceBytes);

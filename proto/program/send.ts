@@ -79,7 +79,7 @@ export async function sendFiles(
 }
 
 /** Splits large files, and joins small ones, because each request costs a round trip. */
-export function* batchesOf(ranges: readonly FileRange[]): Iterable<FileRange[]> {
+function* batchesOf(ranges: readonly FileRange[]): Iterable<FileRange[]> {
   let [batch, room] = [[] as FileRange[], pieceBytes];
   for (const { sha256, offset: from, length: all } of ranges) {
     for (let offset = from; offset < from + all;) {

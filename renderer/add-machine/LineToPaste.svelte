@@ -45,7 +45,9 @@
     sending = {};
     if (program === undefined || !installs) return undefined;
     const [chosen, leaving] = [program, new AbortController()];
-    const show = (next: typeof sending): void => void (leaving.signal.aborted || (sending = next));
+    const show = (next: typeof sending): void => {
+      if (!leaving.signal.aborted) sending = next;
+    };
     untrack(() =>
       offerInstaller(
         { daemon: inviter, interrupt: leaving.signal },

@@ -15,7 +15,7 @@ const inDaemon = (code: string): string => `if (process.argv[2] === 'daemon') { 
 const block = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
 
 /** Each runs before the program. */
-export const defects = {
+const defects = {
   none: '',
   exits: inDaemon("console.error('the key peers.relay is no longer known'); process.exit(78);"),
   hangs: inDaemon(`console.error('migrating'); process.on('SIGTERM', () => {}); ${block};`),

@@ -18,7 +18,7 @@ import type { Access } from '../auth/auth.ts';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import type { RequestSpec } from '../../../proto/control/request-spec.ts';
 import { isAllowedInDemo } from './demo.ts';
-import { checkDuringUpgrade } from './during-upgrade.ts';
+import { checkDuringUpgrade } from './handlers/during-upgrade.ts';
 import { checkDuringMove, type MovingBackend } from '../../move/report/during-move.ts';
 import type { ControlBackend } from './ports.ts';
 import type { RequestScheduler } from './scheduler.ts';

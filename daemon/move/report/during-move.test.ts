@@ -51,9 +51,9 @@ const others = {
     'applyRules changeCalls pause resume quarantine keys forceLeave leave shutdown restart rollBackConfig',
   'concerns one registry': 'approve keep stopWaiting dismissServices accept',
   'concerns one daemon':
-    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo dismissTrial',
+    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo dismissTrial offerInstaller sendProgram confirmUpgrade revokeUpgradeKey',
   'needs replicas': 'transferLeader removeReplica cancelReplicas',
-  'checks the move itself': 'startMove finishMove cancelMove renameSite',
+  'checks the move itself': 'startMove finishMove cancelMove renameSite offerUpgrade startUpgrade',
 };
 
 it('has considered every command', () => {

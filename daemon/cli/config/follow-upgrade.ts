@@ -2,10 +2,10 @@
 // user runs them.
 
 import { statSync } from 'node:fs';
-import { servicePaths } from '../../proto/service/paths.ts';
-import { dataPath } from '../store/data-dir/table.ts';
-import { runningProgram } from '../upgrade/installation.ts';
-import { execProgram, ProgramFolder } from '../upgrade/program-folder.ts';
+import { servicePaths } from '../../../proto/service/paths.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
+import { runningProgram } from '../../upgrade/installation.ts';
+import { execProgram, ProgramFolder } from '../../upgrade/program-folder.ts';
 
 /** Does not return if this process is the service's user, and that has a newer version than this package. */
 export function followUpgrade(args: readonly string[]): void {

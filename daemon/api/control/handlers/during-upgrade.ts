@@ -1,20 +1,23 @@
 // Refuses what would get in the way of going back: a version on trial must leave nothing that its predecessor cannot read.
 
-import type { ControlMethod } from '../../../proto/control/requests.ts';
-import { SyncerError } from '../../../proto/errors.ts';
-import type { ControlBackend } from './ports.ts';
+import type { ControlMethod } from '../../../../proto/control/requests.ts';
+import { SyncerError } from '../../../../proto/errors.ts';
+import type { ControlBackend } from '../ports.ts';
 
 /** Decisions about copies, and whatever takes access away, must stay possible. */
-const refused: ReadonlySet<ControlMethod> = new Set([
-  ...(['applyConfig', 'rollBackConfig', 'applyRules', 'changeCalls', 'restart', 'accept'] as const),
-  ...([
-    'joinPool',
-    'secure',
-    'renameSite',
-    'startMove',
-    'inviteReplicas',
-    'switchToCluster',
-  ] as const),
+const refused = new Set<ControlMethod>([
+  'applyConfig',
+  'rollBackConfig',
+  'applyRules',
+  'changeCalls',
+  'restart',
+  'accept',
+  'joinPool',
+  'secure',
+  'renameSite',
+  'startMove',
+  'inviteReplicas',
+  'switchToCluster',
 ]);
 
 export function checkDuringUpgrade(
