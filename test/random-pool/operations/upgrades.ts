@@ -4,7 +4,7 @@ import { hasFault, hasReplicas, isHealthy, isMember } from '../model/model.ts';
 import { releases } from '../pool/releases.ts';
 import { outage, outcomeOf, values, when, type Operations, type Place } from './operation.ts';
 
-/** A site that was upgraded at its machine runs from a package too. */
+/** The released versions have none. */
 const hasStarter = ({ site }: Place): boolean => !site.isReleased;
 
 export const upgrades: Operations = {
