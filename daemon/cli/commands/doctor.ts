@@ -31,11 +31,12 @@ export const doctorCommand: CommandSpec = {
   exits: ['config'],
   async run(session, checks, options) {
     const client = await connectIfRunning(session);
-    if (client === undefined && !session.json) session.line(session.t('cli.say.doctor-alone'));
-    const found = await toArray(
+    const pending =
       client?.stream('runDiagnostics', { checks: [...checks] }, session.io.interrupt) ??
-        (await localResults(session, checks, options)),
-    );
+      (await localResults(session, checks, options));
+    // Not earlier: reading the settings may hand this command over to a version from afar.
+    if (client === undefined && !session.json) session.line(session.t('cli.say.doctor-alone'));
+    const found = await toArray(pending);
     const sites = found
       .filter(({ id }) => isPeerCheck(id))
       .sort((a, b) => compareStrings(a.id, b.id));
