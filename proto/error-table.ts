@@ -394,6 +394,8 @@ export const errorTable = {
   'upgrade.no-key-file': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
   'upgrade.passphrase': { grpc: 'INVALID_ARGUMENT', exit: 'permission' },
   'upgrade.unsigned': { grpc: 'INVALID_ARGUMENT', exit: 'usage' },
+  'upgrade.keys-untrusted': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
+  'upgrade.revoked': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'upgrade.cannot-pin': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'upgrade.unsupported': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'upgrade.off': { grpc: 'PERMISSION_DENIED', exit: 'permission' },

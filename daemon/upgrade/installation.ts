@@ -1,6 +1,14 @@
 // How this daemon was installed, and which keys its machine has pinned.
 
-import { closeSync, existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  statSync,
+  type Stats,
+} from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
@@ -60,8 +68,8 @@ export function pinnedKeys(file: string): readonly string[] {
   if (!existsSync(file)) return [];
   let handle: number | undefined;
   try {
-    const { uid, mode } = fstatSync((handle = openSync(file, 'r')));
-    return uid === 0 && (mode & 0o022) === 0 ? keysIn(readFileSync(handle, 'utf8')) : [];
+    handle = openSync(file, 'r');
+    return isOfRootAlone(fstatSync(handle)) ? keysIn(readFileSync(handle, 'utf8')) : [];
   } catch {
     return [];
   } finally {
@@ -69,14 +77,20 @@ export function pinnedKeys(file: string): readonly string[] {
   }
 }
 
-/** Needs root. Returns whether a key was new. */
+/** Needs root. Returns whether it has changed the file. */
 export function pinKeys(file: string, keys: readonly string[]): boolean {
+  if (keys.length === 0) return false;
+  const facts = statSync(file, { throwIfNoEntry: false });
+  // Its lines must neither begin to count, nor get lost.
+  if (facts !== undefined && !isOfRootAlone(facts))
+    throw new SyncerError('upgrade.keys-untrusted', { file });
   const pinned = pinnedKeys(file);
   const added = [...new Set(keys)].filter((key) => !pinned.includes(key));
-  if (added.length === 0) return false;
+  const isReadableByService = ((facts?.mode ?? 0) & 0o004) !== 0;
+  if (added.length === 0 && isReadableByService) return false;
   try {
     const head = '# Whoever has one of these keys, and manages this syncer, can upgrade it.';
-    const before = pinned.length === 0 ? head : readFileSync(file, 'utf8').trimEnd();
+    const before = facts === undefined ? head : readFileSync(file, 'utf8').trimEnd();
     replaceFile(file, `${[before, ...added].join('\n')}\n`, {
       mode: 0o644,
       chown: { uid: 0, gid: 0 },
@@ -85,6 +99,10 @@ export function pinKeys(file: string, keys: readonly string[]): boolean {
   } catch (cause) {
     throw new SyncerError('settings.unwritable', { file, reason: errorMessage(cause) }, cause);
   }
+}
+
+function isOfRootAlone({ uid, mode }: Stats): boolean {
+  return uid === 0 && (mode & 0o022) === 0;
 }
 
 /** One in each line. A comment may follow it. */

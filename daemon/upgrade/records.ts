@@ -10,7 +10,11 @@ import { healthSchema, regressionsSchema } from './health.ts';
 import { lastLines } from './output.ts';
 import type { ProgramFolder } from './program-folder.ts';
 
-const switchSchema = z.object({ from: z.string(), health: healthSchema });
+const switchSchema = z.object({
+  from: z.string(),
+  signers: z.array(z.string()).readonly(),
+  health: healthSchema,
+});
 export type SwitchRecord = z.infer<typeof switchSchema>;
 
 const undoneSchema = z

@@ -35,7 +35,7 @@ import {
 } from './installation.ts';
 import type { Heartbeat, ProgramFolder } from './program-folder.ts';
 import { forgetUndone, readSwitch, readUndone, requestTrial } from './records.ts';
-import { verifyManifest } from './verify.ts';
+import { verifyManifest, type Verified } from './verify.ts';
 
 export interface UpgradesOptions {
   readonly dataDir: string;
@@ -95,6 +95,10 @@ export class Upgrades {
     return pinnedKeys(keysFile(this.#options.environment));
   }
 
+  get trustedKeys(): readonly string[] {
+    return this.pinnedKeys.filter((key) => !this.#options.revokedKeys().includes(key));
+  }
+
   /** Returns what the manager has to send. Rejects with the reason why this version would not be run. */
   async offer(signed: SignedManifest | undefined, isDryRun: boolean): Promise<MissingFiles> {
     const { manifest } = this.#verify(signed);
@@ -131,8 +135,8 @@ export class Upgrades {
       await checkProgram(target, process.argv.slice(3));
       const health = await healthBefore();
       // The key may have been revoked meanwhile.
-      this.#manifestOf(signed, folder);
-      await writingTo(target, async () => requestTrial(folder, manifest.version, { from, health }));
+      const record = { from, health, signers: this.#manifestOf(signed, folder).signers };
+      await writingTo(target, async () => requestTrial(folder, manifest.version, record));
       this.#undone = undefined;
       return manifest.version;
     } catch (error) {
@@ -164,6 +168,9 @@ export class Upgrades {
     if (folder === undefined || version !== this.#options.version || trial?.regressions)
       throw new SyncerError('upgrade.not-healthy', { version });
     if (trial === undefined) return false;
+    const signers = readSwitch(folder)?.signers ?? [];
+    if (!this.trustedKeys.some((key) => signers.includes(key)))
+      throw new SyncerError('upgrade.revoked', { key: signers.join(', ') });
     try {
       folder.move('tried', 'current');
     } catch (cause) {
@@ -183,10 +190,10 @@ export class Upgrades {
     const folder = this.#folder;
     if (folder === undefined) throw unsupported(this.#options.environment);
     if (this.#isSwitching || this.#trial) throw new SyncerError('upgrade.busy', { why: 'upgrade' });
-    return { manifest: this.#manifestOf(signed, folder), folder };
+    return { manifest: this.#manifestOf(signed, folder).manifest, folder };
   }
 
-  #manifestOf(signed: SignedManifest | undefined, folder: ProgramFolder): Manifest {
+  #manifestOf(signed: SignedManifest | undefined, folder: ProgramFolder): Verified {
     const { version, revokedKeys } = this.#options;
     return verifyManifest(signed, {
       pinned: this.pinnedKeys,

@@ -15,10 +15,16 @@ export interface Machine {
   readonly storeFormat: number;
 }
 
+export interface Verified {
+  readonly manifest: Manifest;
+  /** The trusted keys that have signed it. */
+  readonly signers: readonly string[];
+}
+
 /** Throws `upgrade.…`. */
-export function verifyManifest(signed: SignedManifest | undefined, machine: Machine): Manifest {
+export function verifyManifest(signed: SignedManifest | undefined, machine: Machine): Verified {
   const { manifest: text = '', signatures = [] } = signed ?? {};
-  checkSignature(text, signatures, machine);
+  const signers = signersOf(text, signatures, machine);
   const { data: manifest, error } = manifestSchema.safeParse(parseJson(text));
   if (manifest === undefined) {
     const { path = [], message = '' } = error.issues[0] ?? {};
@@ -30,19 +36,20 @@ export function verifyManifest(signed: SignedManifest | undefined, machine: Mach
   if (processor !== machine.processor) throw unfit('processor', processor, machine.processor);
   // The former version could not open a migrated file.
   if (storeFormat !== machine.storeFormat) throw unfit('store', storeFormat, machine.storeFormat);
-  return manifest;
+  return { manifest, signers };
 }
 
-function checkSignature(
+function signersOf(
   text: string,
   signatures: SignedManifest['signatures'],
   { pinned, revoked }: Machine,
-): void {
+): readonly string[] {
   if (pinned.length === 0) throw new SyncerError('upgrade.off');
   // One for each pinned key, however many were sent.
   const known = pinned.flatMap((key) => signatures.find((one) => one.key === key) ?? []);
   const trusted = known.filter(({ key }) => !revoked.includes(key));
-  if (trusted.some((one) => hasSigned(one, text))) return;
+  const signers = trusted.flatMap((one) => (hasSigned(one, text) ? one.key : []));
+  if (signers.length > 0) return signers;
   const why = trusted.length > 0 ? 'changed' : known.length > 0 ? 'revoked' : 'unknown';
   const keys = pinned.filter((key) => !revoked.includes(key)).join(', ');
   throw new SyncerError('upgrade.wrong-key', { why, keys: keys || 'none' });

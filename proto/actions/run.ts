@@ -67,14 +67,21 @@ export async function applyAt<Plan, Result>(
   return { state: 'applied', result, report: action.report(result, t) };
 }
 
-/** Gives each row its turn at an action. `step` must not reject, and returns whether the site is done. */
+/**
+ * Gives each row its turn at an action. `step` must not reject, and returns whether the site is done. A roll-out leaves
+ * the risky ones until it has worked everywhere else.
+ */
 export async function applyInOrder<Row extends { readonly site: Site }>(
   { isRollOut = false }: Pick<AnyAction, 'isRollOut'>,
   rows: readonly Row[],
   step: (row: Row, site: Site) => Promise<boolean>,
+  summaryOf: (row: Row) => Summary | undefined,
 ): Promise<void> {
   if (!isRollOut) return runAtSites(rows, (row) => step(row, row.site), true);
-  const ordered = rows.toSorted((a, b) => (a.site.rank ?? 0) - (b.site.rank ?? 0));
+  const risk = (row: Row): number => Number(summaryOf(row)?.kind === 'risky');
+  const ordered = rows.toSorted(
+    (a, b) => risk(a) - risk(b) || (a.site.rank ?? 0) - (b.site.rank ?? 0),
+  );
   for (const [at, row] of ordered.entries()) {
     if (!(await step(row, { ...row.site, isLater: at > 0 }))) return;
   }

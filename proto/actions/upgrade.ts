@@ -57,9 +57,11 @@ export const upgrade = (release: Release) => {
         else steps.push(...(await stepsAt(daemon, node, release)));
       }
       const state = steps.length === 0 ? undefined : await site.daemon.state({});
-      return { steps, away, hasCalls: state?.peers?.calls !== undefined };
+      const { kind = 'none', state: registry } = state?.registry ?? {};
+      const isRegistryAway = kind !== 'none' && registry !== 'answering';
+      return { steps, away, isRegistryAway, hasCalls: state?.peers?.calls !== undefined };
     },
-    describe({ steps, away, hasCalls }, t) {
+    describe({ steps, away, isRegistryAway, hasCalls }, t) {
       const unreached = away.length > 0 ? [t('action.unreached', { nodes: listOf(away, t) })] : [];
       if (steps.length === 0 && away.length > 0) return { lines: unreached, kind: 'refused' };
       if (steps.length === 0)
@@ -74,7 +76,12 @@ export const upgrade = (release: Release) => {
             megabytes: Math.ceil(bytes / 1e6),
           }),
         ),
-        warnings: [...unreached, ...(hasCalls ? [t('action.upgrade.calls')] : [])],
+        warnings: [
+          ...unreached,
+          ...(isRegistryAway ? [t('action.upgrade.no-registry')] : []),
+          ...(hasCalls ? [t('action.upgrade.calls')] : []),
+        ],
+        kind: isRegistryAway ? 'risky' : undefined,
       };
     },
     async apply(site, { steps, away }) {

@@ -16,6 +16,7 @@ import * as z from 'zod';
 import { SyncerError, wrongArgument } from '../errors.ts';
 import type { ManifestSignature } from '../gen/syncer/control/v1/upgrade.ts';
 import { parseJson, readSmallFile, writeText } from './files.ts';
+import { largestFileBytes } from './manifest.ts';
 
 export interface SigningKey {
   readonly publicKey: string;
@@ -99,7 +100,9 @@ export async function unlockKeyFile(file: string, passphrase: string): Promise<S
 }
 
 async function readKeyFile(file: string) {
-  const { data } = keyFile.safeParse(parseJson((await readSmallFile(file, 65_536)).toString()));
+  // It may be the server file, by mistake.
+  const start = (await readSmallFile(file, largestFileBytes)).toString('utf8', 0, 65_536);
+  const { data } = keyFile.safeParse(parseJson(start));
   if (data === undefined) throw new SyncerError('upgrade.no-key-file', { file });
   return data;
 }

@@ -11,7 +11,7 @@ import { shellWord } from '../text/typed-text.ts';
 
 export interface SetupAnswers {
   readonly code: string;
-  /** Another syncer of a site needs only the code. */
+  /** Absent for another syncer of a site, which needs only the code. Empty if a person adds it to the line. */
   readonly name?: string;
   readonly registry?: string;
   readonly manager?: string;
@@ -39,18 +39,22 @@ export function setupLine(answers: SetupAnswers): string {
  */
 export function installLine(download: Download, { proxy = '', ...answers }: SetupAnswers): string {
   const { addresses, path, sha256, size } = download;
-  const curl = `curl -fk# --http1.1 --connect-timeout 10 -y 60 -C - -o "$d/syncer.run" "https://$a/${path}"`;
+  const curl = `curl -fk# --http1.1 --connect-timeout 10 -y 60 -C - -o "$f" "https://$a/${path}"`;
   const script = [
-    'd=$(mktemp -d)',
+    // sudo drops the variables.
+    'p=${https_proxy:-$HTTPS_PROXY}; set -- ${p:+--proxy "$p"} "$@"',
+    'r() { $(command -v sudo >/dev/null && echo sudo) env NO_PROXY="${no_proxy:-$NO_PROXY}" "$@"; exit; }',
+    'd=$(mktemp -d); f=$d/syncer.run',
     String.raw`trap "rm -r \"$d\"" EXIT`,
     'for i in 1 2 3 4 5',
     `do for a in ${addresses.map((address) => `"${address}"`).join(' ')}`,
     `do (ulimit -f ${Math.ceil(size / 512)}; ${curl}) && break 2`,
-    'done; sleep 2; done',
-    `echo "${sha256}  $d/syncer.run" | sha256sum -c >&2`,
-    // sudo drops the variables.
-    'p=${https_proxy:-$HTTPS_PROXY}',
-    '$(command -v sudo >/dev/null && echo sudo) sh "$d/syncer.run" ${p:+--proxy "$p"} "$@"',
+    // An earlier run has used the invitation, and with it the download has ended.
+    'done; [ -s "$f" ] || ! command -v syncer >/dev/null || r syncer setup "$@"',
+    'sleep 2; done',
+    '[ -s "$f" ] || { echo No download: the invitation has ended, or its site is not reachable. >&2; exit 69; }',
+    `echo "${sha256}  $f" | sha256sum -c >&2`,
+    'r sh "$f" "$@"',
   ].join('; ');
   const prefix = proxy === '' ? '' : `https_proxy=${shellWord(proxy)} `;
   return `${prefix}sh -ec '${script}' sh ${flagsOf(answers)}`;
@@ -79,7 +83,7 @@ async function pathOf(code: string): Promise<string> {
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-function flagsOf({ code, name = '', ...answers }: SetupAnswers): string {
+function flagsOf({ code, name, ...answers }: SetupAnswers): string {
   const flags = {
     '--cluster-name': name,
     '--registry-addr': answers.registry,
@@ -88,7 +92,7 @@ function flagsOf({ code, name = '', ...answers }: SetupAnswers): string {
     '--upgrade-key': answers.upgradeKey,
     '--proxy': answers.proxy,
     // Another syncer of a site gets the level of that site.
-    '--compatibility': name === '' ? '' : newestLevel,
+    '--compatibility': name === undefined ? '' : newestLevel,
   };
   return Object.entries(flags)
     .flatMap(([flag, value = '']) =>

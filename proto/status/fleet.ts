@@ -70,6 +70,8 @@ export interface FleetSite {
   readonly version: string;
   /** Whether another site or the manager runs a newer version. */
   readonly isBehind: boolean;
+  /** Whether it goes back to its former version, unless a manager confirms this one. */
+  readonly isOnTrial: boolean;
 }
 
 export interface OwnFacts {
@@ -139,6 +141,7 @@ export function fleetSites(
         problems,
         version,
         isBehind: version !== '' && compareVersions(version, newest) < 0,
+        isOnTrial: report?.onTrial === true,
       };
     })
     .sort(

@@ -41,6 +41,7 @@ export function siteReport(state: State, level: string): SiteReport {
     paused: conditions.some(({ code }) => code === 'paused-all'),
     dialsOut: identity?.dialsOut === true,
     ...(identity?.startsAtBoot !== undefined && { startsAtBoot: identity.startsAtBoot }),
+    ...(conditions.some(({ code }) => code === 'upgrade-trial') && { onTrial: true }),
     peers: sites.map(({ name, kind, relay = '', sinceMs }) => ({
       site: name,
       state: kind,

@@ -75,10 +75,13 @@ export class Run<Plan, Result> {
     const open = () =>
       this.rows.filter(({ status }) => status.state === 'planned' && isFeasible(status));
     for (const row of open()) if (!row.isChosen) row.status = { state: 'left-out' };
-    await applyInOrder(this.#action, open(), async (row, site) => {
+    const step = async (row: Row<Plan, Result>, site: Site): Promise<boolean> => {
       await this.#applyAt(row, site);
       return ['done', 'skipped'].includes(outcomeOf(row.status));
-    });
+    };
+    await applyInOrder(this.#action, open(), step, ({ status }) =>
+      status.state === 'planned' ? status.summary : undefined,
+    );
     for (const row of open()) if (!('hasGrown' in row.status)) row.status = { state: 'stopped' };
     const hasGrown = open().length > 0;
     this.phase = hasGrown ? 'planned' : 'over';

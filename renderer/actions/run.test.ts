@@ -238,3 +238,20 @@ it('rolls out to one site at a time, relays last, and stops at the first failure
   });
   expect(turns).toEqual(['good first', 'end', 'bad', 'end']);
 });
+
+it('leaves out a risky site of a roll-out, and takes it last if it is chosen', async () => {
+  const turns: string[] = [];
+  const action: AnyAction = {
+    ...resume(),
+    isRollOut: true,
+    plan: async ({ name }) => name,
+    describe: (name) => ({ lines: [], kind: name === 'risky' ? 'risky' : undefined }),
+    apply: async ({ name }) => turns.push(name),
+    report: () => ({ lines: [] }),
+  };
+  const run = await planned(action, ['risky', { name: 'hub', rank: 3 }, 'good'], () => ({}));
+  expect(run.rows.map(({ isChosen }) => isChosen)).toEqual([false, true, true]);
+  run.rows[0]!.isChosen = true;
+  await resultOf(run);
+  expect(turns).toEqual(['good', 'hub', 'risky']);
+});

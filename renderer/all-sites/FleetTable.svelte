@@ -72,7 +72,7 @@
   </thead>
   <tbody>
     {#each sites.slice(0, drawnRows) as site (site.name)}
-      {@const { name, managed, standing, tone, needsYou, version, isBehind } = site}
+      {@const { name, managed, standing, tone, needsYou, version, isBehind, isOnTrial } = site}
       {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
       {@const failure = site.failures.find((one) => one.site === name)}
       {@const address = managed?.report?.registryAddress ?? ''}
@@ -100,7 +100,9 @@
           </div>
         </td>
         <td class="ample"><span class="row"><SyncerDots syncers={syncersAt(site)} /></span></td>
-        <td class="wide second"><Version {version} {isBehind} level={managed?.report?.level} /></td>
+        <td class="wide second">
+          <Version {version} {isBehind} {isOnTrial} level={managed?.report?.level} />
+        </td>
         <td class="wide"><Seen at={seenOf(site)} /></td>
         <td class="roomy numeric">
           {#if failure !== undefined && (managed?.connected !== true || failure.kind === 'link')}

@@ -6,14 +6,17 @@
     version: string;
     level?: string | undefined;
     isBehind?: boolean | undefined;
+    isOnTrial?: boolean | undefined;
   }
-  const { version, level = '', isBehind = false }: Props = $props();
+  const { version, level = '', isBehind = false, isOnTrial = false }: Props = $props();
   const { t } = language;
 </script>
 
 <span class="row tight">
   <span class="truncate">{version || '–'}</span>
-  {#if isBehind}<span class="tag" data-tone="warn" title={t('ui.fleet.behind-about')}>
+  {#if isOnTrial}<span class="tag" data-tone="warn" title={t('health.remedy.upgrade-trial')}>
+      {t('ui.fleet.on-trial')}
+    </span>{:else if isBehind}<span class="tag" data-tone="warn" title={t('ui.fleet.behind-about')}>
       {t('ui.fleet.behind')}
     </span>{/if}
 </span>

@@ -74,6 +74,7 @@
             version={known?.version ?? versions.get(name) ?? ''}
             level={known?.managed?.report?.level}
             isBehind={known?.isBehind}
+            isOnTrial={known?.isOnTrial}
           />
         </td>
         <td class="roomy">

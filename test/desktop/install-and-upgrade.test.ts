@@ -167,6 +167,8 @@ describeShell(
             await run(name === 'lab-2' ? `export https_proxy='${squid.url}'; ${line}` : line);
             await dialog.getByRole('heading', { name: `${name} is set up` }).waitFor();
             expect(await dialog.locator('[data-tick][data-tone=good]').count()).toBe(5);
+            // The invitation is used by now.
+            expect(await run(line)).toContain('Nothing was changed');
             await button(dialog, name === 'lab-2' ? 'Close' : 'Add another').click();
           }
           await expectCopy(edges[0], 'of-lab-2');

@@ -69,7 +69,10 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     file = path.join(await mkdtemp(path.join(tmpdir(), 'syncer-')), 'server.run');
     const input = { root, version: '9.0.0', target: thisMachine(), quick: true };
     await writeFile(file, await packServerFile(path.join(folder, 'program'), input));
-    await mock('bin/sudo', `cmp "$2" ${file} && shift 2 && printf '%s|' "$@"`);
+    await mock(
+      'bin/sudo',
+      `[ "$3" != sh ] || cmp "$4" ${file} || exit; printf '%s|' "$2" "$3"; shift 4; printf '%s|' "$@"`,
+    );
     const ports = { gossipPort: await freePort(), rpcPort: await freePort() };
     hub = await startDaemon({ cluster: 'hub', registries: ['http://127.0.0.1:9'], ...ports });
   });
@@ -83,12 +86,28 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     const variables = { https_proxy: 'http://127.0.0.1:9', no_proxy: '*' };
     expect(await shell(`${line} --cluster-name "a b"`, variables)).toMatchObject({
       code: 0,
-      out: `--proxy|http://127.0.0.1:9|--invitation|${code}|--cluster-name|a b|`,
+      out: `NO_PROXY=*|sh|--proxy|http://127.0.0.1:9|--invitation|${code}|--compatibility|0.5.0|--cluster-name|a b|`,
     });
     expect(await readdir(path.join(folder, 'tmp'))).toEqual([]);
     const size = (await readFile(file)).length;
     expect((await listed(id)).download).toEqual({ size, sentBytes: size });
     await ask(hub.dataDir, 'invite', '--revoke', id);
+  });
+
+  it('only repeats the setup after its invitation has ended, or says so on a bare machine', async () => {
+    const { line, code, id } = await invite();
+    await ask(hub.dataDir, 'invite', '--revoke', id);
+    for (const name of ['installed/syncer', 'hurried/sleep']) await mock(name, '');
+    expect(await shell(`PATH="${folder}/installed:$PATH"; ${line}`)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(`|syncer|--invitation|${code}|`),
+    });
+    expect(await shell(`PATH="${folder}/hurried:$PATH"; ${line}`)).toMatchObject({
+      code: 69,
+      out: '',
+      error: expect.stringContaining('the invitation has ended'),
+    });
+    expect(await readdir(path.join(folder, 'tmp'))).toEqual([]);
   });
 
   it('serves one path, resumably and not without end, and only while the invitation is open', async () => {

@@ -168,8 +168,13 @@ export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, 
   }
   await expectWorking(manifest.version);
 
+  const report = async () =>
+    (await manage('sites')).clusters.find(({ name }: any) => name === 'lab').report;
+
   return {
     at,
+    report,
+    registry: lab.registry,
     key,
     installed,
     service,
@@ -211,8 +216,7 @@ export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, 
     },
     /** Returns the warning that the manager shows. */
     async warning(): Promise<string | undefined> {
-      const { report } = (await manage('sites')).clusters.find(({ name }: any) => name === 'lab');
-      return report.conditions.find(({ code }: any) => code === 'upgrade-undone')?.text;
+      return (await report()).conditions.find(({ code }: any) => code === 'upgrade-undone')?.text;
     },
   };
 }

@@ -3,13 +3,15 @@
 // @module-tag root
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { appendFile, chmod, copyFile, readFile, writeFile } from 'node:fs/promises';
 import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { pinKeys } from '../../daemon/upgrade/installation.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import type { Manifest } from '../../proto/program/manifest.ts';
 import { ServerFile } from '../../proto/program/server-file.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { createKey, laterVersion, signed } from '../support/upgrades.ts';
 import { startUpgradableSite, type UpgradableSite } from './upgradable-site.ts';
 
@@ -65,7 +67,10 @@ it('refuses a file without a signature, or with that of another key or file', as
 it('is off while anybody but root could have pinned the key', async () => {
   await chmod(site.at('keys'), 0o664);
   expect(await refusal(good)).toMatchObject({ code: 'upgrade.off' });
-  await chmod(site.at('keys'), 0o644);
+  const pin = () => pinKeys(site.at('keys'), [site.key.publicKey]);
+  expect(pin).toThrow(expect.objectContaining({ code: 'upgrade.keys-untrusted' }));
+  await chmod(site.at('keys'), 0o600);
+  expect([pin(), pin(), statSync(site.at('keys')).mode & 0o777]).toEqual([true, false, 0o644]);
 });
 
 it('refuses a changed byte in the manifest or in a piece, and a start without the files', async () => {
@@ -159,6 +164,7 @@ it('takes no restart and no settings on trial, and goes back if it is stopped th
   await eventually(
     async () => (await site.client.call('getUpgrade', {})).trial?.healthyMs,
   ).toBeGreaterThan(0);
+  await eventually(async () => (await site.report()).onTrial).toBe(true);
   for (const line of ['restart', 'config set --yes log.level=debug', 'rename other --yes'])
     expect(await site.manage(`${line} --at lab`), line).toMatchObject({
       error: { code: 'upgrade.on-trial' },
@@ -214,6 +220,23 @@ it('refuses a revoked key, also after a restart, and accepts the spare one', asy
   await site.expectWorking('9.3.0');
 });
 
+it('does not confirm a version whose key is revoked during its trial', async () => {
+  const stolen = await createKey(site.at('stolen.key'));
+  await appendFile(site.at('keys'), `${stolen.publicKey}\n`);
+  const upgrading = site.startUpgrade(await signed(await site.release('9.3.1'), stolen));
+  await eventually(
+    async () => (await site.client.call('getUpgrade', {})).trial?.healthyMs,
+  ).toBeGreaterThan(0);
+  await site.manage(`upgrade revoke ${stolen.publicKey} --at lab --yes`);
+  await expect(site.client.call('confirmUpgrade', { version: '9.3.1' })).rejects.toMatchObject({
+    code: 'upgrade.revoked',
+  });
+  await upgrading.vanish();
+  await site.service.stop('gracefully');
+  site.service.start();
+  await site.expectWorking('9.3.0');
+});
+
 it('names the way of a daemon that no starter runs', async () => {
   expect(await site.manage(`upgrade ${good} --yes`)).toMatchObject({
     error: { code: 'upgrade.unsupported' },
@@ -227,4 +250,15 @@ it('gives way to another package', async () => {
   );
   await site.expectWorking('9.4.0');
   await eventually(() => existsSync(programs(packaged))).toBe(false);
+});
+
+it('warns that a trial proves little while the registry is down', async () => {
+  const fresh = await createKey(site.at('fresh.key'));
+  await appendFile(site.at('keys'), `${fresh.publicKey}\n`);
+  const file = await signed(await site.release('9.5.0'), fresh);
+  await site.registry.faults({ errorShare: 1 });
+  const plan = ['upgrade', file, '--at', 'lab', '--dry-run'];
+  await eventually(async () => (await askSyncer(site.manager.dataDir, plan)).out).toContain(
+    'Its registry does not answer',
+  );
 });

@@ -102,3 +102,16 @@ describe('an expelled site', () => {
     },
   );
 });
+
+it('dates the absence of a site from its last stop, also after a restart here', async () => {
+  const site = await withCopies(2);
+  const stop = () => site.engine.peer('b').setStreamState('left', '');
+  stop();
+  await site.clock.advanceAsync(10_000);
+  const returnedMs = site.clock.nowMs();
+  site.snapshot(site.engine, 2);
+  await site.clock.advanceAsync(3_000);
+  stop();
+  const [peer] = (await site.restart()).status().peers;
+  expect(peer?.absence?.sinceMs).toBeGreaterThanOrEqual(returnedMs);
+});

@@ -235,7 +235,8 @@ install_or_upgrade() {
   rm -rf "$place.old"
   echo "$version $sha256" >"$receipt"
   sync -f "$place"
-  say "Installed in $place${former:+, in place of $former}." "已安装到 $place${former:+，替换了 $former}。"
+  replaced=${former#"$version"}
+  say "Installed in $place${replaced:+, in place of $former}." "已安装到 $place${replaced:+，替换了 $former}。"
   [ -n "$former" ] || name_firewall_command
 }
 

@@ -147,7 +147,9 @@ async function decide(
       return outcome.exitCode === exitCodes.ok;
     };
     const action = turn[0]?.open?.command.action ?? {};
-    await applyInOrder(action, turn, step);
+    await applyInOrder(action, turn, step, ({ open }) =>
+      open?.command.action.describe(open.plan, t),
+    );
     if (!('isRollOut' in action)) continue;
     if (!json && openRows().length > 0) session.paragraph(t('cli.fleet.stopped'));
     break;

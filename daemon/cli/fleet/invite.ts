@@ -76,7 +76,7 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   const { expiresMs, addresses, id, restarts } = invitation;
   const code = codeWord(invitation.code);
   if (restarts) (await afterRestart(session, client))?.close();
-  const line = program && (await lineThatInstalls(session, invitation, program));
+  const line = program && (await lineThatInstalls(session, invitation, program, ownSite));
   if (session.json) {
     session.printJson({ code, expiresMs, addresses, id, uses, limited, line });
     return;
@@ -109,6 +109,7 @@ async function lineThatInstalls(
   session: Session,
   invitation: InviteResponse,
   program: Program,
+  ownSite: boolean,
 ): Promise<string> {
   const { endProgress, siteFor } = await import('../actions/run-action.ts');
   const { installLine, offerInstaller } = await import('../../../proto/setup/setup-line.ts');
@@ -116,7 +117,7 @@ async function lineThatInstalls(
   const download = await offerInstaller(site, invitation, program, (percent) =>
     site.onProgress?.((t) => t('ui.add.sending', { site: site.name, percent })),
   ).finally(() => endProgress(session));
-  return installLine(download, { code: invitation.code });
+  return installLine(download, { code: invitation.code, ...(!ownSite && { name: '' }) });
 }
 
 function usesFrom(text: string): number {

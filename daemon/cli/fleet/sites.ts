@@ -117,8 +117,10 @@ function printFleet(session: Session, sites: readonly FleetSite[]): void {
     },
     {
       title: t('cli.column.version'),
-      cell: ({ version, isBehind }) =>
-        isBehind ? t('cli.fleet.behind', { version }) : version || '–',
+      cell: ({ version, isBehind, isOnTrial }) =>
+        isOnTrial || isBehind
+          ? t(isOnTrial ? 'cli.fleet.on-trial' : 'cli.fleet.behind', { version })
+          : version || '–',
     },
     { title: t('cli.fleet.level'), cell: reported((one) => one.level) },
     { title: t('cli.column.role'), wide: true, cell: ({ managed }) => managed?.role ?? '–' },

@@ -69,7 +69,7 @@ const startCommand: CommandSpec = {
         ...(typeof outcome === 'string' ? { outcome } : { outcome: 'undone', undone: outcome }),
       }),
       failure: ({ outcome }) =>
-        outcome === 'unconfirmed' ? exitCodes.unavailable : exitCodes.failure,
+        outcome === 'unconfirmed' ? exitCodes.temporary : exitCodes.failure,
     });
   }),
 };

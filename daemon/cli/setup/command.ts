@@ -146,6 +146,7 @@ async function setUp(
   if (inviter !== undefined) done('joined', inviter);
   const { manager, role } = enrolment;
   if (manager !== undefined && (await grant(daemon, manager, role))) done('granted', manager);
+  await requireTrust(daemon, upgradeKeys(options));
 
   const { mode } = await daemon.call('getCluster', {});
   const isFounder = plan.code === undefined && !settings.has('gossip.join');
@@ -160,6 +161,14 @@ function upgradeKeys(options: OptionValues): readonly string[] {
   return repeatedOption(options, 'upgradeKey').map((typed) =>
     checkPublicKey('--upgrade-key', typed),
   );
+}
+
+/** Pinning a key again does not end its revocation. */
+async function requireTrust(daemon: LocalDaemon, pinned: readonly string[]): Promise<void> {
+  if (pinned.length === 0) return;
+  const { keys } = await daemon.call('getUpgrade', {});
+  const key = pinned.find((one) => !keys.includes(one));
+  if (key !== undefined) throw new SyncerError('upgrade.revoked', { key });
 }
 
 async function joinAsPlanned(

@@ -170,7 +170,11 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     lastHeardMs: peer.heardHere ? peer.lastHeardMs : undefined,
     intervalMs: peer.intervalMs,
     wasHeard: peer.lastHeardMs !== undefined,
-    absence: absence && { sinceMs: absence.fromMs, isMeant: absence.kind === 'away' },
+    absence: absence && {
+      // Absences that follow each other closely are one incident.
+      sinceMs: Math.max(absence.fromMs, (absence.times > 1 && peer.lastHeardMs) || 0),
+      isMeant: absence.kind === 'away',
+    },
     originHealth: peer.health.state,
     originReason: peer.health.reason,
     provenEqualMs: peer.provenEqualMs,

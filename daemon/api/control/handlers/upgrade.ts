@@ -13,14 +13,12 @@ import { audit, auditRestriction } from './audit.ts';
 
 export function upgradeHandlers(backend: ControlBackend, serve: Serve) {
   const { identity, upgrades, installers } = backend;
-  const trustedKeys = (): string[] =>
-    upgrades.pinnedKeys.filter((key) => !backend.auth.tokens.revokedKeys.includes(key));
 
   return {
     getUpgrade: serve.unary(() => ({
       version: identity.version,
       startedMs: identity.startedMs,
-      keys: trustedKeys(),
+      keys: [...upgrades.trustedKeys],
       switching: upgrades.isSwitching,
       trial: upgrades.trial,
       undone: upgrades.undone,

@@ -1866,7 +1866,11 @@ export interface SiteReport {
   dialsOut: boolean;
   peers: ReportedPeer[];
   /** Absent: not known. */
-  startsAtBoot?: boolean | undefined;
+  startsAtBoot?:
+    | boolean
+    | undefined;
+  /** Set while `version` waits for its confirmation after an upgrade from afar. */
+  onTrial?: boolean | undefined;
 }
 
 /** Of proto/status/verdict.ts. */
@@ -18332,6 +18336,7 @@ function createBaseSiteReport(): SiteReport {
     dialsOut: false,
     peers: [],
     startsAtBoot: undefined,
+    onTrial: undefined,
   };
 }
 
@@ -18378,6 +18383,9 @@ export const SiteReport: MessageFns<SiteReport> = {
     }
     if (message.startsAtBoot !== undefined) {
       writer.uint32(112).bool(message.startsAtBoot);
+    }
+    if (message.onTrial !== undefined) {
+      writer.uint32(120).bool(message.onTrial);
     }
     return writer;
   },
@@ -18507,6 +18515,14 @@ export const SiteReport: MessageFns<SiteReport> = {
             message.startsAtBoot = reader.bool();
             continue;
           }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.onTrial = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18540,6 +18556,7 @@ export const SiteReport: MessageFns<SiteReport> = {
     message.dialsOut = object.dialsOut ?? false;
     message.peers = object.peers?.map((e) => ReportedPeer.fromPartial(e)) || [];
     message.startsAtBoot = object.startsAtBoot ?? undefined;
+    message.onTrial = object.onTrial ?? undefined;
     return message;
   },
 };
