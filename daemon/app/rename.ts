@@ -5,7 +5,7 @@ import { shellWord } from '../../proto/text/typed-text.ts';
 import { applyEdits } from '../config/live/edit.ts';
 import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
-import { maxPredecessors } from '../model/succession.ts';
+import { formerNames, markerLocations, markNames } from '../mesh/trust/closed-marker.ts';
 import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from '../move/record.ts';
@@ -34,6 +34,8 @@ export async function renameSite(
   if (input !== undefined) configOf(loadChecked(input));
   if (dryRun) return;
   parts.site.security.pool?.rename(config.dataDir, name);
+  const markers = markerLocations(config.dataDir, context.configAccess.view().file);
+  markNames(markers, [name, config.clusterName, ...formerNames(markers, config.clusterName)]);
   // The membership decides the name, so settings that cannot be written only cause a notice.
   await updateSettings(context, name).catch((error: unknown) =>
     logger.warn({ err: error }, 'the new name could not be written to the settings'),
@@ -76,10 +78,8 @@ async function updateSettings(
 ): Promise<void> {
   const { dataDir } = config;
   const flags = input === undefined ? [] : siteFlagsOf(input, (key) => key === 'clusterName');
-  const { ignored, renamedFrom = [] } = readMoveRecord(dataDir);
   updateMoveRecord(dataDir, {
-    ignored: [...new Set([...ignored, ...flags])],
-    renamedFrom: [config.clusterName, ...renamedFrom].slice(0, maxPredecessors),
+    ignored: [...new Set([...readMoveRecord(dataDir).ignored, ...flags])],
   });
   await applyEdits(configAccess, [{ key: 'clusterName', value: name }]);
 }

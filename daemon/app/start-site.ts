@@ -19,9 +19,9 @@ import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { rememberOwnCa } from '../mesh/stay-closed.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
+import { formerNames, markerLocations, markNames } from '../mesh/trust/closed-marker.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
 import { maxPredecessors } from '../model/succession.ts';
-import { readMoveRecord } from '../move/record.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { handleRestore } from '../store/data-dir/restore.ts';
@@ -98,9 +98,10 @@ export async function openSite(context: StartContext) {
     logger: loggerOf('membership'),
   });
   // In a new pool, what the rules of other sites refuse to a former name must still hold.
-  const unproven = (readMoveRecord(dataDir).renamedFrom ?? []).filter(
-    (name) => security.pool?.roster.has(name) === false,
-  );
+  const markers = markerLocations(dataDir, configAccess.view().file);
+  const former = [...new Set([...renamedFrom, ...formerNames(markers, site)])];
+  markNames(markers, [site, ...former]);
+  const unproven = former.filter((name) => security.pool?.roster.has(name) === false);
   const reportPredecessors = (moved: readonly string[] = []): void => {
     const names = new Set([...renamedFrom, ...moved, ...unproven]);
     directory.successors.report(site, [...names].slice(0, maxPredecessors));

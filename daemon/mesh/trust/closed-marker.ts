@@ -1,5 +1,6 @@
 // Remembers outside the data directory that a site is in a closed pool, so that it does not open when it loses that
-// directory. An operator opens the site by deleting the markers.
+// directory. An operator opens the site by deleting the markers. They also have the former names of a renamed site, which
+// no roster knows after such a loss, or in another pool.
 
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -16,6 +17,8 @@ export interface MarkerLocations {
   /** Where this user's daemons keep their state. */
   readonly stateRoot: string;
 }
+
+const namesHeading = 'The names of its site, the newest first:\n';
 
 export function markerLocations(dataDir: string, configFile: string): MarkerLocations {
   return {
@@ -47,6 +50,25 @@ export function findMarkers(places: MarkerLocations): readonly string[] {
   return [...usual, fallback].filter((file) => existsSync(file));
 }
 
+/** Returns the names that `site` had before, the nearest first. */
+export function formerNames(places: MarkerLocations, site: string): readonly string[] {
+  const former = findMarkers(places).flatMap((file) => {
+    const text = ifAccessible(() => readFileSync(file, 'utf8')) ?? '';
+    const names = text.split(namesHeading)[1]?.trimEnd().split(/\r?\n/) ?? [];
+    // Another site may use this data directory by now.
+    return names.includes(site) ? names.slice(names.indexOf(site) + 1) : [];
+  });
+  return [...new Set(former)];
+}
+
+/** Adds the names of a renamed site to its markers, the present one first. */
+export function markNames(places: MarkerLocations, names: readonly string[]): void {
+  if (names.length < 2) return;
+  const text = `${markerText(places)}${namesHeading}${names.join('\n')}\n`;
+  for (const file of findMarkers(places))
+    ifAccessible(() => readFileSync(file, 'utf8') === text || replaceFile(file, text));
+}
+
 /** Returns the markers of those other data directories that `counts` selects, in the folders where ours would be. */
 export function findOtherMarkers(
   places: MarkerLocations,
@@ -55,22 +77,22 @@ export function findOtherMarkers(
   const { usual, fallback } = markerFiles(places);
   const folders = new Set([...usual, fallback].map((file) => dirname(file)));
   return [...folders].flatMap(markersIn).filter((file) => {
-    const text = ifReadable(() => readFileSync(file, 'utf8')) ?? '';
+    const text = ifAccessible(() => readFileSync(file, 'utf8')) ?? '';
     const [, dataDir] = /data directory (.+) belongs to/.exec(text) ?? [];
     return dataDir !== undefined && counts(dataDir);
   });
 }
 
 function markersIn(folder: string): readonly string[] {
-  return (ifReadable(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+  return (ifAccessible(() => readdirSync(folder, { withFileTypes: true })) ?? [])
     .filter((entry) => entry.isFile() && entry.name.endsWith('.closed'))
     .map(({ name }) => join(folder, name));
 }
 
-/** The folders may be missing, or hold the files of other users. */
-function ifReadable<Content>(read: () => Content): Content | undefined {
+/** The folders may be missing or read-only, or hold the files of other users. */
+function ifAccessible<Content>(use: () => Content): Content | undefined {
   try {
-    return read();
+    return use();
   } catch {
     return undefined;
   }

@@ -288,8 +288,6 @@ export const schemas = {
       sharedSettings: z.record(z.string(), z.unknown()).optional(),
       /** Hashes of the flags and variables that describe a retired site (app/move/retired-flags.ts). */
       ignored: z.array(z.string()).default([]),
-      /** Former names of this site, the nearest first. The roster has them too, but only until the site joins another pool. */
-      renamedFrom: z.array(z.string()).optional(),
     });
   }),
 
