@@ -172,7 +172,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     wasHeard: peer.lastHeardMs !== undefined,
     absence: absence && {
       // Absences that follow each other closely are one incident.
-      sinceMs: Math.max(absence.fromMs, (absence.times > 1 && peer.lastHeardMs) || 0),
+      sinceMs: Math.max(absence.fromMs, absence.times > 1 ? (peer.lastHeardMs ?? 0) : 0),
       isMeant: absence.kind === 'away',
     },
     originHealth: peer.health.state,
