@@ -80,6 +80,11 @@ it('claims no write, no caller and no encryption without proof', () => {
   expect(verdict).toBe('starting');
 });
 
+it('does not take a member whose other sites are away for the first site', () => {
+  const pool = { standing: 'closed', sites: ['hub'] };
+  expect(listOf({ ...alone, pool }, { role: 'founder' }).texts[2]).toContain('no other site');
+});
+
 it('does not wait for a copy that cannot come', () => {
   expect(listOf(alone, { role: 'founder' })).toMatchObject({
     tones: 'good good good unknown',

@@ -72,6 +72,8 @@ const judges: Readonly<Record<TickId, Judge>> = {
     const isIn = role === 'replica' ? hasOtherSyncer(state) : connectedNames(state).length > 0;
     if (isBusy || (!isIn && role !== 'founder')) return found('busy', t('ui.wizard.tick.joining'));
     const securityMode = state.pool?.standing ?? '';
+    if (!isIn && state.pool?.sites.some((site) => site !== state.identity?.cluster) === true)
+      return found('warn', t('ui.wizard.tick.others-away'));
     if (!isIn)
       return found(
         'good',

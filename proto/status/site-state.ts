@@ -263,8 +263,11 @@ function absenceOf(
     sinceMs,
     values: { since: { elapsedSinceMs: sinceMs } },
   });
-  if (has('away') !== undefined && peer.awayUntilMs !== undefined) {
-    return { kind: 'away', sinceMs: peer.sinceMs, values: { end: { atMs: peer.awayUntilMs } } };
+  const away = has('away');
+  if (away !== undefined && peer.awayUntilMs !== undefined) {
+    // The stream's state begins anew with each start here.
+    const sinceMs = peer.lastHeardMs === undefined ? (away.sinceMs ?? peer.sinceMs) : peer.sinceMs;
+    return { kind: 'away', sinceMs, values: { end: { atMs: peer.awayUntilMs } } };
   }
   const silence = has('silent');
   if (silence !== undefined || peer.link === 'silent') return lasting('silent', silence?.sinceMs);

@@ -223,7 +223,8 @@ function report(
   const names = { site, peer: connected[0] ?? '', more: connected.length - 1 };
   session.paragraph(isDone ? t(`ui.wizard.verdict.${verdict}`, names) : t('cli.setup.unfinished'));
   if (changes.length === 0) session.line(t('cli.setup.unchanged'));
-  else if (verdict === 'alone') session.paragraph(t('cli.setup.invite-next'));
+  else if (verdict === 'alone' && (state.pool?.sites.length ?? 0) < 2)
+    session.paragraph(t('cli.setup.invite-next'));
   else if (verdict === 'replica') session.paragraph(t('cli.say.joined-replica-next'));
   if (service === undefined && changes.includes('started')) {
     const flags = ['--data-dir', dataDir, ...(config === undefined ? [] : ['--config', config])];

@@ -81,6 +81,12 @@ describe('conditions', () => {
     };
     expect(after(true, 'connecting')).toEqual(['degraded', 'peer-stopped', sinceMs]);
     expect(after(false, 'connecting')).toEqual(['degraded', 'peer-connecting', sinceMs]);
+    const announced = { lastHeardMs: undefined, absence: { sinceMs, isMeant: true } };
+    expect(
+      assess(
+        input({ peers: [peer({ link: 'connecting', awayUntilMs: nowMs + 1, ...announced })] }),
+      ),
+    ).toMatchObject([{ code: 'peer-away', sinceMs }]);
     // It runs again, and cannot be reached.
     expect(after(true, 'silent', 'refused')).toEqual(['degraded', 'peer-silent', sinceMs]);
   });

@@ -193,7 +193,8 @@ function away(
   peer: PeerStatus,
   values: Readonly<Record<string, TextValue>>,
 ): Condition {
-  const facts = { subject: peer.cluster, sinceMs: peer.lastHeardMs ?? peer.sinceMs };
+  const sinceMs = peer.lastHeardMs ?? peer.absence?.sinceMs ?? peer.sinceMs;
+  const facts = { subject: peer.cluster, sinceMs };
   return condition(code, { ...facts, values: { ...countdown(peer), ...values } });
 }
 

@@ -35,9 +35,10 @@ interface Advice {
 
 /**
  * Whether the condition is about a name that a move has ended. A renamed site goes on, unless it has lost the key with which
- * it could prove its former name.
+ * it could prove its former name, or the pool was founded anew.
  */
 function isDecommissioned({ pool: { model }, condition: { subject } }: Case): boolean {
+  if (model.sites.some(({ namesInOldPools }) => namesInOldPools?.includes(subject))) return true;
   const isOrphaned = model.sites.some(({ orphanedNames }) => orphanedNames?.includes(subject));
   return isOrphaned || !model.sites.flatMap(registriesOf).includes(presentName(model, subject));
 }
@@ -210,6 +211,7 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
   sites.forEach(changeIdentity);
   for (const one of sites) {
     one.hasNewKey = true;
+    one.namesInOldPools = Object.keys(one.renamed);
     // A grant is for the key that the workstation had in the old pool.
     decide(one, true, () => ({ isManaged: false }));
   }

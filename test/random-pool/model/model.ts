@@ -84,6 +84,8 @@ export interface Site {
   hasNewKey?: boolean;
   /** Former names whose renaming the pool may never have learnt: it happened during a fault, and then the key was lost. */
   orphanedNames?: readonly string[];
+  /** Former names from before the pool was founded anew. */
+  namesInOldPools?: readonly string[];
   /** For each service, the registry at which its new instances register. */
   readonly homes: Record<string, string>;
   readonly machines: Machine[];
