@@ -71,8 +71,9 @@ export function usageError(
 
 /** Returns the closest flag. People may type a key as a flag (`--registry-addresses`). */
 function flagMeant(wrong: string, flags: readonly string[]): string | undefined {
-  const byKey = nearestFlag(wrong);
-  return byKey !== undefined && flags.includes(byKey) ? byKey : nearest(wrong, flags);
+  const [byKey, byName] = [nearestFlag(wrong), nearest(wrong, flags)];
+  const isOfCommand = byName !== undefined && nearestFlag(byName) !== byName;
+  return !isOfCommand && byKey !== undefined && flags.includes(byKey) ? byKey : byName;
 }
 
 /**

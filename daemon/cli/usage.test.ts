@@ -26,6 +26,7 @@ describe('words', () => {
     [['daemon', 'syncer.yaml'], 'Did you mean --config syncer.yaml?'],
     [['daemon', 'my syncer.yaml'], "Did you mean --config 'my syncer.yaml'?"],
     [['config', 'check', 'sc-addr=http://a:1'], 'Did you mean --sc-addr=http://a:1?'],
+    [['setup', '--registry-adr', 'x'], 'Did you mean --registry-addr?'],
     [['--json', 'status'], 'Did you mean syncer status --json?'],
     [['--sc-addr', 'http://a:1', 'config', 'check'], 'Did you mean syncer config check --sc-addr?'],
     [['--cluster-name', 'beijing'], 'Did you mean syncer daemon --cluster-name?'],
