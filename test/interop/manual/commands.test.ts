@@ -35,6 +35,7 @@ function withoutEffect(spec: CommandSpec): CommandSpec {
   return {
     ...spec,
     ...(spec.run && { run: () => Promise.resolve(0) }),
+    ...(spec.before && { before: () => Promise.resolve() }),
     ...(spec.subcommands && { subcommands: spec.subcommands.map(withoutEffect) }),
   };
 }

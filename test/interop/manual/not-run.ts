@@ -33,7 +33,12 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
   },
   'guides/several-machines.md': {
     'They need a server file, and the installed service. test/fleet and test/interop/systemd run them.':
-      ['syncer upgrade', 'syncer setup --upgrade-key'],
+      [
+        'syncer upgrade key',
+        'syncer setup --upgrade-key',
+        'syncer upgrade sign',
+        'syncer upgrade NEW.run',
+      ],
   },
   'guides/upgrade-and-backup.md': {
     'They need systemd, and the installed service with its folders.': [
