@@ -6,6 +6,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
+import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { ownProgram } from '../support/own-program.ts';
 import type { Session } from './session.ts';
@@ -32,12 +33,16 @@ export async function startInBackground(
   const errorFile = dataPath(dataDir, 'start-errors.log');
   const errors = openSync(errorFile, 'w', 0o600);
   const { node, entry } = ownProgram();
-  const child = spawn(node, [entry, 'daemon', '--data-dir', dataDir, ...flags], {
-    env: { ...env, [backgroundVariable]: '1' },
-    stdio: ['ignore', 'ignore', errors],
-    detached: true,
-    windowsHide: true,
-  });
+  const child = spawn(
+    node,
+    [...daemonNodeFlags(), entry, 'daemon', '--data-dir', dataDir, ...flags],
+    {
+      env: { ...env, [backgroundVariable]: '1' },
+      stdio: ['ignore', 'ignore', errors],
+      detached: true,
+      windowsHide: true,
+    },
+  );
   closeSync(errors);
   child.unref();
   let hasEnded = false;

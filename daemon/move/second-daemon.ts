@@ -6,6 +6,7 @@ import { connectControl, type ControlClient } from '../../proto/control/client.t
 import { errorMessage } from '../../proto/error-message.ts';
 import { followParentVariable } from '../../proto/system/follow-parent.ts';
 import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
+import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
 import { sealingKey } from '../../proto/system/sealing-key.ts';
 import type { SecondDaemonHealth } from '../monitor/health/move-conditions.ts';
 import { backoff, type Backoff } from '../support/backoff.ts';
@@ -142,7 +143,7 @@ export class SecondDaemon {
       ...['--config', secondSettingsFile(this.#context.config.dataDir)],
       ...['--data-dir', this.directory, '--join-addr', joinAddress],
     ];
-    const child = spawn(node, [entry, 'daemon', ...flags], {
+    const child = spawn(node, [...daemonNodeFlags(), entry, 'daemon', ...flags], {
       env: {
         ...withoutSettings(process.env),
         [followParentVariable]: '1',

@@ -3,12 +3,15 @@
 
 import { Buffer } from 'node:buffer';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { daemonNodeFlags, sizeIn } from '../../proto/system/node-flags.ts';
 
 /** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
-const garbagePercent = 40;
+const garbagePercent = 20;
 /** Small buffers are cut from blocks of this size, and each TLS connection keeps one block alive. Node 24 takes 64 KB. */
 const bufferPoolBytes = 8 * 1024;
-/** The part of V8's limit that it keeps for new objects. It is smaller on a small machine. */
+/** By default, glibc gives each thread an arena, and each arena keeps the memory of its busiest moment. */
+const mallocArenas = 1;
+/** The part of V8's limit that it keeps for new objects, without a flag. It is smaller on a small machine. */
 const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
 
 /**
@@ -16,19 +19,45 @@ const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
  * memory of the machine or container.
  */
 export function heapLimitBytes(
-  flags = `${process.env.NODE_OPTIONS ?? ''} ${process.execArgv.join(' ')}`,
+  flags = ownFlags(),
   limit = getHeapStatistics().heap_size_limit,
 ): number {
-  const [, megabytes] = /.*--max[-_]old[-_]space[-_]size=([1-9]\d*)/s.exec(flags) ?? [];
-  if (megabytes !== undefined) return Number(megabytes) * 2 ** 20;
+  const [oldMb, semiMb] = [sizeIn(flags, 'old'), sizeIn(flags, 'semi')];
+  if (oldMb !== undefined) return oldMb * 2 ** 20;
+  // Two semi-spaces, and as much for large new objects.
+  if (semiMb !== undefined) return limit - 3 * semiMb * 2 ** 20;
   return limit - Math.min(maxYoungMb.bytes, limit * maxYoungMb.share);
+}
+
+/**
+ * Starts this program again in the same process, with the settings that are only read at a start. Only the standard
+ * streams survive that. So a parent with an IPC channel passes `daemonNodeFlags` itself, and so does one on Windows.
+ */
+export function restartWithSmallHeap(): void {
+  const { execPath, execArgv, argv, argv0, env, platform, versions } = process;
+  const flags = daemonNodeFlags(ownFlags());
+  const isSet = flags.length === 0 && env.MALLOC_ARENA_MAX !== undefined;
+  const needsDescriptors =
+    process.channel !== undefined ||
+    [...argv, ...Object.values(env)].some((text) => /\/(dev|proc\/self)\/fd\//.test(text ?? ''));
+  if (isSet || needsDescriptors || platform === 'win32' || 'electron' in versions) return;
+  process.execve?.(execPath, [argv0, ...flags, ...execArgv, ...argv.slice(1)], {
+    MALLOC_ARENA_MAX: String(mallocArenas),
+    ...env,
+  });
 }
 
 /** The flags apply to all threads of this process. Call it once, before the first HTTP request. */
 export function keepHeapSmall(): void {
   Buffer.poolSize = bufferPoolBytes;
   setFlagsFromString(`--heap-growing-percent=${garbagePercent}`);
+  // V8 would put the objects of all requests into the old generation, once a burst of them has survived a collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // Optimising the HTTP parser takes 11 MB that are never given back, and saves next to nothing.
   // `--liftoff-only` stands for these two flags only on the command line.
   setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
+}
+
+function ownFlags(): string {
+  return `${process.env.NODE_OPTIONS ?? ''} ${process.execArgv.join(' ')}`;
 }

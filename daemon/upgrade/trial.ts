@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
 import type { Heartbeat, ProgramFolder, UndoneRecord } from './program-folder.ts';
 
 export const trialLimits = {
@@ -22,7 +23,9 @@ export async function runTrial(
   limits = trialLimits,
 ): Promise<number> {
   // It inherits the socket of systemd, so it reports its own readiness and feeds the watchdog.
-  const child = spawn(node, args, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+  const child = spawn(node, [...daemonNodeFlags(), ...args], {
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+  });
   let output = '';
   const keep = (text: string): void => void (output = (output + text).slice(-keptCharacters));
   for (const name of ['stdout', 'stderr'] as const) {

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { utilityProcess } from 'electron';
+import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
 import type { ProxyResolver } from '../../proto/system/system-proxy.ts';
 import type { MessageToDaemon, ProxyQuery } from './messages.ts';
 import { endOfOutput } from './output-lines.ts';
@@ -56,7 +57,13 @@ export interface DaemonProgram {
  */
 export function nodeLauncher(program: DaemonProgram, followParent: string): Launcher {
   const start = (args: readonly string[], timeout?: number) => {
-    const command = ['--import', followParent, program.entry, ...args];
+    const command = [
+      ...daemonNodeFlags(program.environment.NODE_OPTIONS),
+      '--import',
+      followParent,
+      program.entry,
+      ...args,
+    ];
     const child = spawn(nodeBinary(program.environment), command, {
       env: program.environment,
       stdio: ['pipe', 'pipe', 'pipe', 'ipc'],

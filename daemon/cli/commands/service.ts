@@ -6,6 +6,7 @@ import { thisHost, type Host } from '../../../proto/service/host.ts';
 import type { ServiceState } from '../../../proto/service/manager.ts';
 import { failureLogName } from '../../../proto/service/scheduled-task.ts';
 import { installedService, type SystemService } from '../../../proto/service/service.ts';
+import { daemonNodeFlags } from '../../../proto/system/node-flags.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
@@ -86,7 +87,7 @@ const runCommand: CommandSpec = {
     const config = required(options, 'config', '--config <file>');
     const dataDir = required(options, 'dataDir', '--data-dir <directory>');
     becomeUserOf(dataDir);
-    const program = [...process.execArgv, ...process.argv.slice(1, 2)];
+    const program = [...daemonNodeFlags(), ...process.execArgv, ...process.argv.slice(1, 2)];
     // The daemon would miss a signal that came while this command was loading, and run for good.
     if (session.io.interrupt.aborted) throw new SyncerError('request.cancelled');
     return superviseDaemon({
