@@ -3,6 +3,7 @@
 // fire.
 
 import { systemClock, type Clock } from './clock.ts';
+import { onAbort } from './on-abort.ts';
 
 export interface Deadline {
   readonly signal: AbortSignal;
@@ -22,7 +23,7 @@ export function deadline(
   const controller = new AbortController();
   const follow = (): void => controller.abort(parent?.reason);
   if (parent?.aborted === true) follow();
-  else parent?.addEventListener('abort', follow, { once: true });
+  const unfollow = onAbort(parent, follow);
   const timer = clock.after(limitMs, () => {
     controller.abort(new DOMException(`no answer within ${limitMs} ms`, 'TimeoutError'));
   });
@@ -30,7 +31,7 @@ export function deadline(
     signal: controller.signal,
     release: () => {
       timer.cancel();
-      parent?.removeEventListener('abort', follow);
+      unfollow();
     },
   };
 }

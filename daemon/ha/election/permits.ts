@@ -3,6 +3,7 @@
 // registry after those of the next leader.
 
 import type { Clock } from '../../support/clock.ts';
+import { onAbort } from '../../support/on-abort.ts';
 
 export interface WritePermit {
   /** The epoch of the term, which the write is stamped with. */
@@ -74,8 +75,7 @@ export class WritePermits {
     const { mayContinue } = this.#rules;
     const controller = new AbortController();
     const { signal } = controller;
-    const follow = (): void => controller.abort(caller.reason);
-    caller.addEventListener('abort', follow, { once: true });
+    const unfollow = onAbort(caller, () => controller.abort(caller.reason));
     // Each request reads `aborted` before it begins (support/deadline.ts). A timer would be too
     // late: a process that wakes up handles the answers that have arrived before its timers.
     let aborted = caller.aborted;
@@ -101,7 +101,7 @@ export class WritePermits {
       end: () => {
         if (ended) return;
         ended = true;
-        caller.removeEventListener('abort', follow);
+        unfollow();
         this.#inFlight -= 1;
         this.wake();
       },

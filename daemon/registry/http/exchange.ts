@@ -7,6 +7,7 @@ import { gunzip, gunzipSync } from 'node:zlib';
 import { errors, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/text/redact.ts';
 import { systemClock, type Clock } from '../../support/clock.ts';
+import { onAbort } from '../../support/on-abort.ts';
 import { credentialsOf } from './credentials.ts';
 
 const unzip = promisify(gunzip);
@@ -54,8 +55,8 @@ export function exchange(
     const parts: Buffer[] = [];
     const release = (): void => {
       timer.cancel();
-      signal?.removeEventListener('abort', onAbort);
-      silence?.removeEventListener('abort', onSilence);
+      releaseSignal();
+      releaseSilence();
     };
     /** Also works while the request waits for a connection. */
     const abort = (reason: Error): void => {
@@ -64,7 +65,6 @@ export function exchange(
       reject(reason);
       controller?.abort(reason);
     };
-    const onAbort = (): void => abort(signal?.reason as Error);
     const onSilence = (): void => {
       const reason = silence?.reason as Error;
       abort(controller === undefined ? new errors.ConnectTimeoutError(reason.message) : reason);
@@ -72,8 +72,8 @@ export function exchange(
     const timer = clock.after(timeoutMs, () =>
       abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError')),
     );
-    signal?.addEventListener('abort', onAbort, { once: true });
-    silence?.addEventListener('abort', onSilence, { once: true });
+    const releaseSignal = onAbort(signal, () => abort(signal?.reason as Error));
+    const releaseSilence = onAbort(silence, onSilence);
     // A login may have taken long. Nobody waits for this request any more, so it must not be carried out.
     if (silence?.aborted === true) onSilence();
     const { method, path, headers, body = null } = request;

@@ -7,6 +7,7 @@ import { redact } from '../../../proto/text/redact.ts';
 import { withoutSecrets } from './secrets.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
+import { onAbort } from '../../support/on-abort.ts';
 import type {
   RegistryChange,
   RegistryCondition,
@@ -160,7 +161,7 @@ export class DriverThread {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         deadline.cancel();
-        signal.removeEventListener('abort', aborted);
+        release();
         this.#pending.delete(id);
       };
       const aborted = (): void => {
@@ -175,7 +176,7 @@ export class DriverThread {
         this.#onFailedCall({ code: 'late', detail });
         resolve({ ok: false, failure: { code: 'timeout', retry: true, detail } });
       });
-      signal.addEventListener('abort', aborted, { once: true });
+      const release = onAbort(signal, aborted);
       this.#pending.set(id, {
         method,
         settle(result) {

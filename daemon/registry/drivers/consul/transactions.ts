@@ -3,6 +3,7 @@
 // transaction completely or not at all. If it rejects some parts, their callers get the error, and
 // the rest is sent again.
 
+import { onAbort } from '../../../support/on-abort.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import type { EncodedOperation } from './transaction-wire.ts';
@@ -157,14 +158,13 @@ export function createTransactions(
     submit(operations, signal) {
       return new Promise((resolve, reject) => {
         signal.throwIfAborted();
-        const onAbort = (): void => reject(signal.reason as Error);
-        signal.addEventListener('abort', onAbort, { once: true });
+        const release = onAbort(signal, () => reject(signal.reason as Error));
         waiting.push({
           operations,
           signal,
           bytes: operations.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0),
           settle(sent) {
-            signal.removeEventListener('abort', onAbort);
+            release();
             resolve(sent);
           },
         });
