@@ -4,6 +4,8 @@ import { Buffer } from 'node:buffer';
 
 /** Longer texts are rarely equal. */
 const longestShared = 40;
+/** The engine copies parts up to this length, and lets longer ones refer to the whole text. */
+const longestCopied = 12;
 /** Afterwards the table starts anew. */
 const maxShared = 10_000;
 
@@ -15,8 +17,9 @@ export function sharedText(text: string): string {
   const same = known.get(text);
   if (same !== undefined) return same;
   if (known.size >= maxShared) known.clear();
-  known.set(text, text);
-  return text;
+  const own = text.length > longestCopied ? ownText(text) : text;
+  known.set(own, own);
+  return own;
 }
 
 /** Lets go of the texts of ended services. Those still in use are shared again from their next use on. */
@@ -37,18 +40,13 @@ export function unpackBytes(packed: string): Buffer {
   return Buffer.from(packed, 'latin1');
 }
 
-/** The engine copies parts up to this length, and lets longer ones refer to the whole text. */
-const longestCopied = 12;
 const beyondAscii = /[\x80-\xff]/;
 
 /**
- * Returns the text between `start` and `end` of `bytes`, which were unpacked from `packed`. If it is too long to be shared,
- * it refers to `packed` where it can, and keeps that in memory.
+ * Returns the text between `start` and `end` of `bytes`, which were unpacked from `packed`. It refers to
+ * `packed` where it can, and keeps that in memory.
  */
 export function textWithin(packed: string, bytes: Buffer, start: number, end: number): string {
-  if (end - start <= longestCopied || end - start > longestShared) {
-    const part = packed.slice(start, end);
-    if (!beyondAscii.test(part)) return part;
-  }
-  return bytes.toString('utf8', start, end);
+  const part = packed.slice(start, end);
+  return beyondAscii.test(part) ? bytes.toString('utf8', start, end) : part;
 }

@@ -279,6 +279,7 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
     random,
     writesPerCall: driver.writesPerCall,
     progressed: parts.changed,
+    resumed: (keyText) => parts.dirty.mark(keyText),
     settled: (key) => plans.forgetRefusal(key),
     failed(job, failure, forMs) {
       recordFailure(parts, job, failure, forMs);

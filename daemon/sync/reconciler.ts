@@ -6,6 +6,7 @@ import type { Clock } from '../support/clock.ts';
 import type { WriteJob } from './apply/write-job.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
+import type { LocalService } from './local/local-view.ts';
 import type { LostCopy } from './local/lost-copies.ts';
 import type { DownWatch } from './measure/down-watch.ts';
 import type { Prober } from './peers/prober.ts';
@@ -120,7 +121,12 @@ export class Reconciler {
     const adds = due.filter(({ route }) => route?.isReady !== false);
     if (plan.create !== undefined && adds.length > 0)
       enqueue(writer.services.make(plan.create, adds.every(isFromSnapshot)));
-    for (const wanted of adds) enqueue(writer.put(wanted, true, plan.update));
+    const postponed: string[] = [];
+    for (const wanted of adds) {
+      const job = writer.put(wanted, true, plan.update);
+      if (!queue.lacksRoomFor(job)) enqueue(job);
+      else if (!isStopped(job, state.peers) && !plans.isRejected(job)) postponed.push(job.cluster);
+    }
     for (const { wanted, actual } of plan.updates) {
       if (wanted.route?.isReady !== false && !isPaused(actual)) enqueue(writer.put(wanted, false));
       else if (writer.needsMark(actual)) enqueue(writer.mark(keyText, actual));
@@ -152,12 +158,28 @@ export class Reconciler {
     }
     if (local !== undefined && plan.remove) enqueue(writer.services.remove(local));
     this.#withdraw(keyText, before, wantedJobs);
+    queue.postpone(keyText, postponed);
+    if (local !== undefined) this.#shareTexts(plan, local);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
     this.#options.visibility.planned(plan);
     this.#options.merges.planned(plan);
     this.#options.portKeeper.planned(plan);
     this.#options.downWatch.check(keyText);
+  }
+
+  /**
+   * A copy that an earlier run or another replica has written was read with texts of its own. Built from the record of its
+   * origin, as a written one is, it refers to the texts in that.
+   */
+  #shareTexts({ unchanged }: ServicePlan, { copies, service }: LocalService): void {
+    const { view, desired } = this.#options.state;
+    for (const wanted of unchanged) {
+      if (wanted.source.wasWritten || wanted.adopted !== undefined) continue;
+      const copy = copies.get(wanted.copyId);
+      if (copy === undefined || copy.instance.endpoints === wanted.endpoints) continue;
+      view.share(desired.build(wanted, copy.stamp.epoch, service.serviceId));
+    }
   }
 
   /** Whether a copy may be removed without the check for mass losses, because of proof or a decision. */

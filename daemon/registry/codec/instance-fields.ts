@@ -115,12 +115,18 @@ export function hasSameContent(left: Instance, right: Instance): boolean {
   return (
     left.status === right.status &&
     left.hostName === right.hostName &&
-    left.endpoints.length === right.endpoints.length &&
-    left.endpoints.every((endpoint, index) => endpoint === right.endpoints[index]) &&
+    hasSameEndpoints(left, right) &&
     hasSameValues(left.properties, right.properties) &&
     hasSameValues(left.healthCheck, right.healthCheck) &&
     hasSameValues(left.dataCenterInfo, right.dataCenterInfo)
   );
+}
+
+export function hasSameEndpoints(
+  { endpoints: left }: Pick<Instance, 'endpoints'>,
+  { endpoints: right }: Pick<Instance, 'endpoints'>,
+): boolean {
+  return left.length === right.length && left.every((each, index) => each === right[index]);
 }
 
 function hasSameValues(left: object | undefined, right: object | undefined): boolean {

@@ -1,6 +1,7 @@
 // What the cache keeps of instances and services. An instance is a hash and a few fields, because there may be 150,000.
 
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { instanceKey } from '../codec/instance-fields.ts';
 import type { InstanceRef, ServiceRef } from '../driver.ts';
 import type { MissingEntry } from './absences.ts';
 import type { Cached, CachedService, Group } from './source.ts';
@@ -40,7 +41,8 @@ export class ServiceRecord<Data> implements CachedService<Data> {
 }
 
 export class InstanceRecord<Data> implements Cached<Data> {
-  readonly key: string;
+  /** `Entry.key`. The default key follows from the ids, and is not kept. */
+  readonly ownKey: string | undefined;
   readonly instanceId: string;
   readonly parent: ServiceRecord<Data>;
   /** The instance did not exist yet at this time, so its lease cannot have ended before `bornAfterMs + leaseMs`. */
@@ -61,13 +63,21 @@ export class InstanceRecord<Data> implements Cached<Data> {
   page = 0;
   missing: Missing<InstanceRecord<Data>> | undefined;
 
-  constructor(key: string, instanceId: string, parent: ServiceRecord<Data>, bornAfterMs: number) {
-    this.key = key;
+  constructor(
+    ownKey: string | undefined,
+    instanceId: string,
+    parent: ServiceRecord<Data>,
+    bornAfterMs: number,
+  ) {
+    this.ownKey = ownKey;
     this.instanceId = instanceId;
     this.parent = parent;
     this.bornAfterMs = bornAfterMs;
   }
 
+  get key(): string {
+    return this.ownKey ?? instanceKey(this);
+  }
   get serviceId(): string {
     return this.parent.serviceId;
   }

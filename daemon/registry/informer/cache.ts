@@ -10,6 +10,7 @@ import {
   type ServiceKey,
 } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
+import { sharedText } from '../../support/compact-strings.ts';
 import { hash52 } from '../../support/hash.ts';
 import { contentText } from '../codec/instance-fields.ts';
 import type { InstanceRef } from '../driver.ts';
@@ -23,7 +24,8 @@ export function hashOf(instance: Instance): number {
 }
 
 export class Cache<Data> implements CacheView<Data> {
-  readonly #instances = new Map<string, InstanceRecord<Data>>();
+  /** The other instances are found through their services. */
+  readonly #byOwnKey = new Map<string, InstanceRecord<Data>>();
   readonly #missing = new Map<string, Missing<InstanceRecord<Data>>>();
   readonly #canaries = new Set<InstanceRecord<Data>>();
   readonly #services = new Map<string, ServiceRecord<Data>>();
@@ -31,18 +33,19 @@ export class Cache<Data> implements CacheView<Data> {
   /** The services that have instances. */
   readonly #groups = new Map<Group, Set<ServiceRecord<Data>>>();
   readonly #newest = new NewestRegistrations(() => this.#registrations());
+  #size = 0;
   #copies = 0;
 
   get size(): number {
-    return this.#instances.size;
+    return this.#size;
   }
   get listed(): number {
-    let listed = this.#instances.size - this.#missing.size;
+    let listed = this.#size - this.#missing.size;
     for (const canary of this.#canaries) if (canary.listed) listed -= 1;
     return listed;
   }
   get listedNatives(): number {
-    let natives = this.#instances.size - this.#copies;
+    let natives = this.#size - this.#copies;
     for (const { item } of this.#missing.values()) if (item.origin === undefined) natives -= 1;
     return natives;
   }
@@ -51,13 +54,20 @@ export class Cache<Data> implements CacheView<Data> {
   }
 
   get(key: string): InstanceRecord<Data> | undefined {
-    return this.#instances.get(key);
+    const own = this.#byOwnKey.get(key);
+    if (own !== undefined || this.#byOwnKey.size === this.#size) return own;
+    // Both ids of an `instanceKey` may contain slashes.
+    for (let at = key.indexOf('/'); at !== -1; at = key.indexOf('/', at + 1)) {
+      const record = this.instancesOf(key.slice(0, at))?.get(key.slice(at + 1));
+      if (record !== undefined && record.ownKey === undefined) return record;
+    }
+    return undefined;
   }
   find(ref: Pick<InstanceRef, 'serviceId' | 'instanceId'>): InstanceRecord<Data> | undefined {
     return this.#services.get(ref.serviceId)?.instances.get(ref.instanceId);
   }
   entries(group?: Group): Iterable<InstanceRecord<Data>> {
-    return group === undefined ? this.#instances.values() : this.#membersOf(group);
+    return group === undefined ? this.#all() : this.#membersOf(group);
   }
   groups(): Iterable<Group> {
     return this.#groups.keys();
@@ -95,13 +105,13 @@ export class Cache<Data> implements CacheView<Data> {
   /** Whether the registry still lists the registration that a marker names. */
   hasKept(marker: string): boolean {
     return hasKept(marker, (key) => {
-      const record = this.#instances.get(key);
+      const record = this.get(key);
       return record?.listed === true ? record.registration : undefined;
     });
   }
 
   invalidate(key: string): void {
-    const record = this.#instances.get(key);
+    const record = this.get(key);
     if (record !== undefined) record.hash = unreadHash;
   }
 
@@ -125,14 +135,16 @@ export class Cache<Data> implements CacheView<Data> {
       this.#groups.set(group, (this.#groups.get(group) ?? new Set<typeof parent>()).add(parent));
     }
     parent.instances.set(record.instanceId, record);
-    this.#instances.set(record.key, record);
+    if (record.ownKey !== undefined) this.#byOwnKey.set(record.ownKey, record);
+    this.#size += 1;
   }
 
   /** Updates the fields that follow from the content of an instance. */
   setContent(record: InstanceRecord<Data>, instance: Instance, hash: number): void {
     record.hash = hash;
     if (record.origin !== undefined) this.#copies -= 1;
-    record.origin = readInstanceStamp(instance.properties)?.originCluster;
+    const origin = readInstanceStamp(instance.properties)?.originCluster;
+    record.origin = origin && sharedText(origin);
     if (record.origin !== undefined) this.#copies += 1;
     const hasAddress = record.origin === undefined && instance.endpoints.length > 0;
     record.address = hasAddress ? hash52(addressText(instance)) : undefined;
@@ -154,8 +166,10 @@ export class Cache<Data> implements CacheView<Data> {
 
   remove(record: InstanceRecord<Data>): void {
     const { key, parent } = record;
-    if (this.#instances.get(key) !== record) return;
-    this.#instances.delete(key);
+    const held = record.ownKey === undefined ? this.find(record) : this.#byOwnKey.get(key);
+    if (held !== record) return;
+    if (record.ownKey !== undefined) this.#byOwnKey.delete(key);
+    this.#size -= 1;
     if (record.origin !== undefined) this.#copies -= 1;
     this.#missing.delete(key);
     this.#canaries.delete(record);
@@ -167,13 +181,21 @@ export class Cache<Data> implements CacheView<Data> {
     if (services?.size === 0) this.#groups.delete(parent.group);
   }
 
+  *#all(): Generator<InstanceRecord<Data>> {
+    yield* this.#byOwnKey.values();
+    if (this.#byOwnKey.size === this.#size) return;
+    for (const { instances } of this.#services.values()) {
+      for (const record of instances.values()) if (record.ownKey === undefined) yield record;
+    }
+  }
+
   *#membersOf(group: Group): Generator<InstanceRecord<Data>> {
     for (const { instances } of this.#groups.get(group) ?? []) yield* instances.values();
   }
 
   *#registrations(): Generator<readonly [string, string]> {
-    for (const { key, registration } of this.#instances.values()) {
-      if (registration !== undefined) yield [key, registration];
+    for (const record of this.#all()) {
+      if (record.registration !== undefined) yield [record.key, record.registration];
     }
   }
 }

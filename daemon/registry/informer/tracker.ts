@@ -167,7 +167,7 @@ export class Tracker<Data> {
     if (!this.isRead || cache.find(copy) !== undefined) return;
     const { serviceId, instanceId } = copy;
     const parent = cache.serviceRecord(serviceId) ?? cache.addService(serviceId, serviceKey);
-    const record = new InstanceRecord(instanceKey(copy), instanceId, parent, nowMs);
+    const record = new InstanceRecord(undefined, instanceId, parent, Math.floor(nowMs));
     record.leaseMs = Math.min(leaseSecondsOf(copy) * 1_000, copyWaitMs);
     record.written = copy;
     cache.add(record, group);
@@ -278,10 +278,8 @@ export class Tracker<Data> {
 
   #put(entry: Entry<Data>, group: Group, readMs: number, tally: Tally): InstanceRecord<Data> {
     const { cache } = this;
-    const { instance } = entry;
-    // The cached text has its hash already.
-    const key = entry.key ?? cache.find(instance)?.key ?? instanceKey(instance);
-    let record = cache.get(key);
+    const { instance, key } = entry;
+    let record = key === undefined ? cache.find(instance) : cache.get(key);
     if (record !== undefined && record.serviceId !== instance.serviceId) {
       this.remove(record, 'tombstone');
       record = undefined;
@@ -297,7 +295,7 @@ export class Tracker<Data> {
       tally.unchangedMs = Math.min(tally.unchangedMs, bornAfterMs);
       record = new InstanceRecord(key, instanceId, parent, bornAfterMs);
       cache.add(record, group);
-    } else if (record.page === 0) this.#writes.shown(group, key);
+    } else if (record.page === 0) this.#writes.shown(group, record.key);
 
     // Comparing is cheaper than hashing, and an import reads every copy back.
     if (record.written && !hasSameContent(record.written, instance)) record.written = undefined;

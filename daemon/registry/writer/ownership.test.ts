@@ -71,6 +71,7 @@ describe('a table of leases', () => {
 describe('batches', () => {
   it('hold everything once, in order', () => {
     expect([...inBatches([1, 2, 3, 4, 5], 2)]).toEqual([[1, 2], [3, 4], [5]]);
+    expect([...inBatches([1, 2, 3, 1, 1], 3, (each) => each)]).toEqual([[1, 2], [3], [1, 1]]);
     expect([...inBatches([], 2)]).toEqual([]);
     expect(() => [...inBatches([1], 0)]).toThrow(RangeError);
   });

@@ -49,8 +49,7 @@ const recheckSpreadMs = 2_000;
 /** The machine was asleep if the wall clock gains this much at once: leases went on, and the monotonic clock did not. */
 const asleepMs = 5_000;
 
-interface Lease {
-  readonly ref: InstanceRef;
+interface Lease extends InstanceRef {
   /** `Infinity` for a canary, whose lease never ends here. */
   leaseMs: number;
   /** When this process last renewed it; `undefined` if never. */
@@ -138,7 +137,7 @@ export class LeaseKeeper {
     const leaseMs = Math.min(1000 * leaseSeconds, this.#longestLeaseMs);
     let lease = this.#leases.get(ref);
     if (lease === undefined) {
-      lease = { ref, leaseMs, renewedMs: undefined, slot: -1 };
+      lease = newLease(ref, leaseMs);
       this.#leases.set(ref, lease);
       if (!written) this.#scheduleFirst(lease);
     } else if (lease.leaseMs !== leaseMs) {
@@ -156,7 +155,7 @@ export class LeaseKeeper {
   keepCanary(ref: InstanceRef): void {
     if (this.#options.driver.renewEveryMs === undefined || this.#leases.get(ref) !== undefined)
       return;
-    const lease = { ref, leaseMs: Infinity, renewedMs: undefined, slot: -1 };
+    const lease = newLease(ref, Infinity);
     this.#leases.set(ref, lease);
     this.#canaries++;
     this.#scheduleFirst(lease);
@@ -217,7 +216,8 @@ export class LeaseKeeper {
   }
 
   #now(): number {
-    return this.#options.clock.monotonicMs();
+    // A whole number takes no memory of its own in a lease.
+    return Math.floor(this.#options.clock.monotonicMs());
   }
 
   get #maxIntervalMs(): number {
@@ -305,8 +305,8 @@ export class LeaseKeeper {
     while (this.#running && this.#batches < maxBatches && this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, this.#options.driver.renewBatchSize);
       const renewable = batch.filter((lease) => {
-        if (this.#leases.get(lease.ref) !== lease) return false;
-        const isOrphaned = this.#options.isOrphaned(lease.ref);
+        if (this.#leases.get(lease) !== lease) return false;
+        const isOrphaned = this.#options.isOrphaned(lease);
         if (!isOrphaned) return true;
         this.#failing.delete(lease);
         this.#schedule(lease, this.#now() + orphanRecheckMs);
@@ -328,7 +328,7 @@ export class LeaseKeeper {
     const sentMs = this.#now();
     const { signal, release } = deadline(batchTimeoutMs, this.#abort.signal, this.#options.clock);
     try {
-      const refs = batch.map(({ ref }) => ref);
+      const refs = batch.map(refOf);
       const result = await this.#options.driver.renew(refs, signal);
       if (!result.ok) this.#retryLater(batch, result.failure);
       else this.#done(batch, result.value.missing, sentMs);
@@ -345,8 +345,8 @@ export class LeaseKeeper {
   #done(batch: readonly Lease[], missing: readonly InstanceRef[], sentMs: number): void {
     const gone = new Set(missing.map(instanceKey));
     for (const lease of batch) {
-      if (this.#leases.get(lease.ref) !== lease) continue;
-      const isGone = gone.has(instanceKey(lease.ref));
+      if (this.#leases.get(lease) !== lease) continue;
+      const isGone = gone.has(instanceKey(lease));
       const inTime =
         lease.renewedMs === undefined || sentMs - lease.renewedMs <= lease.leaseMs * lateShare;
       // If a copy is gone although its renewal was in time, somebody removed it: that is no late renewal.
@@ -354,7 +354,7 @@ export class LeaseKeeper {
         this.#inTime.total++;
         if (inTime) this.#inTime.renewed++;
       }
-      if (isGone) this.forget(lease.ref);
+      if (isGone) this.forget(lease);
       else this.#renewed(lease, sentMs);
     }
     if (missing.length > 0) this.#options.missing(missing);
@@ -364,7 +364,7 @@ export class LeaseKeeper {
     const reason = failure && because(`failed-${failure.code}`, { detail: failure.detail });
     const dueMs = this.#now() + retryMs;
     for (const lease of batch) {
-      if (this.#leases.get(lease.ref) !== lease) continue;
+      if (this.#leases.get(lease) !== lease) continue;
       this.#schedule(lease, dueMs);
       if (reason === undefined || isCanary(lease) || !this.#running) continue;
       this.#failing.set(lease, {
@@ -373,6 +373,14 @@ export class LeaseKeeper {
       });
     }
   }
+}
+
+function newLease({ domain, project, serviceId, instanceId }: InstanceRef, leaseMs: number): Lease {
+  return { domain, project, serviceId, instanceId, leaseMs, renewedMs: undefined, slot: -1 };
+}
+
+function refOf({ domain, project, serviceId, instanceId }: Lease): InstanceRef {
+  return { domain, project, serviceId, instanceId };
 }
 
 function isCanary({ leaseMs }: Lease): boolean {

@@ -1,6 +1,8 @@
 // Limits how often one key is written, with a token bucket: some writes at once, then one every half second. So a
 // single change never waits, and a flapping instance costs the registry no more than that.
 
+import type { WriteJob } from './write-job.ts';
+
 /** Time in which one write is earned back, and so the delay of the last state of a flapping instance. */
 export const refillIntervalMs = 500;
 export const bucketSize = 10;
@@ -11,7 +13,7 @@ const longestPauseMs = 600_000;
 export interface TokenBucket {
   /** When the bucket is full again. */
   readonly fullAtMs: number;
-  readonly contentKey: string;
+  readonly contentKey: WriteJob['contentKey'];
   /** How often the same content was written in a row without the bucket becoming full. */
   readonly repeats: number;
 }
@@ -19,7 +21,11 @@ export interface TokenBucket {
 export const fullBucket: TokenBucket = { fullAtMs: 0, contentKey: '', repeats: 0 };
 
 /** Returns when this content may be written. A removal does not wait for the writes before it. */
-export function writableAtMs(bucket: TokenBucket, contentKey: string, isRemoval: boolean): number {
+export function writableAtMs(
+  bucket: TokenBucket,
+  contentKey: WriteJob['contentKey'],
+  isRemoval: boolean,
+): number {
   if (isRemoval && contentKey !== bucket.contentKey) return Number.NEGATIVE_INFINITY;
   return bucket.fullAtMs - (bucketSize - 1) * refillIntervalMs;
 }
@@ -30,7 +36,7 @@ export function writableAtMs(bucket: TokenBucket, contentKey: string, isRemoval:
  */
 export function spend(
   bucket: TokenBucket,
-  contentKey: string,
+  contentKey: WriteJob['contentKey'],
   slows: boolean,
   nowMs: number,
 ): TokenBucket {

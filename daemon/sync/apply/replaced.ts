@@ -26,9 +26,7 @@ export function isReplaced(
 ): boolean {
   if (successions.has(reason.key)) return true;
   if (plan === undefined) return false;
-  const wanted =
-    wantedAddresses.get(plan) ??
-    new Set(plan.desired.instances.flatMap(({ endpoints }) => endpoints));
+  const wanted = wantedAddresses.get(plan) ?? new Set(plan.desired.instances.flatMap(endpointKeys));
   wantedAddresses.set(plan, wanted);
   return endpointKeys(instance).some((endpoint) => wanted.has(endpoint));
 }

@@ -15,7 +15,7 @@ export interface WriteJob {
   readonly service: string;
   readonly instance: string;
   /** Identifies the content. Writing the same repeatedly slows down, unless it had vanished (`add`, `fill`). */
-  readonly contentKey: string;
+  readonly contentKey: string | number;
   readonly work: WriteWork;
   /** Does the write; returns `undefined` if it is no longer necessary. */
   run(signal: AbortSignal): Promise<WriteResult<unknown> | undefined>;

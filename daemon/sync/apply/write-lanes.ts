@@ -36,6 +36,8 @@ const turns = [[remove], [add], [remove], [remove], others, [remove]] as const;
 
 /** A registry takes this many writes within a few seconds. */
 const shortQueue = 3_000;
+/** How many copies of snapshots are queued at once, and at which number more follow. The queue must not seem short. */
+const portion = { full: shortQueue + 2_000, low: shortQueue + 1_000 };
 /** More than ordinary churn leaves waiting. */
 const urgentRemovals = 32;
 
@@ -79,6 +81,17 @@ export class WriteLanes {
   get isUrgent(): boolean {
     const waiting = this.#lanes.reduce((sum, { size }) => sum + size, 0);
     return waiting <= shortQueue || (this.#lanes[remove]?.size ?? 0) >= urgentRemovals;
+  }
+
+  /** Whether a whole portion of the copies of snapshots is waiting. */
+  get isFull(): boolean {
+    return (this.#lanes[fill]?.size ?? 0) >= portion.full;
+  }
+
+  /** How many more such copies should be queued now. */
+  get room(): number {
+    const size = this.#lanes[fill]?.size ?? 0;
+    return size > portion.low ? 0 : portion.full - size;
   }
 
   /** Returns the key that is next; `undefined` if nothing is waiting. */

@@ -12,6 +12,7 @@ import { DeadlineQueue } from '../../support/deadline-queue.ts';
 import { RateMeter } from '../../support/rate-meter.ts';
 import { RecentMean } from '../../support/recent-mean.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
+import { PostponedWrites } from './postponed-writes.ts';
 import { UrgentLimit } from './urgent-limit.ts';
 import type { WriteJob, WriteWork } from './write-job.ts';
 import { priorities, WriteLanes } from './write-lanes.ts';
@@ -26,6 +27,8 @@ export interface WriteQueueOptions {
   readonly failed: (job: WriteJob, failure: WriteFailure, forMs: number) => void;
   /** Receives the key of a write that is not retried (any more). */
   readonly settled?: (key: string) => void;
+  /** Receives the key of a service to plan again for its postponed writes. `postpone` must follow for it. */
+  readonly resumed?: (keyText: string) => void;
   /** Runs whenever a write has finished. */
   readonly progressed: () => void;
 }
@@ -40,7 +43,7 @@ const retryOptions = { initialMs: 500, maxMs: 30_000, factor: 2 };
 const writeTimeoutMs = 30_000;
 
 /** How often idle keys with a full bucket are forgotten. */
-const forgetMs = 5_000;
+const forgetMs = 1_000;
 
 interface KeyState {
   job: WriteJob | undefined;
@@ -76,6 +79,7 @@ export class WriteQueue {
   readonly #due = new Map<string, Set<KeyState>>();
   /** Keys that may only run later. */
   readonly #later = new DeadlineQueue<string>();
+  readonly #postponed = new PostponedWrites();
   readonly #abort = new AbortController();
   readonly #deadlines: ReturnType<typeof sharedDeadlines>;
   #waiting = 0;
@@ -101,7 +105,7 @@ export class WriteQueue {
   }
 
   get waiting(): number {
-    return this.#waiting - this.#duplicates.size;
+    return this.#waiting - this.#duplicates.size + this.#postponed.size;
   }
   get inFlight(): number {
     return this.#inFlight;
@@ -121,16 +125,17 @@ export class WriteQueue {
 
   /** Returns how many writes are due for a site, or for all, and how long the oldest has been waiting. */
   due(site?: string): { readonly count: number; readonly ageMs: number } {
+    if (!this.#open) return { count: 0, ageMs: 0 };
     const nowMs = this.#options.clock.monotonicMs();
-    let [count, sinceMs] = [0, nowMs];
+    let { count, sinceMs } = this.#postponed.of(site);
     const sets =
       site === undefined ? this.#due.values() : [this.#due.get(site) ?? new Set<KeyState>()];
-    for (const states of this.#open ? sets : []) {
+    for (const states of sets) {
       const [oldest] = states;
       count += states.size;
       sinceMs = Math.min(sinceMs, oldest?.sinceMs ?? nowMs);
     }
-    return { count, ageMs: nowMs - sinceMs };
+    return { count, ageMs: Math.max(0, nowMs - sinceMs) };
   }
 
   /** Allows writes, or holds them back in a follower, or while the registry has not been read. */
@@ -160,6 +165,17 @@ export class WriteQueue {
     this.#pump();
   }
 
+  /** Whether a job should be postponed: it is part of a snapshot, of which enough is queued. */
+  lacksRoomFor({ key, priority }: WriteJob): boolean {
+    return priority === priorities.fill && this.#lanes.isFull && !this.isPending(key);
+  }
+
+  /** Replaces the writes of a service that had no room. They count as waiting. `sites` has the origin of each. */
+  postpone(keyText: string, sites: readonly string[]): void {
+    this.#postponed.set(keyText, sites, this.#options.clock.monotonicMs());
+    this.#resume();
+  }
+
   /** Removes a job that has not started. One that is running is not repeated if it fails. */
   cancel(key: string): void {
     const state = this.#keys.get(key);
@@ -176,11 +192,12 @@ export class WriteQueue {
     this.#settleIdle();
   }
 
-  /** Cancels all jobs that match. */
+  /** Cancels all jobs that match. Postponed ones may match too, so their services are planned again. */
   cancelWhere(matches: (job: WriteJob) => boolean): void {
     for (const [key, { running, job = running }] of this.#keys) {
       if (job !== undefined && matches(job)) this.cancel(key);
     }
+    for (const keyText of this.#postponed.services()) this.#options.resumed?.(keyText);
   }
 
   /** Whether a job with this key is waiting or running. */
@@ -286,6 +303,13 @@ export class WriteQueue {
     }
     if (this.#open) this.#begin(nowMs);
     this.#arm();
+    this.#resume();
+  }
+
+  #resume(): void {
+    const { room } = this.#lanes;
+    if (room === 0 || this.#postponed.size === 0) return;
+    for (const keyText of this.#postponed.resume(room)) this.#options.resumed?.(keyText);
   }
 
   /** Starts jobs in order. If the next one has to wait for its limiter, all others wait behind it. */

@@ -96,7 +96,7 @@ export class Writer {
       instance: wanted.copyId,
       priority: priorities[!isNew ? 'update' : isFromSnapshot(wanted) ? 'fill' : 'add'],
       cluster: peer.cluster,
-      contentKey: `put ${wanted.hash}`,
+      contentKey: wanted.hash,
       work: 'put',
       run: async (signal) => {
         // A failure is reported by the service's own job.

@@ -66,3 +66,16 @@ it('remembers that a copy had another address, also if a read misses it for a mo
   view.putInstance(copy);
   expect(view.byId('first')?.readdressed).toEqual(new Set([copy.instanceId]));
 });
+
+it('shares only an equal copy, and keeps what the registry has set', () => {
+  const view = new LocalView();
+  view.putService({ ...canaryService, serviceId: 'first' });
+  const read = { ...structuredClone(copy), version: '1.0.0' };
+  view.putInstance(read);
+  view.share({ ...copy, status: 'DOWN' });
+  view.share({ ...copy, instanceId: 'other' });
+  expect([...view.byId('first')!.copies.values()].map(({ instance }) => instance)).toEqual([read]);
+  view.share(copy);
+  expect(view.copy(copy)?.instance).toEqual(read);
+  expect(view.copy(copy)?.instance.properties).toBe(copy.properties);
+});

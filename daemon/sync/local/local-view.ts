@@ -26,6 +26,23 @@ export interface LocalCopy {
   readonly hash: number;
 }
 
+/** Its stamp is read from the properties when it is needed, so that it is not in memory twice. */
+class StampedCopy implements LocalCopy {
+  readonly instance: Instance;
+  readonly hash: number;
+
+  constructor(instance: Instance, hash: number) {
+    this.instance = instance;
+    this.hash = hash;
+  }
+
+  get stamp(): InstanceStamp {
+    const stamp = readInstanceStamp(this.instance.properties);
+    if (stamp === undefined) throw new TypeError(`${this.instance.instanceId} is not a copy`);
+    return stamp;
+  }
+}
+
 export interface CopyName {
   readonly service: string;
   /** The first one; empty if it has none. */
@@ -220,16 +237,10 @@ export class LocalView {
       this.#natives++;
       this.#nativeChanges++;
     } else {
-      entry.copies.set(instance.instanceId, {
-        instance,
-        stamp,
-        hash: hash ?? copyHash(instance),
-      });
+      const copy = new StampedCopy(instance, hash ?? copyHash(instance));
+      entry.copies.set(instance.instanceId, copy);
       if (isAdopted(instance)) {
-        this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), {
-          instance,
-          stamp,
-        });
+        this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), copy);
       }
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
@@ -237,6 +248,13 @@ export class LocalView {
       this.#offer(entry);
     }
     return entry.keyText;
+  }
+
+  /** Keeps `copy` in place of an equal one, so that the texts of that one take no memory any more. */
+  share(copy: Instance): void {
+    const there = this.copy(copy);
+    if (there === undefined || !hasSameContent(there.instance, copy)) return;
+    this.#replace({ ...copy, version: there.instance.version }, there.hash);
   }
 
   /** Notes that we have written `copy` in place of `before`. A read may show it as removed in between. */
@@ -272,15 +290,18 @@ export class LocalView {
 
   /** Whether we already have this copy with the same content, apart from what the registry sets. */
   #isKnownCopy(instance: Instance): boolean {
-    const copies = this.#byId.get(instance.serviceId)?.copies;
-    const there = copies?.get(instance.instanceId);
+    const there = this.copy(instance);
     if (there === undefined || !hasSameContent(there.instance, instance)) return false;
     // Keep our own object, whose strings are shared with other copies, and only take over what the registry sets.
     const { version } = instance;
-    if (there.instance.version !== version) {
-      copies?.set(instance.instanceId, { ...there, instance: { ...there.instance, version } });
-    }
+    if (there.instance.version !== version)
+      this.#replace({ ...there.instance, version }, there.hash);
     return true;
+  }
+
+  /** For a copy with the same content, so that no index changes. */
+  #replace(copy: Instance, hash: number): void {
+    this.#byId.get(copy.serviceId)?.copies.set(copy.instanceId, new StampedCopy(copy, hash));
   }
 
   #remove(entry: Entry, instanceId: string): boolean {
@@ -302,7 +323,8 @@ export class LocalView {
     if (copy === undefined) return false;
     entry.copies.delete(instanceId);
     const { originCluster, originInstance } = copy.stamp;
-    if (this.adopted(originCluster, originInstance)?.stamp === copy.stamp) {
+    const adopted = this.adopted(originCluster, originInstance)?.instance;
+    if (adopted?.serviceId === entry.service.serviceId && adopted.instanceId === instanceId) {
       this.#adopted.delete(originText(originCluster, originInstance));
     }
     this.#count(originCluster, entry.keyText, -1);

@@ -195,7 +195,7 @@ export class ConsumerViews {
     const { driver } = this.#options;
     const counts = new Map<string, ViewCounts>();
     let left = plan.unchanged.length;
-    for (const { wanted } of plan.unchanged) {
+    for (const wanted of plan.unchanged) {
       const { peer, source, service } = wanted.contribution;
       if (driver.consumerView !== undefined && this.#cached(wanted) === undefined) {
         if (this.#budget === 0) {

@@ -29,7 +29,7 @@ function setUp(sites: Record<string, readonly string[]>, answers: Record<string,
     planOf: (site) => {
       const unchanged = (sites[site] ?? []).map((copyId) => {
         const contribution = { peer: { cluster: site } };
-        return { wanted: { contribution, ...copyOf(copyId, sources[copyId]) } };
+        return { contribution, ...copyOf(copyId, sources[copyId]) };
       });
       return { unchanged, desired: { leftOut: [] } } as unknown as ServicePlan;
     },

@@ -3,6 +3,7 @@
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
+import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import { hostPort } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { ProbeLane, ProbeResult, ProbeRound, Prober } from '../peers/prober.ts';
@@ -10,6 +11,7 @@ import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { RouteProber } from '../routes/route-prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
+import { endpointKeys } from '../rules/copy.ts';
 import type { Probe } from '../types.ts';
 
 const pauseMs = 2_000;
@@ -157,7 +159,7 @@ export class Reachability {
     }
     const answered = this.#answered.get(copy.copyId);
     // The copy may have another address by now.
-    if (answered !== undefined && copy.endpoints.includes(answered.target.endpoint)) {
+    if (answered !== undefined && endpointKeys(copy).includes(answered.target.endpoint)) {
       return { result: 'open', address: addressOf(answered.target), atMs: wallMs(answered.atMs) };
     }
     return undefined;
@@ -269,10 +271,10 @@ export class Reachability {
   }
 
   /** Returns the failures of a copy as it is now. */
-  #failureOf({ copyId, endpoints, source }: ProbedCopy): Failure | undefined {
-    const failure = this.#failures.get(copyId);
-    if (failure?.copy.source !== source) return undefined;
-    return textOf(failure.copy.endpoints) === textOf(endpoints) ? failure : undefined;
+  #failureOf(copy: ProbedCopy): Failure | undefined {
+    const failure = this.#failures.get(copy.copyId);
+    if (failure?.copy.source !== copy.source) return undefined;
+    return hasSameEndpoints(failure.copy, copy) ? failure : undefined;
   }
 
   /** After a failure, returns the control probe: another copy of the same site that has answered before. */
@@ -358,10 +360,9 @@ export class Reachability {
     const plan = this.#options.planOf(keyText);
     if (plan === undefined) return [];
     const { leftOut } = plan.desired;
-    return [
-      ...plan.unchanged.map(({ wanted }) => wanted),
-      ...leftOut.filter(({ code }) => code === 'unreachable'),
-    ].filter(({ contribution }) => contribution.peer.cluster === site);
+    return [...plan.unchanged, ...leftOut.filter(({ code }) => code === 'unreachable')].filter(
+      ({ contribution }) => contribution.peer.cluster === site,
+    );
   }
 
   #candidate(site: string, keyText: string, copyId: string): Candidate | undefined {
@@ -375,8 +376,10 @@ export class Reachability {
     return targets.length === 0 ? undefined : { cluster: site, keyText, copy, targets };
   }
 
-  #chooseTargets(site: string, { endpoints, route }: ProbedCopy): readonly ProbeTarget[] {
+  #chooseTargets(site: string, copy: ProbedCopy): readonly ProbeTarget[] {
     const { prober, routeProber } = this.#options;
+    const { route } = copy;
+    const endpoints = endpointKeys(copy);
     if (route === undefined) return prober.chooseTargets(site, endpoints);
     const [first] = route.ports;
     if (first === undefined || routeProber === undefined) return [];
@@ -391,8 +394,4 @@ function wayOf(site: string, route: ProbedCopy['route']): string {
 
 function addressOf({ host, port }: ProbeTarget): string {
   return hostPort(host, port);
-}
-
-function textOf(endpoints: readonly string[]): string {
-  return endpoints.join(' ');
 }

@@ -3,8 +3,8 @@
 
 /** The heap that a syncer needs without any instances. */
 const ownBytes = 32 * 2 ** 20;
-/** The heap that a copy of usual size needs while it is imported (docs/concepts/performance.md). */
-const bytesEach = 3_000;
+/** The heap that an instance of usual size needs at most: after a restart, until its texts are shared again. */
+const bytesEach = 2_500;
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;
 

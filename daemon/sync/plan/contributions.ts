@@ -41,10 +41,6 @@ export class Contributions {
     }
     const verdict = this.rules.importVerdict(exported, peer.cluster);
     const service = verdict.rename?.(exported, peer.cluster) ?? exported;
-    if (before?.verdict !== verdict || verdict.choose !== undefined) {
-      // Tags and properties of the service may have changed what rules do to its instances.
-      for (const instance of source.instances.values()) instance.derived = undefined;
-    }
     const keyText = serviceKeyText(service);
     const contribution = { peer, source, verdict, exported, service, keyText, spelling };
     this.#attach(contribution);

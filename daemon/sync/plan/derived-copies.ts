@@ -5,47 +5,35 @@ import { because, verbatim, type Reason } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp, stampKeys } from '../../model/stamp.ts';
-import { ownText } from '../../support/compact-strings.ts';
+import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import { leaseSecondsFor } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
-import {
-  asAdopted,
-  buildCopy,
-  copyHash,
-  copyInstanceId,
-  endpointKeys,
-  type CopyOptions,
-} from '../rules/copy.ts';
+import { asAdopted, buildCopy, copyHash, copyInstanceId, type CopyOptions } from '../rules/copy.ts';
 import { copiedStatus, outOfServiceAt } from '../rules/copy-status.ts';
 import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import { isIdFree, needsOwnId } from './kept-ids.ts';
 
-/** Derived from the payload of a peer's instance, and cached with it until the payload, the rules or its route change. */
-export interface Derived {
-  readonly rulesVersion: number;
+/**
+ * What follows from the record of a peer's instance, cached with it until its contribution or its route changes. While
+ * nothing is wrong with the instance, all plans use this very object as its desired copy.
+ */
+export interface Derived extends DesiredInstance {
   /** The kind of its registry, which a site may tell after its records. */
   readonly originKind: string | undefined;
-  readonly quarantined: boolean;
-  readonly adopted: Instance | undefined;
-  readonly copyId: string;
-  readonly hash: number;
-  readonly endpoints: readonly string[];
-  readonly isHostLocal: boolean;
-  /** `Route.contentKey`. */
-  readonly routeKey?: string;
-  readonly problem:
-    | { readonly code: 'import-rule' | 'unreadable' | 'echo'; readonly reason: Reason }
-    | undefined;
+  readonly problem: Problem | undefined;
+}
+
+interface Problem {
+  readonly code: 'import-rule' | 'unreadable' | 'echo';
+  readonly reason: Reason;
 }
 
 type CopyContent = Pick<CopyOptions, 'quarantined' | 'epoch' | 'localServiceId' | 'copyId'> &
   Pick<DesiredInstance, 'route'>;
-
-let rulesVersions = 0;
 
 export interface DerivedOptions {
   /** The kind of the registry here. */
@@ -57,7 +45,6 @@ export interface DerivedOptions {
 }
 
 export class DerivedCopies {
-  readonly #version = ++rulesVersions;
   readonly #kind: string;
   readonly #contributionsTo: (keyText: string) => Iterable<Contribution>;
   readonly #normalise: DerivedOptions['normalise'];
@@ -122,9 +109,9 @@ export class DerivedCopies {
   ): Derived {
     const known = this.#known(contribution, source);
     const isCurrent =
-      known?.rulesVersion === this.#version &&
+      known?.contribution === contribution &&
       known.quarantined === quarantined &&
-      known.routeKey === route?.contentKey &&
+      known.route?.contentKey === route?.contentKey &&
       known.originKind === contribution.peer.registryKind &&
       known.adopted === this.#adoptedOf(contribution, source) &&
       (known.adopted !== undefined ||
@@ -145,73 +132,38 @@ export class DerivedCopies {
     quarantined: boolean,
     route?: Route,
   ): Derived {
-    const rulesVersion = this.#version;
-    const originKind = contribution.peer.registryKind;
     const adopted = this.#adoptedOf(contribution, source);
     const copyId = this.copyId(contribution, source);
-    const unusable = (code: NonNullable<Derived['problem']>['code'], reason: Reason): Derived => {
-      const nothing = { hash: 0, endpoints: [], isHostLocal: false };
-      return {
-        rulesVersion,
-        originKind,
-        quarantined,
-        adopted,
-        copyId,
-        ...nothing,
-        problem: { code, reason },
-      };
+    const options = { quarantined, epoch: 0, localServiceId: '', copyId, route };
+    const { original, problem } = importable(contribution, source);
+    const copy = original && this.#copy(contribution, original, options, adopted);
+    // A list that has grown keeps room for 17 entries, and its copy does not.
+    const endpoints = copy?.endpoints.slice() ?? [];
+    return {
+      contribution,
+      source,
+      copyId,
+      hash: copy === undefined ? 0 : copyHash(copy),
+      adopted,
+      quarantined,
+      kept: undefined,
+      marked: undefined,
+      endpoints,
+      isHostLocal: route === undefined && hostLocalReason(endpoints) !== undefined,
+      route,
+      originKind: contribution.peer.registryKind,
+      problem,
     };
-    try {
-      const original = originalOf(source);
-      if (original.instanceId !== source.instanceId) {
-        return unusable('unreadable', because('other-id'));
-      }
-      const stamp = readInstanceStamp(original.properties);
-      if (stamp !== undefined) {
-        return unusable('echo', because('echo', { cluster: stamp.originCluster }));
-      }
-      const { verdict, exported } = contribution;
-      const choice = choiceFor(verdict, original, exported);
-      if (!choice.included) {
-        return unusable('import-rule', because('excluded', { rule: choice.ruleName }));
-      }
-      const options = { quarantined, epoch: 0, localServiceId: '', copyId, route };
-      const copy = this.#copy(contribution, original, options, adopted);
-      const endpoints = endpointKeys(copy).map(ownText);
-      const isHostLocal = route === undefined && hostLocalReason(endpoints) !== undefined;
-      const hash = copyHash(copy);
-      const problem = undefined;
-      const derived = {
-        rulesVersion,
-        originKind,
-        quarantined,
-        adopted,
-        copyId,
-        hash,
-        endpoints,
-        isHostLocal,
-        problem,
-      };
-      return route === undefined ? derived : { ...derived, routeKey: route.contentKey };
-    } catch (error) {
-      if (!(error instanceof RecordError)) throw error;
-      return unusable('unreadable', verbatim(error.message));
-    }
   }
 
   /** Builds the content of a copy; throws `RecordError` if the payload cannot be read. */
   build(wanted: DesiredInstance, epoch: number, localServiceId: string): Instance {
     const { contribution, source, quarantined, copyId, adopted, route } = wanted;
     const options = { quarantined, epoch, localServiceId, copyId, route };
-    // With the id that is in memory already.
+    // With the id and the endpoints that are in memory already.
     const original = { ...originalOf(source), instanceId: source.instanceId };
     const copy = this.#copy(contribution, original, options, adopted);
-    // The same for endpoints. Also, a list that a driver has filtered keeps room for 17 entries, and this one does not.
-    const endpoints = copy.endpoints.map((endpoint, index) => {
-      const cached = wanted.endpoints[index];
-      return cached === endpoint ? cached : endpoint;
-    });
-    return { ...copy, endpoints };
+    return hasSameEndpoints(copy, wanted) ? { ...copy, endpoints: wanted.endpoints } : copy;
   }
 
   #copy(
@@ -243,6 +195,31 @@ export class DerivedCopies {
     const named = peer.service(copy.stamp.originService);
     const isOfOther = named !== source && named?.instances.has(instanceId) === true;
     return isOfOther ? undefined : copy.instance;
+  }
+}
+
+/** Returns the instance as its peer exports it, or why it can have no copy. */
+function importable(
+  { verdict, exported }: Contribution,
+  source: PeerInstance,
+): { readonly original?: Instance; readonly problem?: Problem } {
+  const unusable = (code: Problem['code'], reason: Reason) => ({ problem: { code, reason } });
+  try {
+    const original = originalOf(source);
+    if (original.instanceId !== source.instanceId) {
+      return unusable('unreadable', because('other-id'));
+    }
+    const stamp = readInstanceStamp(original.properties);
+    if (stamp !== undefined) {
+      return unusable('echo', because('echo', { cluster: stamp.originCluster }));
+    }
+    const { included, ruleName } = choiceFor(verdict, original, exported);
+    return included
+      ? { original }
+      : unusable('import-rule', because('excluded', { rule: ruleName }));
+  } catch (error) {
+    if (!(error instanceof RecordError)) throw error;
+    return unusable('unreadable', verbatim(error.message));
   }
 }
 

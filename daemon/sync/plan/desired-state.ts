@@ -128,7 +128,7 @@ export class DesiredState extends Contributions {
     for (const instance of source.instances.values()) {
       const route = verdict.via && this.#routeOf(contribution, instance);
       const derived = this.#copies.cached(contribution, instance, quarantined, route);
-      const { copyId, adopted, problem, endpoints, isHostLocal } = derived;
+      const { copyId, problem, endpoints, isHostLocal } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {
         const left = { contribution, source: instance, copyId, endpoints, isHostLocal, route };
         leftOut.push({ ...left, code, reason });
@@ -150,23 +150,12 @@ export class DesiredState extends Contributions {
       } else {
         const marked = route?.obstacle?.reason ?? unreachable;
         const kept = keptBecause(phase, instance, peer);
-        const isOut = quarantined || marked !== undefined;
-        const { hash } =
-          isOut === quarantined ? derived : this.#copies.read(contribution, instance, isOut, route);
-        // Without a spread, which would take more memory and time for each of 150,000 copies.
-        instances.push({
-          contribution,
-          source: instance,
-          copyId,
-          hash,
-          adopted,
-          quarantined: isOut,
-          kept,
-          marked,
-          endpoints,
-          isHostLocal,
-          route,
-        });
+        const isUsual = kept === undefined && marked === undefined && route === derived.route;
+        const content =
+          marked === undefined || quarantined
+            ? derived
+            : this.#copies.read(contribution, instance, true, route);
+        instances.push(isUsual ? derived : { ...content, kept, marked, route });
       }
     }
   }

@@ -38,7 +38,7 @@ export interface DesiredInstance {
   readonly kept: Reason | undefined;
   /** Set if the copy is out of service because it is unreachable, by a rule or through the pool. */
   readonly marked: Reason | undefined;
-  /** `endpointKeys` of the copy. */
+  /** Those of the copy, which shares this list. */
   readonly endpoints: readonly string[];
   /** All endpoints are local to their machine, such as 127.0.0.1. */
   readonly isHostLocal: boolean;

@@ -11,6 +11,7 @@ import { mayHaveLostData } from '../local/condition.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { endpointKeys } from '../rules/copy.ts';
 import { isConfirmed, type DesiredInstance, type Contribution } from './desired.ts';
 import type { HostNames } from './host-names.ts';
 import { KeysByName } from './keys-by-name.ts';
@@ -235,6 +236,6 @@ function siteOf({ contribution }: DesiredInstance): string {
 }
 
 function candidateOf(wanted: DesiredInstance): Candidate {
-  const rewritten = wanted.route === undefined ? wanted.endpoints : [];
+  const rewritten = wanted.route === undefined ? endpointKeys(wanted) : [];
   return { ...providerOf(originalOf(wanted.source), rewritten), wanted };
 }

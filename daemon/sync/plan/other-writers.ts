@@ -7,6 +7,7 @@ import type { ToolCopies, ToolCopy } from '../../registry/other-writers.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { refOf, type LocalService, type LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
+import { endpointKeys } from '../rules/copy.ts';
 import type { DesiredState } from './desired-state.ts';
 import type { DesiredInstance, DesiredService, LeftOut } from './desired.ts';
 import type { SyncState } from './state.ts';
@@ -57,7 +58,7 @@ export function isReplicated(
 function withReplicas(desired: DesiredService, local: LocalService | undefined): DesiredService {
   const leftOut = desired.leftOut.map((each): LeftOut => {
     if (each.code !== 'conflict' || !isReplicated(each, local)) return each;
-    const reason = because('endpoint-replicated', { endpoint: each.endpoints[0] ?? '' });
+    const reason = because('endpoint-replicated', { endpoint: endpointKeys(each)[0] ?? '' });
     return { ...each, code: 'other-tool', reason };
   });
   return { instances: desired.instances, leftOut };
@@ -106,14 +107,14 @@ function withoutProvided(desired: DesiredService, toolCopies: ToolCopies): Desir
 }
 
 function providedBy(
-  { endpoints, source }: DesiredInstance,
+  wanted: DesiredInstance,
   provided: ReadonlyMap<string, ToolCopy>,
 ): Reason | undefined {
-  for (const endpoint of endpoints) {
+  for (const endpoint of endpointKeys(wanted)) {
     const copy = provided.get(addressOf(endpoint)) ?? provided.get(anyAddress);
     if (copy === undefined) continue;
     // A tool that has stopped may have left its copy out of service.
-    if (copy.instance.status !== 'UP' && originalOf(source).status === 'UP') continue;
+    if (copy.instance.status !== 'UP' && originalOf(wanted.source).status === 'UP') continue;
     return because('endpoint-of-tool', { endpoint, tool: copy.tool });
   }
   return undefined;

@@ -83,7 +83,7 @@ export function countPlan(
 ): ReadonlyMap<string, PlanCounts> {
   const { adds, updates, unchanged, unwanted, desired } = plan;
   const unreachableCopies = unchanged.filter(
-    ({ wanted }) => wanted.isHostLocal || isUnreachable(wanted),
+    (wanted) => wanted.isHostLocal || isUnreachable(wanted),
   );
   if (since.size + desired.leftOut.length + unreachableCopies.length === 0) return noCounts;
   const counts = new Map<string, PlanCounts>();
@@ -106,9 +106,7 @@ export function countPlan(
     } else if (cause.kind === 'unproven') of(originCluster).unproven += 1;
     else of(originCluster).missing += 1;
   }
-  for (const { wanted } of unreachableCopies) {
-    of(wanted.contribution.peer.cluster).unreachable += 1;
-  }
+  for (const { contribution } of unreachableCopies) of(contribution.peer.cluster).unreachable += 1;
   for (const { contribution, code } of desired.leftOut) {
     const count = of(contribution.peer.cluster);
     if (code === 'import-rule') count.excluded += 1;

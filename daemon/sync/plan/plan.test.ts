@@ -114,7 +114,7 @@ describe('planService', () => {
         }
         expect(result).toEqual(new Set(desired.map((id) => `copy-${id}`)));
         expect(adds.length + updates.length + unchanged.length).toBe(desired.length);
-        for (const each of unchanged) expect(each.actual.hash).toBe(each.wanted.hash);
+        for (const each of unchanged) expect(local.copies.get(each.copyId)?.hash).toBe(each.hash);
         for (const each of updates) expect(each.actual.hash).not.toBe(each.wanted.hash);
         const written = [...adds, ...updates.map((each) => each.wanted)];
         for (const { copyId } of written) expect(local.natives.has(copyId)).toBe(false);

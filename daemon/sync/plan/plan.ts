@@ -37,7 +37,7 @@ export interface ServicePlan {
   readonly remove: boolean;
   readonly adds: readonly DesiredInstance[];
   readonly updates: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
-  readonly unchanged: readonly { readonly wanted: DesiredInstance; readonly actual: LocalCopy }[];
+  readonly unchanged: readonly DesiredInstance[];
   readonly unwanted: readonly Unwanted[];
   readonly desired: DesiredService;
 }
@@ -109,13 +109,13 @@ export function planService(input: PlanInput): ServicePlan {
   const { keyText, local, desired, contributions, contracts } = input;
   const adds: DesiredInstance[] = [];
   const updates: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
-  const unchanged: { wanted: DesiredInstance; actual: LocalCopy }[] = [];
+  const unchanged: DesiredInstance[] = [];
   const wantedIds = new Set<string>();
   for (const wanted of desired.instances) {
     wantedIds.add(wanted.copyId);
     const actual = local?.copies.get(wanted.copyId);
     if (actual === undefined) adds.push(wanted);
-    else if (actual.hash === wanted.hash) unchanged.push({ wanted, actual });
+    else if (actual.hash === wanted.hash) unchanged.push(wanted);
     else updates.push({ wanted, actual });
   }
   const unwanted: Unwanted[] = [];
@@ -146,7 +146,7 @@ export function planService(input: PlanInput): ServicePlan {
     remove,
     adds,
     updates,
-    unchanged,
+    unchanged: unchanged.length === desired.instances.length ? desired.instances : unchanged,
     unwanted,
     desired,
   };

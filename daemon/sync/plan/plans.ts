@@ -26,13 +26,13 @@ export interface PlanSummary extends DatedPlan {
 /** What identifies a write: its target and its content. */
 interface WriteId {
   readonly key: string;
-  readonly contentKey: string;
+  readonly contentKey: string | number;
 }
 
 type Refusal = Omit<RefusedWrites, 'count'>;
 
 interface Rejection {
-  readonly contentKey: string;
+  readonly contentKey: string | number;
   readonly reason: Reason;
   readonly atMs: number;
 }

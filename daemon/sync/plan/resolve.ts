@@ -23,14 +23,14 @@ export function conflictsIn(
   }
   return losingClaims(
     instances.map((instance) => {
-      const { contribution, copyId, endpoints, route } = instance;
+      const { contribution, copyId, route } = instance;
       return {
         cluster: contribution.peer.cluster,
         confirmed: isConfirmed(instance),
         present: local?.copies.has(copyId) === true,
         copyId,
         // Its ports are its own, whatever address it has at its site.
-        endpoints: route === undefined ? endpoints : [],
+        endpoints: route === undefined ? endpointKeys(instance) : [],
       };
     }),
     nativeEndpoints,

@@ -30,6 +30,8 @@ export class Replacements {
   /** By name and copy id. */
   readonly #arrivals = new Map<string, Map<string, Arrival>>();
   #period: Period = { certainty: 'unheard', fromMs: 0, endMs: Infinity };
+  /** The instances of one plan share it. */
+  #last: Arrival | undefined;
   #forgottenMs = 0;
 
   constructor(clock: Clock) {
@@ -50,7 +52,10 @@ export class Replacements {
     const known = arrivals.get(copyId);
     if (known !== undefined) arrivals.set(copyId, { ...known, leftMs: undefined });
     else if (!hasCopy) {
-      arrivals.set(copyId, { atMs: this.#clock.monotonicMs(), period: this.#period });
+      const atMs = Math.floor(this.#clock.monotonicMs());
+      if (this.#last?.atMs !== atMs || this.#last.period !== this.#period)
+        this.#last = { atMs, period: this.#period };
+      arrivals.set(copyId, this.#last);
       this.#arrivals.set(name, arrivals);
     }
   }

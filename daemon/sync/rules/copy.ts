@@ -214,5 +214,8 @@ function comparableProperties(instance: Instance): readonly (readonly [string, s
 
 /** Returns `scheme://host:port` of each endpoint: instances that share one are the same provider. */
 export function endpointKeys(instance: Pick<Instance, 'endpoints'>): readonly string[] {
-  return instance.endpoints.map((endpoint) => endpoint.split('?', 1)[0] ?? endpoint);
+  return instance.endpoints.map((endpoint) => {
+    const query = endpoint.indexOf('?');
+    return query === -1 ? endpoint : endpoint.slice(0, query);
+  });
 }

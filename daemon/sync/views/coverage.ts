@@ -69,8 +69,8 @@ function gapsOfPlan(
   { adds, updates, unchanged, unwanted, desired }: ServicePlan,
   here: string,
 ): ReadonlyMap<string, readonly Gap[]> {
-  const marked = unchanged.filter(({ wanted }) => wanted.quarantined);
-  const waiting = [...adds, ...[...updates, ...marked].map(({ wanted }) => wanted)];
+  const marked = unchanged.filter(({ quarantined }) => quarantined);
+  const waiting = [...adds, ...updates.map(({ wanted }) => wanted), ...marked];
   if (waiting.length + unwanted.length + desired.leftOut.length === 0) return noGaps;
   const bySite = new Map<string, Map<string, Gap>>();
   const note = (site: string, serviceId: string, isLeftOut: boolean): void => {

@@ -51,8 +51,9 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
     const row = new WantedRow(sources, wanted, actual);
     yield differs(due(row), row, wanted.copyId);
   }
-  for (const { wanted, actual } of plan.unchanged) {
-    const row = new WantedRow(sources, wanted, actual);
+  const copies = sources.state.view.byKey(plan.keyText)?.copies;
+  for (const wanted of plan.unchanged) {
+    const row = new WantedRow(sources, wanted, copies?.get(wanted.copyId));
     const reason = row.unreachable;
     if (reason !== undefined) {
       yield { kind: 'unreachable', row, reason, sinceMs: unreachableSinceMs(sources, wanted) };

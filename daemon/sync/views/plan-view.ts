@@ -104,7 +104,7 @@ function instanceItem(
   reason: Reason,
   changes: readonly string[],
 ): PlanItem {
-  const { contribution, source, copyId, endpoints, route } = wanted;
+  const { contribution, source, copyId, route } = wanted;
   // Ports are only given out once the rules are in force.
   const lacksPorts = route?.ports.some(({ local }) => local === 0) === true;
   return {
@@ -116,7 +116,7 @@ function instanceItem(
     reason,
     held: false,
     changes,
-    endpoints: lacksPorts ? ['via: pool'] : endpoints,
+    endpoints: lacksPorts ? ['via: pool'] : endpointKeys(wanted),
   };
 }
 

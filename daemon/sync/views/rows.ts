@@ -133,8 +133,9 @@ function* nativeRows(
 function* foreignRows(sources: RowSources, plan: ServicePlan): Iterable<InstanceRow> {
   for (const wanted of plan.adds) yield new WantedRow(sources, wanted, undefined);
   for (const { wanted, actual } of plan.updates) yield new WantedRow(sources, wanted, actual);
-  for (const { wanted, actual } of plan.unchanged) yield new WantedRow(sources, wanted, actual);
   const local = sources.state.view.byKey(plan.keyText);
+  for (const wanted of plan.unchanged)
+    yield new WantedRow(sources, wanted, local?.copies.get(wanted.copyId));
   for (const leftOut of plan.desired.leftOut) yield leftOutRow(leftOut);
   if (local === undefined) return;
   for (const unwanted of plan.unwanted) yield unwantedRow(sources, local, unwanted);

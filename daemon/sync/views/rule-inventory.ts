@@ -114,7 +114,9 @@ function* compareCopies(
 /** Returns the copies that exist once a plan has been carried out. */
 function copiesAfter({ desired, unwanted }: ServicePlan): ReadonlyMap<string, Copy> {
   const copies = new Map<string, Copy>();
-  for (const { copyId, contribution, endpoints, quarantined } of desired.instances) {
+  for (const wanted of desired.instances) {
+    const { copyId, contribution, quarantined } = wanted;
+    const endpoints = endpointKeys(wanted);
     copies.set(copyId, { origin: contribution.peer.cluster, endpoints, isMarked: quarantined });
   }
   for (const { copy, cause } of unwanted) {

@@ -9,6 +9,7 @@ import { mayHaveLostData } from '../local/condition.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
+import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { InstanceRow, Rewritten, Trace } from '../types.ts';
@@ -64,10 +65,10 @@ export function* rewrittenAt(state: SyncState, host: string): Iterable<Rewritten
 /** Yields the endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
 export function* originalEndpoints(state: SyncState, plans: Plans, site: string): Iterable<string> {
   for (const keyText of state.view.keysWithCopiesOf(site)) {
-    for (const { wanted } of plans.of(keyText)?.plan.unchanged ?? []) {
+    for (const wanted of plans.of(keyText)?.plan.unchanged ?? []) {
       const { peer, verdict } = wanted.contribution;
       const isOriginal = verdict.endpoints.length === 0 && verdict.via === undefined;
-      if (peer.cluster === site && isOriginal) yield* wanted.endpoints;
+      if (peer.cluster === site && isOriginal) yield* endpointKeys(wanted);
     }
   }
 }

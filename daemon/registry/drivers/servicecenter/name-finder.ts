@@ -15,8 +15,8 @@ import { noRevision } from './find-bodies.ts';
 import type { Name, ServiceCatalog } from './service-catalog.ts';
 import { decodeInstance, registeredIn } from './wire.ts';
 
-/** Names in one find if most are unchanged (§11). */
-const namesPerFind = 1_000;
+/** Names in one find if most are unchanged (§11). One that we have written to counts with all its instances. */
+const itemsPerFind = 1_000;
 /** Limits how long the process is blocked while it parses an answer. */
 const instancesPerAnswer = 4_000;
 /** The size assumed for a name that was never read. */
@@ -172,27 +172,19 @@ export class NameFinder {
 
   /** Splits the names into finds. Hot names go between those of a large poll, so that they do not wait for its end. */
   *#batchesOf(names: readonly Name[]): Generator<readonly Name[]> {
-    const { catalog } = this.#options;
+    const { catalog, informer } = this.#options;
+    const sizeOf = ({ group }: Name): number => this.#cache.sizeOf(group);
     const withRevision = names.filter(({ rev }) => rev !== noRevision);
+    const unread = (name: Name) => (informer.hasUnreadPut(name.group, Infinity) ? sizeOf(name) : 1);
     let isFirst = true;
-    for (const batch of inBatches(withRevision, namesPerFind)) {
+    for (const batch of inBatches(withRevision, itemsPerFind, unread)) {
       const groups = isFirst ? [] : this.#options.hotGroups();
       const hot = groups.flatMap((group) => catalog.names.get(group) ?? []);
       if (hot.length > 0) yield hot;
       yield batch;
       isFirst = false;
     }
-    let batch: Name[] = [];
-    let size = 0;
-    for (const name of names) {
-      if (name.rev !== noRevision) continue;
-      batch.push(name);
-      size += Math.max(unknownSize, this.#cache.sizeOf(name.group));
-      if (size < instancesPerAnswer) continue;
-      yield batch;
-      batch = [];
-      size = 0;
-    }
-    if (batch.length > 0) yield batch;
+    const others = names.filter(({ rev }) => rev === noRevision);
+    yield* inBatches(others, instancesPerAnswer, (name) => Math.max(unknownSize, sizeOf(name)));
   }
 }
