@@ -25,11 +25,12 @@ const lookMs = 500;
 /** After the last write, the daemon reads the last copies back, and compares what consumers get for each copy. */
 const afterwardsMs = 3_000;
 
-/** Rejects if the import does not end. */
+/** Rejects if the import does not end. `program` is that of another version. */
 export async function measureImport(
   context: BenchContext,
   registry: { readonly url: string; readonly pid: number },
   { services, instancesPerService }: ImportSize,
+  program?: string,
 ) {
   const instances = services * instancesPerService;
   await using peer = await startGeneratedPeer({
@@ -41,6 +42,7 @@ export async function measureImport(
     cluster: 'beijing',
     registries: [registry.url],
     join: [peer.gossip],
+    ...(program !== undefined && { program }),
   });
   const { pid } = daemon.daemon;
   const [startCpuMs, registryStartMs] = [processorMs(pid), processorMs(registry.pid)];

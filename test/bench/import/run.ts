@@ -47,7 +47,7 @@ function figuresOf(compared: Awaited<ReturnType<typeof compare>>): readonly Figu
       unit: 'MB',
       measured: daemon.rssPeakMb,
       limit: { of: 'bare loader', value: bareLoader.rssPeakMb },
-      goal: { atMost: 350 },
+      goal: { atMost: 300 },
     },
   ];
 }
