@@ -152,7 +152,7 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          # 1Gi is enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
+          # 1Gi is enough for 150,000 copies. Node uses up to half of it for its objects.
           resources:
             limits:
               memory: 1Gi

@@ -8,7 +8,7 @@ import { totalmem } from 'node:os';
  */
 const semiSpaceMb = 8;
 /** Up to this much memory, V8 takes no larger spaces by itself. */
-const smallMachineBytes = 2 ** 30;
+const smallMachineBytes = 512 * 2 ** 20;
 
 /** Returns the size in MB that the last such flag of V8 sets. */
 export function sizeIn(flags: string, space: 'old' | 'semi'): number | undefined {

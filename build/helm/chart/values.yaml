@@ -66,7 +66,7 @@ imagePullSecrets: []
 
 resources:
   requests: { cpu: 100m, memory: 256Mi }
-  # Enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
+  # Enough for 150,000 copies. Node uses up to half of it for its objects.
   limits: { memory: 1Gi }
 storage: 1Gi
 # By default, that of the cluster.

@@ -147,7 +147,7 @@ spec:
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
           {{- include "syncer.containerSecurity" . | nindent 10 }}
-          # 1Gi is enough for 50,000 copies. For 150,000 allow 3Gi: Node uses half of it for its objects.
+          # 1Gi is enough for 150,000 copies. Node uses up to half of it for its objects.
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/syncer }
