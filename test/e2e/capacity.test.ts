@@ -31,7 +31,7 @@ const said = async ({ dataDir }: TestDaemon, ...words: string[]): Promise<string
   (await askSyncer(dataDir, words)).out.replaceAll(/\s+/g, ' ');
 
 it('a syncer refuses a site that it has no memory for, both say so, and it follows the others', async () => {
-  const large = await startSite(120, { cluster: 'large' });
+  const large = await startSite(100, { cluster: 'large' });
   await using small = await startGeneratedPeer({
     cluster: 'small',
     services: 1,
@@ -47,7 +47,7 @@ it('a syncer refuses a site that it has no memory for, both say so, and it follo
   await expect
     .poll(() => said(daemon, 'status'), patience)
     .toMatch(
-      /large has 14,520 services and instances, but this syncer has memory for only 13,4[12]\d/,
+      /large has 12,100 services and instances, but this syncer has memory for only 6,9[89]\d/,
     );
   await expect
     .poll(

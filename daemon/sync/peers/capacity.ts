@@ -1,10 +1,10 @@
 // How many services and instances a syncer has memory for. It refuses an export that does not fit before it reads any
 // of it, because running out of memory would stop the synchronisation with all sites, again after each restart.
 
-/** The heap that a syncer needs without any instances. */
-const ownBytes = 32 * 2 ** 20;
+/** The heap that a syncer needs beside its instances, with its compiled code and a portion of an import. */
+const ownBytes = 48 * 2 ** 20;
 /** The heap that an instance of usual size needs at most: after a restart, until its texts are shared again. */
-const bytesEach = 2_500;
+const bytesEach = 2_400;
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;
 
