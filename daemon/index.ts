@@ -5,13 +5,15 @@ import { followParent, followParentVariable } from '../proto/system/follow-paren
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions)) {
-  const isDaemon = process.argv[2] === 'daemon';
-  if (isDaemon) (await import('./support/heap.ts')).restartWithSmallHeap();
+  // Flags may come before the command. Another command with this argument only starts a little later.
+  if (process.argv.includes('daemon')) (await import('./support/heap.ts')).restartWithSmallHeap();
   if (process.env[followParentVariable] !== undefined) await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();
   // The other commands load little, and should leave no files.
-  if (isDaemon) (await import('./app/compile-cache.ts')).useCompileCache(import.meta.filename);
+  if (process.argv[2] === 'daemon') {
+    (await import('./app/compile-cache.ts')).useCompileCache(import.meta.filename);
+  }
   const { runCli } = await import('./cli/run-cli.ts');
   process.exitCode = await runCli(process.argv.slice(2));
 } else {

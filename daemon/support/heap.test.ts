@@ -25,9 +25,9 @@ it.each([
   expect(heapLimitBytes(flags, allMb * 2 ** 20) / 2 ** 20).toBe(limitMb);
 });
 
-describe('a restart with a small heap', { tags: 'posix' }, () => {
+describe('a restart with a small heap', { tags: 'linux' }, () => {
   /** Returns what a program has after the restart. Its input is the word `input`. */
-  async function started(args: string[], variables: NodeJS.ProcessEnv = {}, hasChannel = false) {
+  async function started(args: string[], variables: NodeJS.ProcessEnv = {}, redirection = '') {
     const folder = await mkdtemp(path.join(tmpdir(), 'syncer-heap-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     const file = path.join(folder, 'program.mjs');
@@ -39,12 +39,10 @@ describe('a restart with a small heap', { tags: 'posix' }, () => {
       const input = readFileSync(0, 'utf8');
       console.log(JSON.stringify({ pid, flags, args: argv.slice(2), arenas: env.MALLOC_ARENA_MAX, input }));`,
     );
-    const child = spawn(process.execPath, ['--no-warnings', file, ...args], {
-      env: variables,
-      stdio: ['pipe', 'pipe', 'inherit', hasChannel ? 'ipc' : 'ignore'],
-    });
-    child.stdin!.end('input');
-    const { pid, ...rest } = (await json(child.stdout!)) as Record<string, unknown>;
+    const command = [`exec "$@" ${redirection}`, 'sh', process.execPath, '--no-warnings', file];
+    const child = spawn('/bin/sh', ['-c', ...command, ...args], { env: variables, cwd: folder });
+    child.stdin.end('input');
+    const { pid, ...rest } = (await json(child.stdout)) as Record<string, unknown>;
     expect(pid).toBe(child.pid);
     return rest;
   }
@@ -64,10 +62,10 @@ describe('a restart with a small heap', { tags: 'posix' }, () => {
   });
 
   it.each([
-    ['an argument names one', ['--config', '/dev/fd/3'], {}, false],
-    ['a variable names one', [], { SYNCER_CONFIG: '/proc/self/fd/3' }, false],
-    ['the parent has a channel', [], {}, true],
-  ])('does not lose a file descriptor: %s', async (_case, args, variables, hasChannel) => {
-    expect(await started(args, variables, hasChannel)).not.toHaveProperty('arenas');
+    ['a lock file', '9>lock'],
+    ['a socket', '3<&0'],
+    ['a pipe', '7<<END\nsettings\nEND'],
+  ])('is left out if it would close %s', async (_kind, redirection) => {
+    expect(await started([], {}, redirection)).not.toHaveProperty('arenas');
   });
 });

@@ -2,6 +2,7 @@
 // had that for itself. The settings are made here, because a daemon is started in many ways, some without flags for Node.
 
 import { Buffer } from 'node:buffer';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { daemonNodeFlags, sizeIn } from '../../proto/system/node-flags.ts';
 
@@ -11,6 +12,8 @@ const garbagePercent = 20;
 const bufferPoolBytes = 8 * 1024;
 /** By default, glibc gives each thread an arena, and each arena keeps the memory of its busiest moment. */
 const mallocArenas = 1;
+/** `O_CLOEXEC` of Linux. */
+const closeOnExecFlag = 0o2000000;
 /** The part of V8's limit that it keeps for new objects, without a flag. It is smaller on a small machine. */
 const maxYoungMb = { bytes: 192 * 2 ** 20, share: 0.25 };
 
@@ -30,21 +33,42 @@ export function heapLimitBytes(
 }
 
 /**
- * Starts this program again in the same process, with the settings that are only read at a start. Only the standard
- * streams survive that. So a parent with an IPC channel passes `daemonNodeFlags` itself, and so does one on Windows.
+ * Starts this program again in the same process, with the settings that are only read at a start. Where that is
+ * impossible, a parent of our own passes `daemonNodeFlags`: one with an IPC channel, or on another system than Linux.
  */
 export function restartWithSmallHeap(): void {
   const { execPath, execArgv, argv, argv0, env, platform, versions } = process;
   const flags = daemonNodeFlags(ownFlags());
-  const isSet = flags.length === 0 && env.MALLOC_ARENA_MAX !== undefined;
-  const needsDescriptors =
-    process.channel !== undefined ||
-    [...argv, ...Object.values(env)].some((text) => /\/(dev|proc\/self)\/fd\//.test(text ?? ''));
-  if (isSet || needsDescriptors || platform === 'win32' || 'electron' in versions) return;
+  if (flags.length === 0 && env.MALLOC_ARENA_MAX !== undefined) return;
+  if (platform !== 'linux' || 'electron' in versions || mayCloseInheritedFile()) return;
   process.execve?.(execPath, [argv0, ...flags, ...execArgv, ...argv.slice(1)], {
     MALLOC_ARENA_MAX: String(mallocArenas),
     ...env,
   });
+}
+
+/** Node marks inherited descriptors to be closed by `execve`. One may be a lock, a channel or the configuration. */
+function mayCloseInheritedFile(): boolean {
+  try {
+    const targets = readdirSync('/proc/self/fd')
+      // The descriptor of the listing itself is closed by now.
+      .filter((fd) => Number(fd) > 2 && existsSync(`/proc/self/fd/${fd}`) && closesOnExec(fd))
+      .map((fd) => readlinkSync(`/proc/self/fd/${fd}`));
+    // Node's own are those of its event loops, with both ends of each pipe.
+    return !targets.every((target) =>
+      target.startsWith('pipe:')
+        ? targets.indexOf(target) !== targets.lastIndexOf(target)
+        : target.startsWith('anon_inode:') || target === '/dev/null',
+    );
+  } catch {
+    return true;
+  }
+}
+
+function closesOnExec(fd: string): boolean {
+  const [, flags = ''] =
+    /^flags:\s*(\d+)/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8')) ?? [];
+  return (Number.parseInt(flags, 8) & closeOnExecFlag) !== 0;
 }
 
 /** The flags apply to all threads of this process. Call it once, before the first HTTP request. */
