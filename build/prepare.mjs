@@ -13,7 +13,15 @@ if (process.env.npm_config_local_prefix === process.cwd()) {
   if (node !== undefined && !existsSync(link) && !existsSync('node_modules/.bin/node')) {
     linkSync(node, link);
   }
-} else {
+} else if (existsSync('node_modules/esbuild')) {
   const { status } = spawnSync('npm run prepack', { shell: true, stdio: 'inherit' });
   process.exitCode = status ?? 1;
+} else {
+  // npm passes `--global` on to its installation in the clone, which then gets no packages.
+  process.stderr.write(
+    'npm has not installed the build tools. With "--global", it cannot build a package from a git URL. ' +
+      'Run "npm pack URL", and install the file that it makes.\n' +
+      'npm 未安装构建工具。使用 "--global" 时，npm 无法从 git URL 构建软件包。请运行 "npm pack URL"，再安装它生成的文件。\n',
+  );
+  process.exitCode = 1;
 }
