@@ -13,6 +13,7 @@ import {
   type Site,
 } from '../model/model.ts';
 import { correctSettings } from '../operations/lockouts.ts';
+import { abandonMove } from '../operations/moves.ts';
 import type { Console } from '../pool/console.ts';
 import type { Pool } from '../pool/pool.ts';
 import { admit } from '../pool/set-up.ts';
@@ -222,16 +223,16 @@ async function foundAnew({ pool, site, syncer }: Case): Promise<void> {
       Object.assign(other, { membership: 'uninvited', expulsion: undefined });
       continue;
     }
-    for (const [first, ...replicas] of Map.groupBy(
-      pool.daemons([other]),
-      ({ registry }) => registry,
-    ).values()) {
-      // The second daemon of a move restarts when the first one joins.
-      await first!.syncer.untilRunning();
-      await admit(syncer, first!.syncer, { join: 'join --leave-pool' });
-      for (const replica of replicas)
-        await admit(first!.syncer, replica.syncer, { join: 'join --leave-pool' });
+    const [first, ...replicas] = other.machines.map((machine) => pool.machine(machine).syncer);
+    // A site that is moving refuses to join, and says to end the move first.
+    if (other.movingTo !== undefined) {
+      abandonMove({ model: pool.model, site: other, machine: other.machines[0]! });
+      await pool.deploy();
+      await first!.run('move cancel --yes --force');
     }
+    await first!.untilRunning();
+    await admit(syncer, first!, { join: 'join --leave-pool' });
+    for (const replica of replicas) await admit(first!, replica, { join: 'join --leave-pool' });
     other.isLimited = false;
     for (const machine of other.machines) machine.hasLostKey = false;
   }
