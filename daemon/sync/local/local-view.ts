@@ -14,7 +14,7 @@ import {
   readServiceStamp,
   type InstanceStamp,
 } from '../../model/stamp.ts';
-import { hasSameContent } from '../../registry/codec/instance-fields.ts';
+import { hasSameContent, hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash } from '../rules/copy.ts';
 
@@ -260,7 +260,7 @@ export class LocalView {
   /** Notes that we have written `copy` in place of `before`. A read may show it as removed in between. */
   noteReplaced(before: Instance, copy: Instance): void {
     const entry = this.#byId.get(copy.serviceId);
-    if (entry === undefined || before.endpoints.join() === copy.endpoints.join()) return;
+    if (entry === undefined || hasSameEndpoints(before, copy)) return;
     const ids = (entry.readdressed ??= new Set()).add(copy.instanceId);
     if (ids.size <= 2 * entry.copies.size) return;
     for (const id of ids) if (!entry.copies.has(id)) ids.delete(id);
