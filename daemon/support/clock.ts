@@ -1,6 +1,7 @@
 // Time as a parameter: the real clock, or a virtual one in tests and simulations.
 
 import { uptime } from 'node:os';
+import { onAbort } from './abort.ts';
 
 export interface Timer {
   cancel(): void;
@@ -50,15 +51,14 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
       reject(signal.reason as Error);
       return;
     }
-    const onAbort = (): void => {
+    const release = onAbort(signal, () => {
       timer.cancel();
       reject(signal?.reason as Error);
-    };
+    });
     const timer = clock.after(delayMs, () => {
-      signal?.removeEventListener('abort', onAbort);
+      release();
       resolve();
     });
-    signal?.addEventListener('abort', onAbort, { once: true });
   });
 }
 

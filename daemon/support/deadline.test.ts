@@ -1,6 +1,5 @@
-import { getEventListeners } from 'node:events';
-import { describe, expect, it, vi } from 'vitest';
-import { deadline, onAbort, sharedDeadlines } from './deadline.ts';
+import { describe, expect, it } from 'vitest';
+import { deadline, sharedDeadlines } from './deadline.ts';
 import { VirtualClock } from './virtual-clock.fixture.ts';
 
 describe('deadline', () => {
@@ -84,14 +83,4 @@ describe('sharedDeadlines', () => {
     expect(one.signal.aborted).toBe(false);
     expect(next().signal.aborted).toBe(true);
   });
-});
-
-it('reacts to an abort, unless it was released before', () => {
-  const controller = new AbortController();
-  const [kept, released] = [vi.fn(), vi.fn()];
-  onAbort(controller.signal, kept);
-  onAbort(controller.signal, released)();
-  expect(getEventListeners(controller.signal, 'abort')).toHaveLength(1);
-  controller.abort();
-  expect([kept.mock.calls, released.mock.calls]).toEqual([[[]], []]);
 });

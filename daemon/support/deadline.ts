@@ -2,6 +2,7 @@
 // do the same, but their timers cannot be released: at a thousand calls a second, ten thousand of them would wait to
 // fire.
 
+import { onAbort } from './abort.ts';
 import { systemClock, type Clock } from './clock.ts';
 
 export interface Deadline {
@@ -9,23 +10,6 @@ export interface Deadline {
   /** Releases the timer and the parent when the call is done. */
   readonly release: () => void;
 }
-
-/**
- * Calls `react` when `signal` is aborted. Returns the function that ends this, and lets go of `react`: a removed listener
- * of Node still points to the next one. So one in V8's old generation would keep all later calls alive until a full collection.
- */
-export function onAbort(signal: AbortSignal | undefined, react: () => void): () => void {
-  if (signal === undefined) return nothing;
-  let current = react;
-  const listener = (): void => current();
-  signal.addEventListener('abort', listener, { once: true });
-  return () => {
-    current = nothing;
-    signal.removeEventListener('abort', listener);
-  };
-}
-
-const nothing = (): void => undefined;
 
 /**
  * Returns a signal that is aborted after `limitMs` with a `TimeoutError`, or with `parent` for its reason.

@@ -3,7 +3,7 @@
 // registry after those of the next leader.
 
 import type { Clock } from '../../support/clock.ts';
-import { onAbort } from '../../support/deadline.ts';
+import { onAbort } from '../../support/abort.ts';
 
 export interface WritePermit {
   /** The epoch of the term, which the write is stamped with. */

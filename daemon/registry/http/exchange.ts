@@ -7,7 +7,7 @@ import { gunzip, gunzipSync } from 'node:zlib';
 import { errors, type Dispatcher } from 'undici';
 import { redact } from '../../../proto/text/redact.ts';
 import { systemClock, type Clock } from '../../support/clock.ts';
-import { onAbort } from '../../support/deadline.ts';
+import { onAbort } from '../../support/abort.ts';
 import { credentialsOf } from './credentials.ts';
 
 const unzip = promisify(gunzip);

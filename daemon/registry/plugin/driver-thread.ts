@@ -7,7 +7,7 @@ import { redact } from '../../../proto/text/redact.ts';
 import { withoutSecrets } from './secrets.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
-import { onAbort } from '../../support/deadline.ts';
+import { onAbort } from '../../support/abort.ts';
 import type {
   RegistryChange,
   RegistryCondition,

@@ -3,7 +3,7 @@
 // transaction completely or not at all. If it rejects some parts, their callers get the error, and
 // the rest is sent again.
 
-import { onAbort } from '../../../support/deadline.ts';
+import { onAbort } from '../../../support/abort.ts';
 import type { Result, RegistryError } from '../../result.ts';
 import type { ConsulApi } from './api.ts';
 import type { EncodedOperation } from './transaction-wire.ts';

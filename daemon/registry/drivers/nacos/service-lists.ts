@@ -1,6 +1,7 @@
 // The lists of services that writes and read-backs need. A list is the most expensive call, and the more dead copies wait
 // for their removal, the longer it is. So concurrent callers share one, and use those that the source reads anyway.
 
+import { untilAborted } from '../../../support/abort.ts';
 import type { Clock } from '../../../support/clock.ts';
 import { expiringMap, type ExpiringMap } from '../../../support/expiring-map.ts';
 import { RecentMean } from '../../../support/recent-mean.ts';
@@ -104,16 +105,5 @@ export class ServiceLists {
   #sourceWaitMs(): number {
     const listMs = this.#listMs.valueAt(this.#clock.monotonicMs()) ?? 0;
     return Math.min(sourceWait.maxMs, Math.max(sourceWait.minMs, sourceWait.perListMs * listMs));
-  }
-}
-
-async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  const aborted = Promise.withResolvers<never>();
-  const abort = (): void => aborted.reject(signal.reason);
-  signal.addEventListener('abort', abort);
-  try {
-    return await Promise.race([work, aborted.promise]);
-  } finally {
-    signal.removeEventListener('abort', abort);
   }
 }

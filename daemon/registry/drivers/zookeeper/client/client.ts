@@ -3,6 +3,7 @@
 
 import type { LookupFunction } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { untilAborted } from '../../../../support/abort.ts';
 import { ByteWriter } from './bytes.ts';
 import { parseConnectString, serverText } from './connect-string.ts';
 import { Connection, HandshakeRejected, SessionExpired, type Answer } from './connection.ts';
@@ -123,19 +124,7 @@ export class ZooKeeperClient {
    * Resolves when a server answers. Rejects with the reason of `signal` if that is aborted first.
    */
   async connected(signal?: AbortSignal): Promise<void> {
-    signal?.throwIfAborted();
-    if (signal === undefined) {
-      await this.#ready.promise;
-      return;
-    }
-    const aborted = Promise.withResolvers<never>();
-    const abort = (): void => aborted.reject(signal.reason as Error);
-    signal.addEventListener('abort', abort, { once: true });
-    try {
-      await Promise.race([this.#ready.promise, aborted.promise]);
-    } finally {
-      signal.removeEventListener('abort', abort);
-    }
+    await untilAborted(this.#ready.promise, signal);
   }
 
   /**
