@@ -4,10 +4,10 @@
   import { describeOrderFailure } from '../lib/order.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { reveal } from '../lib/reveal.ts';
   import type { Step } from './step.svelte.ts';
 
   const { step, busy }: { step: Step; busy: string } = $props();
-  const reveal = (element: Element): void => element.scrollIntoView({ block: 'nearest' });
 </script>
 
 {#if step.isBusy}

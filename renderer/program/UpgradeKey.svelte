@@ -6,6 +6,7 @@
   import { copyText } from '../lib/copy-text.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { reveal } from '../lib/reveal.ts';
   import type { Shell } from './opened-program.ts';
 
   let { shell, publicKey = $bindable() }: { shell: Shell; publicKey: string } = $props();
@@ -39,7 +40,7 @@
       bind:value={typed.again}
     />
   </div>
-  <div class="tools">
+  <div class="tools" {@attach reveal}>
     <Button
       disabled={typed.passphrase === '' || typed.passphrase !== typed.again}
       onclick={() => void take('create')}
