@@ -209,6 +209,8 @@ export class World {
     await this.#callBoth();
     const framework = this.#row.movesTo;
     const registry = this.#stack.adopt(await framework.startRegistry(), (each) => each.close());
+    // The former providers were most of the registry. The syncer waits longer for them than `move start` does for it.
+    await this.far.run('stop-waiting', '--json');
     await this.far.run('move', 'start', '--to', `${registry.kind}://${loopback}:${registry.port}`);
     this.#there = { framework, registry };
     const old = [...this.#providers.values()];
