@@ -33,6 +33,11 @@ const recoveryMs = 22_000 + limitMs;
 const renewMs = 5_000;
 /** Nobody reads the servers' logs and metrics of each call. */
 const quietNacos = `--logging.config=${join(import.meta.dirname, 'nacos-logback.xml')}`;
+/**
+ * A Nacos that starts before its peer loads the peer's instances 30 s later by default, which is during the churn.
+ * That brings back all that was removed in the last second.
+ */
+const earlyLoad = '--nacos.core.protocol.distro.data.load.retryDelayMs=1000';
 const noCallMetrics = '--management.observations.enable.all=false';
 const phasesMs = { calm: 25_000, storm: 30_000, outage: 20_000, end: 15_000 };
 
@@ -78,7 +83,7 @@ export async function runOverload(
   run.stack.defer(() => rm(folder, { recursive: true, force: true }));
   const sites = await startSites(run, [
     serviceCenterServer,
-    () => nacosPair(renewMs, [...accessLogIn(folder), quietNacos, noCallMetrics]),
+    () => nacosPair(renewMs, [...accessLogIn(folder), quietNacos, earlyLoad, noCallMetrics]),
     () => openEurekaPair(renewMs, [noCallMetrics]),
     openConsul,
   ]);
