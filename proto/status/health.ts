@@ -53,6 +53,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'reason.view-fields-missing': { later: 'none' },
   'health.remedy.peer-foreign-version': { why: 'other' },
   'health.remedy.pool-waiting': { mode: 'other' },
+  'health.sentence.catching-up': { aged: 'no', age: '' },
   'health.sentence.paused': { direction: 'import' },
   'health.text.state-restored': { managers: 'none' },
   'health.text.paused-all': { direction: 'import' },

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { renderSentence } from '../../../proto/status/health.ts';
 import { syncStatus } from '../../api/control/samples.fixture.ts';
+import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
 import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
@@ -94,7 +95,17 @@ describe('the whole', () => {
 describe('a registry that cannot keep up', () => {
   it('is reported with the age of its oldest write', () => {
     const queue = { waiting: 40, inFlight: 8, writesPerSecond: 9, etaMs: 5_000, backlogMs: 25_000 };
-    expect(t({ queue })).toMatch(/^Catching up: .*40 writes are waiting, the oldest for 25 s/);
+    expect(t({ queue })).toMatch(
+      /^Catching up: [^;]*, 48 writes are waiting, the oldest for 25 s, done in 5 s\.$/,
+    );
+  });
+
+  it('promises no end while the registry refuses writes', () => {
+    const queue = { waiting: 40, inFlight: 8, writesPerSecond: 9, etaMs: 5_000, backlogMs: 25_000 };
+    const refusedWrites = [
+      { cluster: 'b', count: 3, service: 'orders', code: 'quota', reason: verbatim('full') },
+    ];
+    expect(t({ queue, refusedWrites })).not.toContain('done in');
   });
 
   it('keeps the origin of the changes from being in sync', () => {

@@ -10,6 +10,7 @@ import { textOf, type Overall } from '../../../proto/status/health.ts';
 import { concerns, factsOf, having, preventsSync } from '../../../proto/status/conditions.ts';
 import type { Condition } from './condition.ts';
 import { hasLeft, isRetired, isStale } from './peer-conditions.ts';
+import { queueTimes } from './sync-conditions.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 /** The number of conditions in the sentence. More would make it too long. */
@@ -89,7 +90,10 @@ export function sentence(
   // These warnings have clauses, but do not change how far the running sites are in sync.
   const ofSync = conditions.filter(having('view', 'all'));
   const overall = assessOverall(sync, ofSync, nowMs);
-  const spoken = conditions.flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
+  const spoken = conditions
+    // "Catching up" has the figures of the backlog itself.
+    .filter(({ code }) => code !== 'queue-backlog' || overall !== 'catching-up')
+    .flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
   const rest = conditions.filter(
     ({ severity, clause }) => severity === 'error' && clause === undefined,
   ).length;
@@ -138,8 +142,7 @@ function main(
         good,
         total,
         count: sync.queue.waiting + sync.queue.inFlight,
-        known: sync.queue.etaMs === undefined ? 'no' : 'yes',
-        eta: sync.queue.etaMs === undefined ? '' : { durationMs: sync.queue.etaMs },
+        ...queueTimes(sync.queue, sync.refusedWrites),
       });
     case 'paused':
       if (sync.withdrawn === true) return textOf('health.sentence.withdrawn');

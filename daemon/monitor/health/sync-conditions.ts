@@ -1,6 +1,7 @@
 // Conditions of a registry that answers, but not well enough: it is too slow, here or at another site, one of its
 // services cannot be read, or something else copies instances into it.
 
+import type { TextValue } from '../../../proto/status/health.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import { because, inOneReason, type Reason } from '../../model/reason.ts';
 import { otherTools } from '../../registry/codec/other-tools.ts';
@@ -23,10 +24,11 @@ export interface ReportedExport {
 }
 
 export function backlogConditions(
-  { waiting, inFlight, etaMs, backlogMs }: SyncStatus['queue'],
+  queue: SyncStatus['queue'],
   streams: readonly ReportedExport[],
   refusedWrites: SyncStatus['refusedWrites'] = [],
 ): readonly Condition[] {
+  const { waiting, inFlight, etaMs, backlogMs } = queue;
   const there = streams.flatMap(({ cluster: subject, state, report }) => {
     if (state !== 'connected' || report?.backlogMs === undefined) return [];
     const values = { count: report.backlogWrites ?? 0, age: { durationMs: report.backlogMs } };
@@ -38,12 +40,22 @@ export function backlogConditions(
   const values = {
     count: waiting === 0 ? inFlight : waiting,
     refused: refusedWrites.length > 0 ? 'yes' : 'no',
+    ...queueTimes(queue, refusedWrites),
+  };
+  return [condition('queue-backlog', { subject: '', values }), ...there];
+}
+
+/** Returns the values for a message: how long the oldest write has waited, and when all will be done. */
+export function queueTimes(
+  { etaMs, backlogMs }: SyncStatus['queue'],
+  refusedWrites: SyncStatus['refusedWrites'] = [],
+): Readonly<Record<'known' | 'eta' | 'aged' | 'age', TextValue>> {
+  return {
     known: refusedWrites.length > 0 || etaMs === undefined ? 'no' : 'yes',
     eta: etaMs === undefined ? '' : { durationMs: etaMs },
     aged: backlogMs === undefined ? 'no' : 'yes',
     age: backlogMs === undefined ? '' : { durationMs: backlogMs },
   };
-  return [condition('queue-backlog', { subject: '', values }), ...there];
 }
 
 export function unreadableConditions({ findings }: SyncStatus['registry']): readonly Condition[] {
