@@ -4,6 +4,7 @@
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textArguments, textOf, type TextValue } from '../../proto/status/health.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import { withoutParameters } from './service.ts';
 
 /** A text by its key (`reason.tombstone`) with its values. */
 export type Reason = Text;
@@ -21,7 +22,7 @@ export function because(
 
 /** Returns the reason with the address of the instance that it is about, for lists; its words stay the same. */
 export function addressed(reason: Reason, endpoints: readonly string[]): Reason {
-  const endpoint = endpoints[0]?.split('?')[0];
+  const endpoint = endpoints.map(withoutParameters)[0];
   const isThere = reason.arguments.some(({ name }) => name === 'endpoint');
   if (endpoint === undefined || isThere) return reason;
   return { ...reason, arguments: [...reason.arguments, ...textArguments({ endpoint })] };

@@ -144,10 +144,13 @@ export function serviceTitle({ app, name, version, environment }: ServiceKey): s
   return `${app}/${name} ${version}${environment === '' ? '' : ` (${environment})`}`;
 }
 
+/** Returns `scheme://host:port` of an endpoint. */
+export function withoutParameters(endpoint: string): string {
+  const query = endpoint.indexOf('?');
+  return query === -1 ? endpoint : endpoint.slice(0, query);
+}
+
 /** Returns where an instance listens: its endpoints without their parameters, as one text. Empty if it has none. */
 export function addressText({ endpoints }: Pick<Instance, 'endpoints'>): string {
-  return endpoints
-    .map((endpoint) => endpoint.split('?', 1)[0] ?? '')
-    .sort()
-    .join(' ');
+  return endpoints.map(withoutParameters).sort().join(' ');
 }

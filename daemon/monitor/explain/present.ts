@@ -4,7 +4,7 @@ import { textArgument, textOf, type TextValue } from '../../../proto/status/heal
 import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
 import type { Reason } from '../../model/reason.ts';
-import { serviceTitle } from '../../model/service.ts';
+import { serviceTitle, withoutParameters } from '../../model/service.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
@@ -257,7 +257,7 @@ function beginOf(atMs: number | undefined): Readonly<Record<string, TextValue>> 
 
 /** Returns the address of an instance without the rest of its endpoint. */
 export function endpointOf({ instance }: InstanceRow): string {
-  return instance.endpoints[0]?.split('?')[0] ?? instance.hostName;
+  return instance.endpoints.map(withoutParameters)[0] ?? instance.hostName;
 }
 
 /** Silence starts at the last contact, not when it was noticed. */

@@ -1,6 +1,7 @@
 // The instances that services have just lost, to tell what a service had once nothing is left of it.
 
 import type { FormerHome } from '../../model/outage.ts';
+import { withoutParameters } from '../../model/service.ts';
 import type { Moment } from '../../support/clock.ts';
 
 /** Leases of instances that stop together end within this time. */
@@ -32,7 +33,7 @@ export class Departures {
       instances: all.length,
       addresses: all
         .slice(0, maxAddresses)
-        .flatMap(({ endpoint }) => endpoint?.split('?')[0] ?? [])
+        .flatMap(({ endpoint }) => (endpoint === undefined ? [] : withoutParameters(endpoint)))
         .sort(),
       untilMs: all.reduce((last, { at }) => Math.max(last, at.dateMs), 0),
     }));

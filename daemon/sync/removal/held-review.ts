@@ -11,7 +11,7 @@ import type {
   MissingService,
 } from '../../../proto/gen/syncer/control/v1/held.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { Instance, ServiceKey } from '../../model/service.ts';
+import { withoutParameters, type Instance, type ServiceKey } from '../../model/service.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import type { ProbeResult } from '../peers/prober.ts';
 import { causeOfHeld } from './held-cause.ts';
@@ -218,7 +218,7 @@ function isLosing({ counts, leftUp }: Group['row']): boolean {
 }
 
 function endpointOf({ here }: Group, id: string): string {
-  return here?.copies.get(id)?.instance.endpoints[0]?.split('?')[0] ?? '';
+  return withoutParameters(here?.copies.get(id)?.instance.endpoints[0] ?? '');
 }
 
 function matches(group: Group, { id, originInstanceId }: HeldRemoval, part: string): boolean {

@@ -5,7 +5,13 @@ import type { Level } from '../../../proto/compatibility.ts';
 import { hasPublicKey } from '../../model/frameworks.ts';
 import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
-import type { HealthCheck, Instance, Service, StringMap } from '../../model/service.ts';
+import {
+  withoutParameters,
+  type HealthCheck,
+  type Instance,
+  type Service,
+  type StringMap,
+} from '../../model/service.ts';
 import {
   stampInstance,
   stampKeys,
@@ -214,8 +220,5 @@ function comparableProperties(instance: Instance): readonly (readonly [string, s
 
 /** Returns `scheme://host:port` of each endpoint: instances that share one are the same provider. */
 export function endpointKeys(instance: Pick<Instance, 'endpoints'>): readonly string[] {
-  return instance.endpoints.map((endpoint) => {
-    const query = endpoint.indexOf('?');
-    return query === -1 ? endpoint : endpoint.slice(0, query);
-  });
+  return instance.endpoints.map(withoutParameters);
 }
