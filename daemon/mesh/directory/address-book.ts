@@ -15,6 +15,7 @@ import {
   listAddresses,
   updatedNeighbours,
   withOwnHost,
+  withPresentNames,
   withSwapped,
   type OwnHosts,
   type SiteAddresses,
@@ -157,7 +158,8 @@ export class AddressBook {
     const { self = [], edges = [], dialled = [] } = Object.groupBy(directory.syncers(), kindOf);
     const [own] = self.map((syncer) => asNeighbour(syncer, site));
     if (own !== undefined) closedPool.locate(own);
-    const updated = updatedNeighbours(closedPool.neighbours, {
+    const stored = withPresentNames(closedPool.neighbours, closedPool.roster);
+    const updated = updatedNeighbours(stored, {
       neighbours: dialled.map((syncer) => asNeighbour(syncer, site)),
       edges: edges.map(({ info }) => info.cluster),
       expelled: closedPool.roster.expelledSites,
@@ -166,7 +168,7 @@ export class AddressBook {
       lastDialled: directory.lastDialled,
     });
     const alive = [...edges, ...dialled].filter(({ status }) => status === 'alive');
-    const missing = closedPool.neighbours.filter(
+    const missing = stored.filter(
       (one) => directory.admits(one.site) && !alive.some(({ info }) => info.cluster === one.site),
     );
     closedPool.neighbours = withSwapped(updated, missing, this.#ownHosts());

@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { updatedNeighbours, withOwnHost, withReached, withSwapped } from './addresses.ts';
+import {
+  updatedNeighbours,
+  withOwnHost,
+  withPresentNames,
+  withReached,
+  withSwapped,
+} from './addresses.ts';
 
 const at = (site: string, host: string) => ({ site, gossip: `${host}:1`, rpc: `${host}:2` });
 const nothing = { neighbours: [], edges: [], expelled: [], own: undefined };
@@ -27,6 +33,17 @@ it('keeps the address that an edge has last dialled while that replica is away',
   expect(updatedNeighbours(all, { ...edge, neighbours: [second] })).toEqual([second, first]);
   const moved = { ...edge, neighbours: [second], lastDialled: ['b:2'] };
   expect(updatedNeighbours(all, moved)).toEqual([second]);
+});
+
+it('keeps the address of a renamed site under its present name, but not that of a site that has moved', () => {
+  const renames = [
+    { former: 'hub', present: 'hub-2' },
+    { former: 'old', present: 'new' },
+  ];
+  const roster = { renames, isFormerName: (name: string) => name === 'hub' };
+  const stored = withPresentNames([at('hub', 'a'), at('old', 'b')], roster);
+  const seen = { ...nothing, expelled: ['hub', 'old'] };
+  expect(updatedNeighbours(stored, seen)).toEqual([at('hub-2', 'a')]);
 });
 
 it('looks at our former address for the site whose address we have got, also after a start without network', () => {

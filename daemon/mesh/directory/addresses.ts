@@ -4,6 +4,7 @@ import { privateNetworkOf } from '../../model/network.ts';
 import type { ContentOf } from '../../store/data-dir/json.ts';
 import { hostPort, isLoopback, readAddress } from '../../support/address.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
+import type { Roster } from '../trust/roster.ts';
 import { rpcAddressOf } from './tags.ts';
 import type { Syncer } from './types.ts';
 
@@ -43,6 +44,18 @@ export function updatedNeighbours(
       (isReached === true || !seen.has(site) || isWayIn(rpc)),
   );
   return [...neighbours, ...kept];
+}
+
+/** Returns the list with the present names of renamed sites. A former name counts as expelled, and would not be dialled. */
+export function withPresentNames(
+  stored: readonly Neighbour[],
+  roster: Pick<Roster, 'renames' | 'isFormerName'>,
+): readonly Neighbour[] {
+  const renames = roster.renames.filter(({ former }) => roster.isFormerName(former));
+  return stored.map((one) => ({
+    ...one,
+    site: renames.find(({ former }) => former === one.site)?.present ?? one.site,
+  }));
 }
 
 /** Returns our hosts, now that we announce `host`. Loopback only stands in while there is no network. */
