@@ -64,10 +64,15 @@ export function memberAccess(directory: string): EtcdAccess {
   return { endpoints: [url], tls: clientTls(directory), serverName: ownServerName };
 }
 
-/** Starts the member and keeps it running. Rejects if `initialCluster` does. */
+/** Starts the member and keeps it running. Rejects if `initialCluster` does, or if `signal` aborts before the first start. */
 export async function startEtcdMember(
   settings: EtcdMemberSettings,
-  context: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  context: {
+    readonly clock: Clock;
+    readonly random: Random;
+    readonly logger: Logger;
+    readonly signal?: AbortSignal;
+  },
 ): Promise<EtcdMember> {
   const { clock, logger } = context;
   // Even on loopback, it must be closed to the other users of this machine.
@@ -89,6 +94,8 @@ export async function startEtcdMember(
   let cluster = await bootstrap.initialCluster();
   // Only now: during the wait for a second replica, another program could take the port.
   const clientUrl = `${scheme}://127.0.0.1:${await freePort()}`;
+  // Nobody would stop this process, and it would keep the peer port from the daemon's next run.
+  context.signal?.throwIfAborted();
 
   const start = (): void => {
     if (stopped) return;
