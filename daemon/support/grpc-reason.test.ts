@@ -11,6 +11,10 @@ it.each([
     'Protocol error',
   ],
   ['14 UNAVAILABLE: getaddrinfo ENOTFOUND shanghai.lan', 'getaddrinfo ENOTFOUND shanghai.lan'],
+  [
+    '14 UNAVAILABLE: No connection established. Last error: null. Resolution note: ',
+    'No connection established',
+  ],
   ['14 UNAVAILABLE: read ECONNRESET', 'read ECONNRESET'],
   ['4 DEADLINE_EXCEEDED: Deadline exceeded', 'Deadline exceeded'],
   [

@@ -12,7 +12,8 @@ const waitedFor = /^(Deadline exceeded) after .*$/s;
 
 /** Returns only the reason, so that the same problem always gives the same text. */
 export function grpcReason(error: unknown): string {
-  const text = errorMessage(error);
+  // gRPC has no last error while its first attempt runs.
+  const text = errorMessage(error).replace(' Last error: null.', '');
   const reason = (wrapped.exec(text)?.[1] ?? '').replace(waitedFor, '$1');
   return withoutOpenSslFrame(reason === '' ? text : reason);
 }
