@@ -3,6 +3,7 @@
 
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { trialLimits } from '../../daemon/upgrade/trial.ts';
 import { realTime, startSharedClock } from '../support/clock/shared-clock.ts';
 import { Execution } from './execute.ts';
 import type { Failure, History, Limits, Result } from './history.ts';
@@ -11,8 +12,8 @@ import type { Recorder } from './pool/console.ts';
 import { Pool } from './pool/pool.ts';
 import { Inconclusive } from './pool/set-up.ts';
 
-/** Longer than any command or check may take. */
-const hangMs = 300_000;
+/** Longer than any command or check may take. The longest is an upgrade that waits for a peer until it is undone. */
+const hangMs = trialLimits.confirmedMs + 60_000;
 
 const [folder = '', limits = '{}'] = process.argv.slice(2);
 const { awaitedKind, stepsForMs } = JSON.parse(limits) as Limits;

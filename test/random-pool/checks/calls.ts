@@ -68,12 +68,13 @@ function changedPorts(
   const known = knownPorts.at(view.site);
   return known.flatMap(({ registry, port, formerPort = port, endpoint, isListed }, index) => {
     const instance = instanceAt(model, endpoint);
+    const origin = siteOf(model, instance.site);
     const found = (event: string): Finding =>
       findingAt(
         view,
         'call:port-changed',
         `the port ${port} of ${describe(instance)} ${event}`,
-        siteOf(model, instance.site),
+        origin,
       );
     const later = known.slice(index + 1).filter((one) => one.registry === registry);
     // In the last release, a port does not follow its instance to another registry.
@@ -82,8 +83,10 @@ function changedPorts(
         ? one.endpoint === endpoint
         : portOf(one.endpoint) === portOf(endpoint);
     const isReused = !isListed && later.some((one) => one.port === port);
+    // Nothing proves a renaming from before the pool was founded anew, so the copies came back as those of another site.
+    const isOtherSite = !isListed && (origin.namesInOldPools ?? []).length > 0;
     const next = later.find((one) => isSame(one) && one.port !== port);
-    if (next !== undefined && !isReused) return found(`has become ${next.port}`);
+    if (next !== undefined && !isReused && !isOtherSite) return found(`has become ${next.port}`);
     const isCarried = !isListed || answers.get(formerPort) === answers.get(port);
     return isCarried
       ? []

@@ -24,9 +24,7 @@ const harmless = [
   'log.file=true',
   'notify.strict=true',
   'registry.pollMinMs=600',
-  'pool.closed=false',
   'gossip.rejoinAfterLeave=true',
-  'metrics.bind=127.0.0.1:9464',
 ];
 const invalid = [
   'guard.count=-1',
@@ -63,6 +61,19 @@ function changed(place: Place): void {
 export const settings: Operations = {
   'change-setting': {
     choices: () => values(harmless),
+    run: (target) => setAndRestart(target, target.value),
+    apply: changed,
+  },
+  // These keys decide who has access, so a manager may not change them.
+  'change-access-setting': {
+    isLocal: true,
+    weight: 0.3,
+    choices: ({ model, site }) =>
+      values([
+        'metrics.bind=127.0.0.1:9464',
+        // In an open pool, a move refuses it.
+        ...(model.isClosed || site.movingTo === undefined ? ['pool.closed=false'] : []),
+      ]),
     run: (target) => setAndRestart(target, target.value),
     apply: changed,
   },
