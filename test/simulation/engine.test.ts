@@ -346,4 +346,23 @@ describe('the engine', () => {
     void second.stop(0);
     await clock.advanceAsync(1000);
   });
+
+  it('stops showing a site that is retired during a withdrawal, until the site is back', async () => {
+    const { clock, start, snapshot, copies } = setUp();
+    const engine = await start();
+    const shown = () => engine.status().peers.map(({ cluster }) => cluster);
+    snapshot(engine, 3);
+    await clock.advanceAsync(3000);
+    engine.close(undefined);
+    await clock.advanceAsync(40_000);
+    engine.peer('b').setStreamState('connecting', '');
+    expect(shown()).toEqual(['b']);
+    engine.close('b');
+    expect(shown()).toEqual([]);
+    snapshot(engine, 3);
+    await clock.advanceAsync(5000);
+    expect([shown(), copies()]).toEqual([['b'], 0]);
+    void engine.stop(0);
+    await clock.advanceAsync(1000);
+  });
 });

@@ -228,6 +228,11 @@ export class PeerRegistry {
   get retired(): readonly string[] {
     return [...this.#retired];
   }
+  /** Also during a withdrawal, when `closed` is `withdrawn` for every site. */
+  isRetired({ cluster, closed, streamState }: PeerState): boolean {
+    const isAway = closed === 'withdrawn' && streamState !== 'connected';
+    return closed === 'retired' || (isAway && this.#retired.has(cluster));
+  }
   /** Closes one site until it connects again, or all until `reopen`. */
   close(site: string | undefined): void {
     this.#forgetReopened();

@@ -10,8 +10,9 @@ import type { SyncState } from '../plan/state.ts';
 /** Leaves out former names, and retired sites whose copies are gone. */
 export function shownPeers({ peers, view }: SyncState): readonly PeerState[] {
   return [...peers.all.values()].filter(
-    ({ closed, cluster }) =>
-      !peers.renames.has(cluster) && (closed !== 'retired' || view.copiesOf(cluster) > 0),
+    (peer) =>
+      !peers.renames.has(peer.cluster) &&
+      (!peers.isRetired(peer) || view.copiesOf(peer.cluster) > 0),
   );
 }
 
