@@ -93,6 +93,8 @@ export async function start(
     transport,
     closedPool,
     address: rpcAddress,
+    /** Where it listens, behind the router if it is an edge. */
+    localAddress: `${host}:${port}`,
     stop: () => {
       links.stop(false);
       return transport.close();

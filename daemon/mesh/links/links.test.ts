@@ -44,6 +44,20 @@ it('passes on no routes if the site refuses to relay', async () => {
   expect(north.links.status().links).toMatchObject([{ site: 'hub', relays: false }]);
 });
 
+it.each([
+  ['the other daemon of its move', ['north'], true],
+  ['another site', [], false],
+])('judges whether an edge dials out when %s has dialled it', async (_, predecessors, dialsOut) => {
+  const { north, south } = await startHubWithEdges(false);
+  for (const { directory } of [north, south]) directory.successors.report('south', predecessors);
+  await expect.poll(() => south.closedPool.roster.has('north'), patiently).toBe(true);
+  south.directory.reportReached({ site: 'north', gossip: '127.0.0.1:1', rpc: north.localAddress });
+  await south.links.rejoin();
+  await expect.poll(() => north.links.status().links, patiently).toHaveLength(2);
+  expect(north.links.status().dialsOut).toBe(dialsOut);
+  expect(await south.ask('north')).toEqual(['north answers south in secret']);
+});
+
 it('tells the other edges of an expulsion, and keeps the new key from the expelled one', async () => {
   const { hub, north, south } = await startHubWithEdges();
   const oldKeys = south.closedPool.keys;

@@ -255,7 +255,7 @@ export class Links {
     const { closedPool, logger } = this.#options;
     const { self, links, routes } = this.#network;
     if (this.#isStopped) return;
-    const foreign = links.filter(({ peer }) => peer.site !== self.site);
+    const foreign = links.filter(({ peer }) => peer.site !== self.site && !this.#movesWith(peer));
     // A laptop in the network of an edge can dial it, although no site can.
     const ofSites = foreign.filter(({ peer }) => !announcesWorkstation(peer));
     const isReachable = (ofSites.length > 0 ? ofSites : foreign).some(
@@ -275,6 +275,15 @@ export class Links {
       void this.#scope.join();
     }
     if (foreign.length > 0) this.#decide();
+  }
+
+  /** The two daemons of a move are two sites on one machine, so their link says nothing about the network. */
+  #movesWith({ site, host }: Member): boolean {
+    const { successors } = this.#options.directory;
+    const { self } = this.#network;
+    const follows = (later: string, former: string): boolean =>
+      successors.predecessorsOf(later).includes(former);
+    return host === self.host && (follows(site, self.site) || follows(self.site, site));
   }
 
   /** Gossip is joined once a member has said that it can dial us, or none can be asked. */
