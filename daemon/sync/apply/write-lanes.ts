@@ -1,7 +1,7 @@
 // Chooses the next write. Each priority has a FIFO lane. Strict priorities would starve removals whenever instances come
 // faster than the registry takes them, so lanes that have waited for too long get a fixed share of the writes.
 
-import { FifoSet } from '../../support/fifo-set.ts';
+import { FifoSet } from './fifo-set.ts';
 import type { WriteJob } from './write-job.ts';
 
 /**

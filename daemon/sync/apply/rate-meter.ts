@@ -1,6 +1,6 @@
 // Counts events per second, over the last ten seconds.
 
-import type { Clock } from './clock.ts';
+import type { Clock } from '../../support/clock.ts';
 
 const slots = 10;
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from './virtual-clock.fixture.ts';
+import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { RateMeter } from './rate-meter.ts';
 
 function run(clock: VirtualClock, meter: RateMeter, forMs: number, everyMs: number): void {
