@@ -70,6 +70,8 @@ export class VirtualMachine {
       'root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet no_timer_check',
       // For speed. With random addresses, qemu translates the same libraries again for each process.
       'norandmaps nokaslr mitigations=off cryptomgr.notests init_on_alloc=0',
+      // With a deep queue, qemu's NVMe sometimes loses requests while ext4 replays its journal after a power cut.
+      'nvme.io_queue_depth=16',
       'systemd.journald.forward_to_console=1 systemd.show_status=0',
     ];
     const [file, ...args] = commandOn(this.#host, [
