@@ -206,10 +206,9 @@ export class GatewayClient implements CallGateway {
         ? Promise.resolve(this.#mesh)
         : Promise.reject(new Error('this syncer is starting'));
     return {
-      tls: async () => (await mesh()).transport.trust.tls(),
-      identify: async (pem, authorized) =>
+      tls: async () => (await mesh()).transport.trust.uncheckedTls(),
+      identify: async (pem) =>
         (await mesh()).transport.trust.identify({
-          authorized,
           getPeerX509Certificate: () => new X509Certificate(pem),
         }),
       hopsTo: async (site) => (await mesh()).hops.to(site),

@@ -1,8 +1,7 @@
 // What the daemon and its gateway ask of each other.
 
-import type { SecureContextOptions } from 'node:tls';
 import type { ProxyResolver } from '../../../proto/system/system-proxy.ts';
-import type { Hop, Identity } from '../../mesh/transport/types.ts';
+import type { Hop, Identity, UncheckedTls } from '../../mesh/transport/types.ts';
 import type {
   CallDestination,
   CallGateway,
@@ -60,9 +59,9 @@ export interface LoggedCalls {
 
 /** A call over an open session needs none of these. */
 export interface DaemonQueries {
-  tls(): Promise<SecureContextOptions>;
-  /** `certificate` is in PEM, and `authorized` is the verdict of TLS on it. */
-  identify(certificate: string, authorized: boolean): Promise<Identity>;
+  tls(): Promise<UncheckedTls>;
+  /** `certificate` is in PEM. */
+  identify(certificate: string): Promise<Identity>;
   hopsTo(site: string): Promise<readonly Hop[]>;
   askToDial(member: string): Promise<boolean>;
   readonly systemProxy: ProxyResolver;

@@ -62,7 +62,7 @@ export class MemberTls {
     try {
       const socket = (await run()).on('error', () => undefined);
       const certificate = socket.getPeerX509Certificate()?.toString() ?? '';
-      const { site, root, refused } = await this.#daemon.identify(certificate, socket.authorized);
+      const { site, root, refused } = await this.#daemon.identify(certificate);
       if (site === undefined || socket.destroyed)
         throw new Error(refused ?? 'the connection was closed');
       if ([...this.#open].filter((one) => one.site === site).length >= maxPerSite) {

@@ -59,12 +59,11 @@ export class Gate {
     const { trust, protocols, clock, logger } = options;
     this.#options = options;
     this.#handlers = handlers;
-    let context = trust.tls();
+    // Callers without a certificate may still have an invitation.
+    let context = trust.uncheckedTls();
     this.#tls = createServer({
       ...context,
       requestCert: true,
-      // Callers without a certificate may still have an invitation.
-      rejectUnauthorized: false,
       ALPNCallback: ({ protocols: asked }) =>
         [...protocols, 'h2', ...(this.downloads?.isOffered() === true ? [http1] : [])].find(
           (name) => asked.includes(name),
@@ -76,9 +75,9 @@ export class Gate {
       // Replicas check like this, several times a second, that we are alive (ha/failure-detector/tcp-probe.ts).
       if (code !== 'ERR_SSL_UNSUPPORTED_PROTOCOL') logger.debug({ error: message }, 'no TLS');
     });
-    const refresh = (): void => this.#tls.setSecureContext((context = trust.tls()));
+    const refresh = (): void => this.#tls.setSecureContext((context = trust.uncheckedTls()));
     this.#renewal = every(clock, renewalCheckMs, () => {
-      if (trust.tls().cert !== context.cert) refresh();
+      if (trust.uncheckedTls().cert !== context.cert) refresh();
     });
     this.#stopListening = trust.onChange(() => {
       refresh();

@@ -119,8 +119,7 @@ export class Transport {
   /** Opens a stream with mutual TLS to whichever member of the closed pool answers at an address. */
   async connectAt(address: string, protocol: string, options: DialOptions): Promise<Connection> {
     const { socket: plain, proxy } = await dial(address, options);
-    // `identify` checks the result, and also learns from a certificate that it refuses.
-    const tls = { ...this.trust.tls(), rejectUnauthorized: false };
+    const tls = this.trust.uncheckedTls();
     const socket = await secure(plain, tls, protocol, options.signal).catch((error: unknown) => {
       throw options.signal.aborted ? new Error(stalledAt(address), { cause: error }) : error;
     });

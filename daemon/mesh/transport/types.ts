@@ -22,7 +22,9 @@ export interface Identity {
   readonly refused: string | undefined;
 }
 
-export type ShownCertificate = Pick<TLSSocket, 'authorized' | 'getPeerX509Certificate'>;
+export type UncheckedTls = SecureContextOptions & { readonly rejectUnauthorized: false };
+
+export type ShownCertificate = Pick<TLSSocket, 'getPeerX509Certificate'>;
 
 export interface HandOff {
   /** Its ALPN name. */
@@ -47,6 +49,8 @@ export interface Trust {
   isClosed(): boolean;
   /** Returns the TLS settings for a connection with one site, or with any. */
   tls(site?: string): SecureContextOptions;
+  /** Returns TLS settings that accept any certificate, so the caller must `identify` the other end. */
+  uncheckedTls(): UncheckedTls;
   identify(shown: ShownCertificate): Identity;
   siteOf(root: string): string | undefined;
   /** Reports changes of the members. */

@@ -36,11 +36,6 @@ import {
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
-/**
- * OpenSSL's `SSL_OP_DISABLE_TLSEXT_CA_NAMES`. Otherwise a server names all roots in each handshake: among 200 sites that
- * is 9 KB, which take 100 KB at the caller for as long as it is connected.
- */
-const withoutCaNames = 0x200;
 
 export interface PoolChange {
   /** What was just learned. */
@@ -185,10 +180,17 @@ export class ClosedPool {
 
   /** The TLS settings for a connection with `site`, or with any member of the pool. */
   tls(site?: string): SecureContextOptions {
-    const { chain, key } = this.certificate;
     const sites = site === undefined ? this.roster.siteNames : [site];
-    const ca = sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf));
-    return { minVersion: 'TLSv1.3', cert: chain, key, ca, secureOptions: withoutCaNames };
+    return { ...this.ownTls(), ca: sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf)) };
+  }
+
+  /**
+   * TLS settings that trust nobody. A server names the roots that it trusts in each handshake, which takes 100 KB at each
+   * caller among 200 sites. OpenSSL's option against that sends an empty list, which BoringSSL rightly refuses.
+   */
+  ownTls(): SecureContextOptions {
+    const { chain, key } = this.certificate;
+    return { minVersion: 'TLSv1.3', cert: chain, key, ca: [] };
   }
 
   get sharedState(): PoolState {

@@ -13,13 +13,14 @@ export function trustIn(pool: ClosedPool, clock: Clock, onClock?: ClockListener)
   return {
     isClosed: () => pool.roster.isClosed,
     tls: (site) => pool.tls(site),
+    uncheckedTls: () => ({ ...pool.ownTls(), rejectUnauthorized: false }),
     identify: (socket) => identify(pool, socket, clock.nowMs(), onClock),
     siteOf: (root) => pool.roster.siteOf(root),
     onChange: (listener) => pool.onChange(listener),
   };
 }
 
-/** Only a certificate that TLS has verified, signed by a root of the pool, identifies a site. */
+/** TLS has proved that the other end has the key of its certificate. That must be current, and signed by a member's root. */
 function identify(
   pool: ClosedPool,
   socket: ShownCertificate,
@@ -54,7 +55,7 @@ function identify(
     const refused = `the clock of '${ahead}' is more than a day ahead of that of '${behind}'`;
     return { root, site: undefined, refused };
   }
-  const site = socket.authorized ? pool.roster.siteOf(root) : undefined;
+  const site = pool.roster.siteOf(root);
   const refused = site === undefined ? 'this site was not admitted to the pool' : undefined;
   return { root, site, refused };
 }
