@@ -93,7 +93,7 @@ Var pid
   !macroend
 
   !macro syncerAllowProgram PROGRAM
-    !insertmacro syncerRunOrReport netsh 'advfirewall firewall add rule name="${syncerFirewallRule}" dir=in action=allow program="$INSTDIR\${PROGRAM}"'
+    !insertmacro syncerRunOrReport netsh 'advfirewall firewall add rule name="${syncerFirewallRule}" dir=in action=allow profile=domain,private program="$INSTDIR\${PROGRAM}"'
   !macroend
 
   ; The rules name programs, because the ports are settings. An update keeps them as an administrator has narrowed them.
@@ -104,7 +104,6 @@ Var pid
       !insertmacro syncerRemoveFirewallRules
       !insertmacro syncerAllowProgram "resources\node\node.exe"
       !insertmacro syncerAllowProgram "resources\etcd\etcd.exe"
-      !insertmacro syncerAllowProgram "${APP_EXECUTABLE_FILENAME}"
     ${EndIf}
   !macroend
 

@@ -122,7 +122,9 @@ describe.skipIf(reason !== undefined)(`the Windows installer${skipNote(reason)}`
   it('registers the service, its operator and the firewall rules, and removes them', async () => {
     const installed = await execute('install', '/allusers', '--with-system');
     for (const file of ['resources\\node\\node.exe', 'resources\\etcd\\etcd.exe']) {
-      expect(installed).toContain(`dir=in action=allow program="${program}\\${file}"`);
+      expect(installed).toContain(
+        `dir=in action=allow profile=domain,private program="${program}\\${file}"`,
+      );
     }
     expect(installed).toMatch(
       /"C:\\ProgramData\\syncer\\operators" \/grant "[^"]+\\[^"]+:\(OI\)\(CI\)RX"/,
