@@ -2,7 +2,7 @@
 // (Electron must find both loaded before it is ready, and a sandboxed preload script can be nothing
 // else), and beside them the icons.
 
-import { build, type BuildOptions } from 'esbuild';
+import { build } from 'esbuild';
 import { cp, glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ const outdir = path.resolve(root, process.argv[2] ?? 'dist', 'main');
 // The manual takes much longer, so manual/run.ts only replaces it after a change.
 for await (const name of glob('!(manual)', { cwd: outdir }))
   await rm(path.join(outdir, name), { recursive: true });
-const common: BuildOptions = {
+await build({
   absWorkingDir: root,
   outdir,
   bundle: true,
@@ -24,22 +24,9 @@ const common: BuildOptions = {
   sourcesContent: false,
   external: ['electron'],
   logLevel: 'warning',
-};
-await build({
-  ...common,
-  entryPoints: {
-    index: 'main/index.ts',
-    preload: 'main/preload.ts',
-    'utility-host': 'main/daemon/utility-host.ts',
-  },
+  entryPoints: { index: 'main/index.ts', preload: 'main/preload.ts' },
   format: 'cjs',
   outExtension: { '.js': '.cjs' },
-});
-await build({
-  ...common,
-  entryPoints: { 'follow-parent': 'main/daemon/follow-parent.ts' },
-  format: 'esm',
-  outExtension: { '.js': '.mjs' },
 });
 await mkdir(`${outdir}/tray`, { recursive: true });
 await cp(`${root}build/icons/generated/tray`, `${outdir}/tray`, { recursive: true });

@@ -1,13 +1,13 @@
 // The entry: checks the runtime before anything native is loaded, then runs the command line.
 // `launch.mjs` starts it on the right Node where the present one is too old.
 
-import { followParent, followParentVariable } from '../proto/system/follow-parent.ts';
+import { followParent } from '../proto/system/follow-parent.ts';
 import { isNodeEnough, neededNode } from './support/runtime.ts';
 
 if (isNodeEnough(process.versions)) {
   // Flags may come before the command. Another command with this argument only starts a little later.
   if (process.argv.includes('daemon')) (await import('./support/heap.ts')).restartWithSmallHeap();
-  if (process.env[followParentVariable] !== undefined) await followParent();
+  await followParent();
   // Loaded only now, because an older Node lacks some of their imports.
   (await import('./cli/secret-arguments.ts')).hideSecretsFromProcessList();
   // The other commands load little, and should leave no files.

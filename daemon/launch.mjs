@@ -39,7 +39,11 @@ function findNode() {
   const question = `process.exitCode = 100 + (${String(fitness)})(process, require, ${isSource})`;
   for (const file of [process.env.SYNCER_NODE_BINARY, bundledNode()]) {
     if (!file || best.fit === 2) continue;
-    const fit = [100, 101, 102].indexOf(spawnSync(file, ['-e', question]).status ?? 0);
+    // Without the operator's preloads.
+    const { status } = spawnSync(file, ['-e', question], {
+      env: { ...process.env, NODE_OPTIONS: '' },
+    });
+    const fit = [100, 101, 102].indexOf(status ?? 0);
     if (fit > best.fit) best = { file, fit };
   }
   return best.fit === 0 ? undefined : best.file;

@@ -5,7 +5,6 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Logger } from '../support/logger.ts';
-import { ownProgram } from '../support/own-program.ts';
 import { supervise } from '../support/supervise.ts';
 import type { DaemonApi, GatewayApi, GatewayOptions } from './gateway/api.ts';
 
@@ -89,7 +88,7 @@ export class GatewayProcess {
 
   #spawn(): ChildProcess {
     const child = spawn(
-      ownProgram().node,
+      process.execPath,
       [fileURLToPath(entry), JSON.stringify(this.#options.gateway)],
       {
         stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

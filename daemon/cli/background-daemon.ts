@@ -8,7 +8,6 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { ownProgram } from '../support/own-program.ts';
 import type { Session } from './session.ts';
 import { backgroundVariable } from '../upgrade/installation.ts';
 
@@ -32,9 +31,9 @@ export async function startInBackground(
 ): Promise<BackgroundDaemon> {
   const errorFile = dataPath(dataDir, 'start-errors.log');
   const errors = openSync(errorFile, 'w', 0o600);
-  const { node, entry } = ownProgram();
+  const entry = process.argv[1] ?? '';
   const child = spawn(
-    node,
+    process.execPath,
     [...daemonNodeFlags(), entry, 'daemon', '--data-dir', dataDir, ...flags],
     {
       env: { ...env, [backgroundVariable]: '1' },

@@ -14,7 +14,6 @@ import { every, sleep, type Timer } from '../support/clock.ts';
 import { firstPortsVariable, reservedPorts } from '../app/reserved-ports.ts';
 import type { StartContext } from '../app/start-context.ts';
 import { supervise } from '../support/supervise.ts';
-import { ownProgram } from '../support/own-program.ts';
 import { secondDirectory, secondSettingsFile } from './record.ts';
 import { withoutSettings } from './second-settings.ts';
 
@@ -138,12 +137,12 @@ export class SecondDaemon {
   }
 
   #spawn(joinAddress: string): ChildProcess {
-    const { node, entry } = ownProgram();
+    const entry = process.argv[1] ?? '';
     const flags = [
       ...['--config', secondSettingsFile(this.#context.config.dataDir)],
       ...['--data-dir', this.directory, '--join-addr', joinAddress],
     ];
-    const child = spawn(node, [...daemonNodeFlags(), entry, 'daemon', ...flags], {
+    const child = spawn(process.execPath, [...daemonNodeFlags(), entry, 'daemon', ...flags], {
       env: {
         ...withoutSettings(process.env),
         [followParentVariable]: '1',

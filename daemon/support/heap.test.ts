@@ -34,6 +34,7 @@ describe('a restart with a small heap', { tags: 'linux' }, () => {
     await writeFile(
       file,
       `import { readFileSync } from 'node:fs';
+      if (process.env.AS_WITH_CAPABILITIES) delete process.env.MALLOC_ARENA_MAX;
       (await import('${new URL('heap.ts', import.meta.url).href}')).restartWithSmallHeap();
       const { pid, execArgv: flags, argv, env } = process;
       const input = readFileSync(0, 'utf8');
@@ -60,6 +61,18 @@ describe('a restart with a small heap', { tags: 'linux' }, () => {
     const variables = { NODE_OPTIONS: '--max-semi-space-size=32', MALLOC_ARENA_MAX: '4' };
     expect(await started([], variables)).toMatchObject({ flags: ['--no-warnings'], arenas: '4' });
   });
+
+  it('happens once where glibc removes its variable', async () => {
+    const { flags } = await started([], { AS_WITH_CAPABILITIES: '1' });
+    expect(flags).toEqual([...daemonNodeFlags(''), '--no-warnings']);
+  });
+
+  it.each(['--import=node:os', '--require node:os', '--no-deprecation -r node:os'])(
+    'is left out if it would run the preload of “%s” twice',
+    async (options) => {
+      expect(await started([], { NODE_OPTIONS: options })).not.toHaveProperty('arenas');
+    },
+  );
 
   it.each([
     ['a lock file', '9>lock'],

@@ -4,14 +4,16 @@
 import { Buffer } from 'node:buffer';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { daemonNodeFlags, sizeIn } from '../../proto/system/node-flags.ts';
+import { daemonNodeFlags, daemonVariables, sizeIn } from '../../proto/system/node-flags.ts';
 
 /** How much garbage may pile up, in percent of what is in use. V8 allows 300. A lower value costs more collections. */
 const garbagePercent = 20;
 /** Small buffers are cut from blocks of this size, and each TLS connection keeps one block alive. Node 24 takes 64 KB. */
 const bufferPoolBytes = 8 * 1024;
-/** By default, glibc gives each thread an arena, and each arena keeps the memory of its busiest moment. */
-const mallocArenas = 1;
+/** The settings do not show a restart: glibc removes its variables from a Node that has capabilities. */
+const restartedVariable = 'RESTARTED_WITH_SMALL_HEAP';
+/** A preloaded module has run by now, and would run again. */
+const preload = /(?:^|\s)"?(?:-r|--require|--import|--(?:experimental[-_])?loader)\b/;
 /** `O_CLOEXEC` of Linux. */
 const closeOnExecFlag = 0o2000000;
 /** The part of V8's limit that it keeps for new objects, without a flag. It is smaller on a small machine. */
@@ -37,13 +39,16 @@ export function heapLimitBytes(
  * impossible, a parent of our own passes `daemonNodeFlags`: one with an IPC channel, or on another system than Linux.
  */
 export function restartWithSmallHeap(): void {
-  const { execPath, execArgv, argv, argv0, env, platform, versions } = process;
+  const { execPath, execArgv, argv, argv0, env, platform } = process;
+  const hasRestarted = env[restartedVariable] !== undefined;
+  Reflect.deleteProperty(env, restartedVariable);
   const flags = daemonNodeFlags(ownFlags());
-  if (flags.length === 0 && env.MALLOC_ARENA_MAX !== undefined) return;
-  if (platform !== 'linux' || 'electron' in versions || mayCloseInheritedFile()) return;
+  if (hasRestarted || (flags.length === 0 && env.MALLOC_ARENA_MAX !== undefined)) return;
+  if (platform !== 'linux' || preload.test(ownFlags()) || mayCloseInheritedFile()) return;
   process.execve?.(execPath, [argv0, ...flags, ...execArgv, ...argv.slice(1)], {
-    MALLOC_ARENA_MAX: String(mallocArenas),
+    ...daemonVariables,
     ...env,
+    [restartedVariable]: '1',
   });
 }
 

@@ -17,7 +17,6 @@ import type { Environment } from '../../proto/service/paths.ts';
 import { enabledLink } from '../../proto/service/systemd.ts';
 import { replaceFile } from '../../proto/system/replace-file.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { ownProgram } from '../support/own-program.ts';
 import { packageVariable, ProgramFolder, programsVariable } from './program-folder.ts';
 
 /** Set for a daemon that a command has left in the background. */
@@ -30,7 +29,7 @@ export function keysFile({ UPGRADE_KEYS }: Environment): string {
 
 /** The folder that has `daemon` and `node`. */
 export function runningProgram(): string {
-  return path.dirname(path.dirname(ownProgram().entry));
+  return path.dirname(path.dirname(process.argv[1] ?? ''));
 }
 
 /** Returns `undefined` unless the starter runs this daemon. The second daemon of a move inherits its variables. */
@@ -46,7 +45,7 @@ export function programFolderOf(
 /** Says how a daemon without a starter is upgraded. */
 export function unsupported(environment: Environment): SyncerError {
   const kinds = {
-    desktop: 'electron' in process.versions || existsSync(path.join(runningProgram(), 'app.asar')),
+    desktop: existsSync(path.join(runningProgram(), 'app.asar')),
     windows: process.platform === 'win32',
     npm: runningProgram().split(path.sep).includes('node_modules'),
     container:

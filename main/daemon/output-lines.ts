@@ -1,8 +1,5 @@
 // Keeps the last lines that the daemon printed, to show them if it does not start.
 
-/** Marks the end of the output of a command in a utility process (utility-host.ts). */
-export const endOfOutput = '\0';
-
 /** Lines kept; enough for an error with its stack. */
 const keptLines = 50;
 /** A line that is longer is cut. */

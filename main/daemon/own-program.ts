@@ -1,13 +1,12 @@
 // How this program runs its own daemon: arguments, the key for secrets, the system's proxy.
 
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { app, session } from 'electron';
+import { session } from 'electron';
 import type { Layout } from '../layout.ts';
 import { systemKeychain } from '../secrets/keychain.ts';
 import { openSealingKey, rememberKey } from '../secrets/sealing-key.ts';
-import { nodeLauncher, utilityLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
-import { proxyUrlsOf } from './messages.ts';
+import { createLauncher, type DaemonProgram, type Launcher } from './launcher.ts';
+import { proxyUrlsOf } from './proxy-urls.ts';
 import type { DaemonPaths } from './paths.ts';
 import { withTerminalPath } from './terminal-path.ts';
 
@@ -16,6 +15,7 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
     openSealingKey(path.join(profile, 'secrets.key'), systemKeychain, Date.now()),
   );
   const common = {
+    node: layout.node,
     entry: layout.daemonEntry,
     args: ['daemon', '--config', paths.configFile, '--data-dir', paths.dataDirectory],
     // The proxy is not passed as HTTPS_PROXY, because it depends on the address and on the network.
@@ -23,7 +23,7 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
   };
   const launcherWith = async (environment: DaemonProgram['environment']): Promise<Launcher> => {
     const key = await openKey();
-    return launcherOf(layout, { ...common, environment, sealingKey: () => key });
+    return createLauncher({ ...common, environment, sealingKey: () => key });
   };
   let ofDaemon: Promise<DaemonProgram['environment']> | undefined;
   return {
@@ -38,17 +38,12 @@ export function ownLauncher(layout: Layout, paths: DaemonPaths, profile: string)
 
 /** The sample sites get neither the key nor a proxy. With `--json`, they serve no page to browsers. */
 export function samplesLauncher(layout: Layout, folder: string): Launcher {
-  return launcherOf(layout, {
+  return createLauncher({
+    node: layout.node,
     entry: layout.daemonEntry,
     args: ['demo', '--json', '--data-dir', folder],
     environment: process.env,
     sealingKey: () => undefined,
     systemProxy: async () => [],
   });
-}
-
-function launcherOf(layout: Layout, program: DaemonProgram): Launcher {
-  return app.isPackaged
-    ? utilityLauncher(program, layout.utilityHost)
-    : nodeLauncher(program, pathToFileURL(layout.followParent).href);
 }

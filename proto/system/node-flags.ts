@@ -1,4 +1,4 @@
-// The flag that Node gets for a daemon. V8 reads it only when the process starts.
+// What Node gets for a daemon. V8 and glibc read it only when the process starts.
 
 import { totalmem } from 'node:os';
 
@@ -9,6 +9,9 @@ import { totalmem } from 'node:os';
 const semiSpaceMb = 8;
 /** Up to this much memory, V8 takes no larger spaces by itself. */
 const smallMachineBytes = 512 * 2 ** 20;
+
+/** By default, glibc gives each thread an arena, and each arena keeps the memory of its busiest moment. */
+export const daemonVariables = { MALLOC_ARENA_MAX: '1' };
 
 /** Returns the size in MB that the last such flag of V8 sets. */
 export function sizeIn(flags: string, space: 'old' | 'semi'): number | undefined {

@@ -4,14 +4,13 @@
 /** Returns the URLs of HTTP proxies in the order to try them; none for a direct connection. */
 export type ProxyResolver = (url: string) => Promise<readonly string[]>;
 
-const globalKey = Symbol.for('syncer.system-proxy');
+let offered: ProxyResolver | undefined;
 
-/** Called in the daemon's process, before its program is loaded. */
 export function offerSystemProxy(resolver: ProxyResolver | undefined): void {
-  Reflect.set(globalThis, globalKey, resolver);
+  offered = resolver;
 }
 
 /** Returns `undefined` unless the desktop program has started this process. */
 export function systemProxyResolver(): ProxyResolver | undefined {
-  return Reflect.get(globalThis, globalKey) as ProxyResolver | undefined;
+  return offered;
 }

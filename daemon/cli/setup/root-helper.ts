@@ -6,7 +6,6 @@ import { on, once } from 'node:events';
 import { asSyncerError, SyncerError } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
 import type { SystemService } from '../../../proto/service/service.ts';
-import { ownProgram } from '../../support/own-program.ts';
 import { keysFile, pinKeys } from '../../upgrade/installation.ts';
 import { planProxy } from './proxy.ts';
 
@@ -32,9 +31,7 @@ export function startRootHelper(
   { proxy = '', keys }: { readonly proxy: string | undefined; readonly keys: readonly string[] },
   environment: Environment,
 ): ServiceToSetUp & { close(): void } {
-  const { node, entry } = ownProgram();
-  const child = fork(entry, ['setup'], {
-    execPath: node,
+  const child = fork(process.argv[1] ?? '', ['setup'], {
     env: { ...environment, [helperVariable]: proxy, [keysVariable]: keys.join() },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });

@@ -9,11 +9,8 @@ import { trustOptions, type ClientTls } from '../../http/tls-options.ts';
 
 export type Tls = Omit<ClientTls, 'passphrase'>;
 
-/**
- * Go accepts RSA keys of 1,024 bits, which OpenSSL does at level 1. Electron has BoringSSL, which
- * accepts them anyway and has no levels.
- */
-const ciphers = 'electron' in process.versions ? undefined : `${DEFAULT_CIPHERS}:@SECLEVEL=1`;
+/** Go accepts RSA keys of 1,024 bits, which OpenSSL does at level 1. */
+const ciphers = `${DEFAULT_CIPHERS}:@SECLEVEL=1`;
 
 export function dispatcherOf(
   tls: Tls,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { proxyUrlsOf } from './messages.ts';
+import { proxyUrlsOf } from './proxy-urls.ts';
 
 it.each([
   ['DIRECT', []],
