@@ -47,7 +47,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.5.0
+          image: servicecenter-syncer:0.6.0
           env:
             # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
             - { name: SYNCER_INITIAL_COMPATIBILITY, value: 0.4.0 }

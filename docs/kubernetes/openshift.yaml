@@ -132,7 +132,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.5.0
+          image: servicecenter-syncer:0.6.0
           env:
             - { name: SYNCER_SC_PLUGIN, value: 'kubernetes' }
             # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.

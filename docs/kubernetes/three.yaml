@@ -80,7 +80,7 @@ spec:
                   matchLabels: { app: syncer-etcd }
       containers:
         - name: etcd
-          image: servicecenter-syncer:0.5.0
+          image: servicecenter-syncer:0.6.0
           # The script replaces a member whose data is damaged or lost. An image before 0.4.0 runs etcd without it.
           command:
             - /usr/lib/servicecenter-syncer/node/node
@@ -160,7 +160,7 @@ spec:
                   matchLabels: { app: syncer }
       containers:
         - name: syncer
-          image: servicecenter-syncer:0.5.0
+          image: servicecenter-syncer:0.6.0
           env:
             - { name: SYNCER_MODE, value: cluster }
             # Must be unique in the pool. If another site uses this file too, give this StatefulSet another name.

@@ -2,8 +2,8 @@ apiVersion: v2
 # The name of the packed file must differ from that of the npm package.
 name: servicecenter-syncer-chart
 description: Keeps service registries in sync. Runs one syncer for a site, or three.
-version: 0.5.0
-appVersion: 0.5.0
+version: 0.6.0
+appVersion: 0.6.0
 # For disruption budgets in policy/v1.
 kubeVersion: '>=1.21.0-0'
 annotations:

@@ -40,7 +40,7 @@ export const upgradeCommand: CommandSpec = {
   arguments: '[package]',
   about: 'cli.about.cluster-upgrade',
   examples: [
-    'syncer replicas upgrade ./servicecenter-syncer-server-0.5.0-linux-x64.run',
+    'syncer replicas upgrade ./servicecenter-syncer-server-0.6.0-linux-x64.run',
     "syncer replicas upgrade ./syncer.deb --ssh 'ssh -l admin -i ~/.ssh/site'",
     "syncer replicas upgrade --run 'ssh $HOST docker compose up -d --pull always'",
   ],

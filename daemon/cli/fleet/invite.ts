@@ -20,7 +20,7 @@ export const inviteCommand: CommandSpec = {
     'syncer invite',
     'syncer invite --for 3d --addr sync.example.com:30191',
     'syncer invite --at hub --uses 10 --limited',
-    'syncer invite --at hub --program servicecenter-syncer-server-0.5.0-linux-x64.run',
+    'syncer invite --at hub --program servicecenter-syncer-server-0.6.0-linux-x64.run',
     'syncer invite --list',
     'syncer invite --revoke 3fa94c1e',
   ],
