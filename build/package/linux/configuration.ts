@@ -31,6 +31,7 @@ const libraries = [
   'libnotify4',
   'libnss3',
   'libsecret-1-0',
+  'libx11-xcb1',
   'libxss1',
   'libxtst6',
   'xdg-utils',
