@@ -8,6 +8,7 @@ import { errorMessage } from '../../proto/error-message.ts';
 import { findEtcd } from '../etcd/build.ts';
 import { variable } from './environment.ts';
 import { readManifest } from './manifest.ts';
+import { step } from './progress.ts';
 import {
   formsOf,
   headlessForms,
@@ -86,12 +87,14 @@ try {
 } catch (error) {
   fail(messageOf(error));
 }
-const noEtcd = await whyNoEtcd();
+const noEtcd = await step('Providing etcd', whyNoEtcd);
 if (noEtcd !== undefined && values['require-etcd']) fail(noEtcd, 1);
 if (values.bundles === undefined) {
   // Without a desktop, the daemon and the page are enough.
   const script = desktopForms().length > 0 ? 'build' : 'prepack';
-  const { status } = spawnSync(`npm run ${script}`, { cwd: root, shell: true, stdio: 'inherit' });
+  const { status } = await step('Building the bundles', () =>
+    spawnSync(`npm run ${script}`, { cwd: root, shell: true, stdio: 'inherit' }),
+  );
   if (status !== 0) fail('the bundles could not be built', 1);
 }
 const { makeHeadless } = await import('./headless/make.ts');
@@ -142,12 +145,19 @@ function desktopForms(): readonly string[] {
 
 async function makeAll(): Promise<readonly string[]> {
   const withoutDesktop = headless.filter((form) => wanted.includes(form));
-  const files = await makeHeadless({ ...common, version, forms: withoutDesktop });
+  const files: string[] = [];
+  for (const form of withoutDesktop) {
+    files.push(
+      ...(await step(`Packing ${form}`, () => makeHeadless({ ...common, version, forms: [form] }))),
+    );
+  }
   if (desktopForms().length === 0) return files;
   // Loaded now and not before: electron-builder takes seconds.
   const { makePackages } = await import('./make.ts');
   const electronFolder = values.electron ?? variable(process.env, 'ELECTRON_OVERRIDE_DIST_PATH');
-  const desktop = await makePackages({ ...common, forms: desktopForms(), electronFolder });
+  const desktop = await step(`Packing ${desktopForms().join(', ')}`, () =>
+    makePackages({ ...common, forms: desktopForms(), electronFolder }),
+  );
   return [...(await writeUpdateInfo(output, version)), ...files, ...desktop];
 }
 

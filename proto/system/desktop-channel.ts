@@ -27,9 +27,11 @@ export function connectToDesktop(): void {
       }),
   );
   process.on('message', (message: MessageToDaemon) => {
-    if (message.type === 'terminate') return stopGracefully();
-    waiting.get(message.id)?.(message.proxies);
-    waiting.delete(message.id);
+    if (message.type === 'terminate') stopGracefully();
+    else {
+      waiting.get(message.id)?.(message.proxies);
+      waiting.delete(message.id);
+    }
     if (waiting.size === 0) process.channel?.unref();
   });
   process.channel?.unref();

@@ -1,7 +1,7 @@
 // The packaged application: built from the bundles, checked file by file, started, and used.
 
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
@@ -18,9 +18,9 @@ import { missingCommand, skipNote } from '../support/missing.ts';
 import { killOnce, setUpByKeyboard, stopAndStart } from './flows.ts';
 import { startKeyring } from './keyring.ts';
 import { startScreen } from './screen.ts';
-import { nextWindow, waitUntilGone } from './shell.ts';
+import { isAlive, nextWindow } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
-import { setStage, startSite } from './stage.ts';
+import { daemonConfig, setStage, startSite, usedSettings } from './stage.ts';
 
 /** Copies 500 MB on a busy disk, and may have to build etcd. */
 const timeout = 900_000;
@@ -70,7 +70,7 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
     expect(findings.filter(({ problem }) => problem !== undefined)).toEqual([]);
     const skipped = findings.flatMap((finding) => finding.skipped ?? []);
     context.skip(skipped.length > 0, skipped.join('; '));
-    expect(findings).toHaveLength(6);
+    expect(findings).toHaveLength(7);
   });
 
   it('has no update feed unless the publisher names one', () => {
@@ -103,8 +103,7 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
         await killOnce(shell, stage, /: in sync with 1 site$/);
         const daemon = await shell.daemonPid();
         await shell.close();
-        // Electron reports the exit of a utility process while it is still running, so the shell can be gone first.
-        await waitUntilGone(daemon);
+        expect(isAlive(daemon)).toBe(false);
       } finally {
         await shell.close();
         await elsewhere.close();
@@ -149,6 +148,34 @@ describe.skipIf(missing)(`the packaged application${skipNote(missing)}`, { timeo
       await screen.close();
     }
   });
+
+  it(
+    'starts at login, and takes no policy or code from whoever starts it',
+    { tags: 'linux' },
+    async () => {
+      const screen = await startScreen();
+      const { executable } = placesIn(application, target);
+      const shell = await spawnShell(screen, {
+        command: [executable],
+        config: daemonConfig({ url: 'http://127.0.0.1:9' }),
+        settings: `${usedSettings}startAtLogin: true\n`,
+        policy: 'startAtLogin: false\n',
+        environment: {
+          NODE_OPTIONS: '--require=/missing.js --max-old-space-size=300',
+          SYNCER_NODE_BINARY: '/missing',
+        },
+      });
+      try {
+        const variables = await readFile(`/proc/${await shell.daemonPid()}/environ`, 'utf8');
+        expect(variables.split('\0')).toContain('NODE_OPTIONS=--max-old-space-size=300');
+        const entry = path.join(shell.folder, 'config/autostart/servicecenter-syncer.desktop');
+        expect(await readFile(entry, 'utf8')).toContain(`Exec="${executable}"`);
+      } finally {
+        await shell.close();
+        await screen.close();
+      }
+    },
+  );
 
   it('would be rejected with the wrong fuses', async () => {
     if ('missing' in runtime) throw new Error(runtime.missing);

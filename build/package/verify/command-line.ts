@@ -8,16 +8,18 @@ import type { PackageTarget } from '../target.ts';
 /** The demo takes about 12 s on an idle machine. */
 const timeoutMs = 180_000;
 
+export type Variables = Readonly<Record<string, string>>;
+
 /** Runs `syncer` with these arguments, and returns its output. */
-export type Syncer = (args: readonly string[]) => Promise<string>;
+export type Syncer = (args: readonly string[], variables?: Variables) => Promise<string>;
 
 /** Returns a `Syncer` that runs `file`, with `before` in front of the arguments. */
 export function syncerAt(file: string, ...before: string[]): Syncer {
-  return (args) =>
+  return (args, variables) =>
     runProgram(file, [...before, ...args], {
       timeout: timeoutMs,
       killSignal: 'SIGKILL',
-      env: withoutSettings(process.env),
+      env: { ...withoutSettings(process.env), ...variables },
     });
 }
 
@@ -43,16 +45,4 @@ export async function checkSync(syncer: Syncer): Promise<void> {
   if (steps.length === 0 || crossed !== steps.length) {
     throw new Error(`${crossed} of ${steps.length} changes crossed`);
   }
-}
-
-export function checkCommandLine(
-  resources: string,
-  target: PackageTarget,
-  version: string,
-): Promise<void> {
-  return checkVersion(packagedSyncer(resources, target), version);
-}
-
-export function checkDemo(resources: string, target: PackageTarget): Promise<void> {
-  return checkSync(packagedSyncer(resources, target));
 }

@@ -1,6 +1,7 @@
 // The result of a check, and how it is reported.
 
 import { errorMessage } from '../../../proto/error-message.ts';
+import { step } from '../progress.ts';
 import type { PackageTarget } from '../target.ts';
 
 /** What a package is compared with. */
@@ -27,7 +28,7 @@ export async function findingOf(
 ): Promise<Finding> {
   if (skipped !== undefined) return { name, skipped };
   try {
-    await check();
+    await step(`Checking: ${name}`, check);
     return { name };
   } catch (error) {
     return { name, problem: errorMessage(error) };

@@ -3,7 +3,7 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -11,6 +11,9 @@ import { promisify } from 'node:util';
 import { application } from '../headless/image.ts';
 import { sqliteAddon } from '../production-tree.ts';
 import { isBuiltFor } from '../program-file.ts';
+import { startClosedPool } from './closed-pool.ts';
+import type { Variables } from './command-line.ts';
+import type { Expected } from './findings.ts';
 import { freePorts } from './waiting.ts';
 
 const run = promisify(execFile);
@@ -53,68 +56,87 @@ export function whyNoContainer(): string | undefined {
   return process.getuid?.() === 0 ? undefined : 'it was not started, because that needs root';
 }
 
+/** An unpacked image with an empty volume. */
+export interface Container {
+  readonly root: string;
+  readonly volume: string;
+  readonly config: ImageConfig['config'];
+  /** The image's variables, and this machine's PATH for the tools that start it. */
+  readonly environment: Variables;
+  /** Returns the command line that runs the image's entry point. */
+  command(args?: readonly string[]): readonly [string, ...string[]];
+}
+
+/** Unpacks the image below `folder`. */
+export async function createContainer(
+  archive: string,
+  folder: string,
+  withoutEtcd: boolean,
+): Promise<Container> {
+  const root = path.join(folder, 'root');
+  const volume = path.join(folder, 'data');
+  await mkdir(root);
+  await mkdir(volume);
+  const { config } = await unpackImage(archive, path.join(folder, 'layout'), root, withoutEtcd);
+  const [user = ''] = config.User.split(':');
+  if (!/^[1-9]\d*$/.test(user)) throw new Error(`it runs as '${config.User}'`);
+  await run('chown', [config.User, volume]);
+  const variables = Object.fromEntries(
+    config.Env.map((one) => one.split(/=(.*)/s, 2)),
+  ) as Variables;
+  return {
+    root,
+    volume,
+    config,
+    environment: { ...variables, PATH: process.env.PATH ?? '' },
+    command: (args = config.Cmd) => [
+      'unshare',
+      ...['--mount', '--propagation', 'private', 'sh', '-c', container],
+      ...['sh', root, volume, config.User, ...config.Entrypoint, ...args],
+    ],
+  };
+}
+
 /**
- * Starts the image's daemon, asks it as a runtime does whether it is healthy, ends it, and starts it again with the
- * same volume. Throws what is wrong.
+ * Lets the image's daemon join a closed pool, asks it as a runtime does whether it is healthy, ends it, and starts it again
+ * with the same volume. Throws what is wrong.
  */
-export async function checkImage(archive: string): Promise<void> {
-  const folder = await mkdtemp(path.join(tmpdir(), 'syncer-image-'));
-  try {
-    const root = path.join(folder, 'root');
-    const data = path.join(folder, 'data');
-    await mkdir(root);
-    await mkdir(data);
-    const { config } = await unpackImage(archive, path.join(folder, 'layout'), root);
-    const [user = ''] = config.User.split(':');
-    if (!/^[1-9]\d*$/.test(user)) throw new Error(`it runs as '${config.User}'`);
-    await run('chown', [config.User, data]);
-    const ports = await freePorts(3);
-    const env: Readonly<Record<string, string>> = {
-      ...(Object.fromEntries(config.Env.map((one) => one.split(/=(.*)/s, 2))) as Record<
-        string,
-        string
-      >),
-      SYNCER_CLUSTER_NAME: 'image',
-      SYNCER_SC_ADDR: `http://127.0.0.1:${ports[0] ?? 0}`,
-      SYNCER_BIND_ADDR: `127.0.0.1:${ports[0] ?? 0}`,
-      SYNCER_RPC_ADDR: `127.0.0.1:${ports[1] ?? 0}`,
-      SYNCER_METRICS_ADDR: `127.0.0.1:${ports[2] ?? 0}`,
-    };
-    const [, ...question] = config.Healthcheck.Test;
-    // Runs in the container's mount namespace, because Node needs its devices.
-    const isHealthy = (pid: number): Promise<boolean> =>
-      run(
-        'nsenter',
-        [
-          ...['--mount', '--target', String(pid)],
-          ...['chroot', `--userspec=${config.User}`, root, ...question],
-        ],
-        { env: { ...env, PATH: process.env.PATH } },
-      ).then(
-        () => true,
-        () => false,
-      );
-    const command = [...config.Entrypoint, ...config.Cmd];
-    const words = ['-c', container, 'sh', root, data, config.User, ...command];
-    for (const time of ['first', 'second']) {
-      const before = (await readdir(data)).length;
-      if (time === 'second' && before === 0) throw new Error('it keeps nothing in its volume');
-      await startAndEnd(words, env, isHealthy);
-    }
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+export async function checkImage(
+  archive: string,
+  { withoutEtcd = false }: Expected,
+): Promise<void> {
+  await using folder = await mkdtempDisposable(path.join(tmpdir(), 'syncer-image-'));
+  const image = await createContainer(archive, folder.path, withoutEtcd);
+  await using pool = await startClosedPool();
+  const [metricsPort = 0] = await freePorts(1);
+  const variables = { ...pool.variables, SYNCER_METRICS_ADDR: `127.0.0.1:${metricsPort}` };
+  await startAndEnd(image, variables, () => pool.waitUntilInSync());
+  if ((await readdir(image.volume)).length === 0) throw new Error('it keeps nothing in its volume');
+  await startAndEnd(image, variables);
 }
 
 async function startAndEnd(
-  words: readonly string[],
-  env: Readonly<Record<string, string>>,
-  isHealthy: (pid: number) => Promise<boolean>,
+  image: Container,
+  variables: Variables,
+  whileHealthy?: () => Promise<void>,
 ): Promise<void> {
-  const child = spawn('unshare', ['--mount', '--propagation', 'private', 'sh', ...words], {
-    env: { ...env, PATH: process.env.PATH ?? '' },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  const env = { ...image.environment, ...variables };
+  const [, ...question] = image.config.Healthcheck.Test;
+  // Runs in the container's mount namespace, because Node needs its devices.
+  const isHealthy = (pid: number): Promise<boolean> =>
+    run(
+      'nsenter',
+      [
+        ...['--mount', '--target', String(pid)],
+        ...['chroot', `--userspec=${image.config.User}`, image.root, ...question],
+      ],
+      { env },
+    ).then(
+      () => true,
+      () => false,
+    );
+  const [file, ...words] = image.command();
+  const child = spawn(file, words, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   let said = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => (said += text));
@@ -127,6 +149,7 @@ async function startAndEnd(
       if (Date.now() > until) throw new Error(`it does not say that it is healthy: ${said}`);
       await wait(500);
     }
+    await whileHealthy?.();
     child.kill('SIGTERM');
     const patience = AbortSignal.timeout(endTimeoutMs);
     const [code] = await Promise.race([ended, once(patience, 'abort').then(() => ['late'])]);
@@ -137,7 +160,12 @@ async function startAndEnd(
 }
 
 /** Unpacks what is for this machine into `root`, and checks that the programs for each processor are its own. */
-async function unpackImage(archive: string, layout: string, root: string): Promise<ImageConfig> {
+async function unpackImage(
+  archive: string,
+  layout: string,
+  root: string,
+  withoutEtcd: boolean,
+): Promise<ImageConfig> {
   await mkdir(layout);
   await run('tar', ['-xf', archive, '-C', layout]);
   const read = async <Content>(digest: string): Promise<Content> =>
@@ -165,6 +193,7 @@ async function unpackImage(archive: string, layout: string, root: string): Promi
       `daemon/node_modules/${sqliteAddon(target)}`,
     ]) {
       const file = path.join(folder, application, program);
+      if (program === 'etcd/etcd' && withoutEtcd) continue;
       if (await isBuiltFor(file, target)) continue;
       throw new Error(`its ${program} for ${architecture} is built for another processor`);
     }

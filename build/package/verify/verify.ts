@@ -10,8 +10,9 @@ import { runProgram } from '../programs.ts';
 import { whyNotHere } from '../target.ts';
 import { placesIn } from '../unpacked.ts';
 import { checkAppImage, checkAppImageWindow } from './appimage.ts';
+import { checkClosedPool } from './closed-pool.ts';
 import { checkCluster } from './cluster.ts';
-import { checkCommandLine, checkDemo } from './command-line.ts';
+import { checkSync, checkVersion, packagedSyncer, type Syncer } from './command-line.ts';
 import { checkDebFile, unpackHeadlessDeb } from './deb.ts';
 import { checkFiles } from './files.ts';
 import { findingOf, type Expected, type Finding } from './findings.ts';
@@ -26,7 +27,7 @@ export interface VerifyInput extends Expected {
   readonly environment: Environment;
 }
 
-const window = 'window with a running daemon';
+const window = 'window with its daemon in a closed pool';
 
 /** Checks the desktop program in a folder. */
 export async function verifyPackage(input: VerifyInput): Promise<readonly Finding[]> {
@@ -44,6 +45,19 @@ export async function verifyPackage(input: VerifyInput): Promise<readonly Findin
   ];
 }
 
+/** Checks a package by its command alone. */
+export async function verifyCommand(
+  syncer: Syncer,
+  version: string,
+  skipped?: string,
+): Promise<readonly Finding[]> {
+  return [
+    await findingOf('command line', () => checkVersion(syncer, version), skipped),
+    await findingOf('two sites in sync', () => checkSync(syncer), skipped),
+    await findingOf('closed pool with plain Node', () => checkClosedPool(syncer), skipped),
+  ];
+}
+
 /** Starts what every package has in its resources. */
 export async function verifyDaemon(
   resources: string,
@@ -52,8 +66,7 @@ export async function verifyDaemon(
   const foreign = whyNotHere(target);
   const noCluster = withoutEtcd === true ? 'the package has no etcd' : foreign;
   return [
-    await findingOf('command line', () => checkCommandLine(resources, target, version), foreign),
-    await findingOf('two sites in sync', () => checkDemo(resources, target), foreign),
+    ...(await verifyCommand(packagedSyncer(resources, target), version, foreign)),
     await findingOf('cluster mode', () => checkCluster(resources, target), noCluster),
   ];
 }
@@ -97,7 +110,8 @@ export async function verifyForms(
       findings.push(...reasons.map((skipped) => ({ name: `part of ${name}`, skipped })));
     };
     if (name.endsWith('.exe')) await check(() => checkInstaller(file, folder));
-    else if (name.endsWith('-oci.tar')) await check(() => checkImage(file), whyNoContainer());
+    else if (name.endsWith('-oci.tar'))
+      await check(() => checkImage(file, input), whyNoContainer());
     else if (name.startsWith(headlessPackage) || name.endsWith('.run')) {
       findings.push(...(await verifyHeadless(file, input)));
     } else if (name.endsWith('.deb')) {

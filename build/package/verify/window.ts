@@ -1,4 +1,4 @@
-// Checks that the packaged application opens its window and connects to a daemon. Uses Chromium's protocol,
+// Checks that the packaged application opens its window, and starts a daemon that joins a closed pool. Uses Chromium's protocol,
 // because the fuses disable Node's debugger.
 
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
@@ -10,6 +10,7 @@ import { chromium } from 'playwright';
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { Answer, HostBridge } from '../../../proto/ipc/bridge.ts';
 import { withoutSettings, type Environment } from '../environment.ts';
+import { startClosedPool } from './closed-pool.ts';
 import { timeoutMs, until } from './waiting.ts';
 
 /** Left by the preload script on the page's `window`. */
@@ -30,11 +31,8 @@ export async function checkWindow(
   version: string,
   environment: Environment,
 ): Promise<void> {
+  await using pool = await startClosedPool();
   const profile = await mkdtemp(path.join(tmpdir(), 'syncer-packaged-'));
-  await writeFile(
-    path.join(profile, 'syncer.yaml'),
-    "gossip: { bind: '127.0.0.1:0' }\nrpc: { bind: '127.0.0.1:0' }\n",
-  );
   // At a first run no daemon is started before the wizard has been answered.
   const settings = 'version: 1\nwizardDone: true\nkeepDaemonOnQuit: false\n';
   await writeFile(path.join(profile, 'settings.yaml'), settings);
@@ -48,6 +46,7 @@ export async function checkWindow(
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
         ...withoutSettings(environment),
+        ...pool.variables,
         HOME: profile,
         LOCALAPPDATA: profile,
         XDG_STATE_HOME: path.join(profile, 'state'),
@@ -65,6 +64,7 @@ export async function checkWindow(
   child.once('error', (error) => output.push(error.message));
   try {
     await lookAt(child, profile, version);
+    await pool.waitUntilInSync();
   } catch (error) {
     const last = output.join('').split('\n').slice(-20).join('\n');
     throw new Error(`${errorMessage(error)}\n${last}`, {

@@ -1,25 +1,14 @@
 // What is checked after an installation, on every system.
 
 import { thisMachine } from '../../package/target.ts';
-import { checkSync, checkVersion, type Syncer } from '../../package/verify/command-line.ts';
-import { findingOf, type Finding } from '../../package/verify/findings.ts';
+import type { Syncer } from '../../package/verify/command-line.ts';
+import type { Finding } from '../../package/verify/findings.ts';
 import { verifyPackage } from '../../package/verify/verify.ts';
 import { until } from '../../package/verify/waiting.ts';
 
 /** Checks the desktop program that is installed in `folder`. */
 export function desktopFindings(folder: string, version: string): Promise<readonly Finding[]> {
   return verifyPackage({ folder, version, target: thisMachine(), environment: process.env });
-}
-
-/** Checks a package that only has the command. */
-export async function commandFindings(
-  syncer: Syncer,
-  version: string,
-): Promise<readonly Finding[]> {
-  return [
-    await findingOf('command line', () => checkVersion(syncer, version)),
-    await findingOf('two sites in sync', () => checkSync(syncer)),
-  ];
 }
 
 /** Waits until the command, without any option, reaches the daemon that the system has started. */

@@ -11,8 +11,8 @@ import { checkAppImageWindow } from '../../package/verify/appimage.ts';
 import { checkVersion, syncerAt } from '../../package/verify/command-line.ts';
 import { debApplication } from '../../package/verify/deb.ts';
 import { findingOf, type Finding } from '../../package/verify/findings.ts';
-import { verifyDaemon } from '../../package/verify/verify.ts';
-import { checkServiceAnswers, commandFindings, desktopFindings } from './checks.ts';
+import { verifyCommand, verifyDaemon } from '../../package/verify/verify.ts';
+import { checkServiceAnswers, desktopFindings } from './checks.ts';
 
 export async function installDeb(file: string, version: string): Promise<readonly Finding[]> {
   const name = (await runProgram('dpkg-deb', ['--field', file, 'Package'])).trim();
@@ -84,7 +84,7 @@ export async function installImage(file: string, version: string): Promise<reado
   await runProgram('podman', ['load', '--input', file]);
   try {
     const syncer = syncerAt('podman', 'run', '--rm', '--read-only', '--pull=never', image);
-    return await commandFindings(syncer, version);
+    return await verifyCommand(syncer, version);
   } finally {
     await runProgram('podman', ['rmi', image]);
   }

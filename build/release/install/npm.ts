@@ -2,7 +2,7 @@ import path from 'node:path';
 import { npm, runProgram } from '../../package/programs.ts';
 import { syncerAt } from '../../package/verify/command-line.ts';
 import type { Finding } from '../../package/verify/findings.ts';
-import { commandFindings } from './checks.ts';
+import { verifyCommand } from '../../package/verify/verify.ts';
 
 /** Installs the npm package globally, with `work` as the prefix. */
 export async function installTarball(
@@ -14,5 +14,5 @@ export async function installTarball(
     cwd: work,
   });
   const command = process.platform === 'win32' ? 'syncer.cmd' : 'bin/syncer';
-  return commandFindings(syncerAt(path.join(work, command)), version);
+  return verifyCommand(syncerAt(path.join(work, command)), version);
 }
