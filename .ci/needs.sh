@@ -84,6 +84,8 @@ need_desktop() {
   # Chromium brings most libraries of Electron.
   need_browser
   debian xvfb dbus-daemon gnome-keyring desktop-file-utils libnotify4 libsecret-1-0
+  # For the machines on which the packages are installed.
+  debian systemd-container debootstrap e2fsprogs openssh-client iproute2 iptables
   command -v go >/dev/null || without go 'the packaged desktop program: its etcd needs Go'
   if [ -n "${ELECTRON_OVERRIDE_DIST_PATH:-}${no_electron:-}" ]; then return; fi
   if timeout 300 npx install-electron 2>"$scratch/electron.log"; then return; fi
@@ -104,7 +106,7 @@ need_desktop() {
 need_suites() {
   need_peers
   need_desktop
-  debian nsis mariadb-server qemu-system-x86 systemd-container debootstrap e2fsprogs openssh-client
+  debian nsis mariadb-server qemu-system-x86
   [ -n "${SERVICECENTER_2_BIN:-}" ] || without servicecenter-2 'ServiceCenter 2.2.0: it needs SERVICECENTER_2_BIN'
   [ -n "${NACOS_RELEASES:-}" ] || without nacos-releases 'Nacos 1.4, 2.0, 2.1 and 2.5: they need NACOS_RELEASES'
   [ -n "${JAVA_CHASSIS_3_REGISTRY_JAR:-}" ] || without java-chassis-3 'java-chassis 3: it needs JAVA_CHASSIS_3_REGISTRY_JAR'

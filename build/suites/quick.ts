@@ -9,7 +9,7 @@ export const quickSets = [
   'test/interop/frameworks/quick.test.ts',
   'test/interop/manual/commands.test.ts',
   'test/ui/**/*.test.ts',
-  'test/desktop/{first-run,lifecycle,samples,sandbox,secrets,security,tray,workstation}.test.ts',
+  'test/desktop/{acceptance,first-run,lifecycle,packaged,sandbox,secrets,security,tray}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',
 ];
 

@@ -4,7 +4,6 @@
 import { copyFile, mkdtemp, open, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Page } from 'playwright';
 import { expect, inject, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { serverFileName } from '../../proto/program/server-file.ts';
@@ -18,38 +17,13 @@ import type { Host } from '../support/netns.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
 import { startSquid } from '../support/squid.ts';
-import { laterVersion, passphrase } from '../support/upgrades.ts';
+import { laterVersion } from '../support/upgrades.ts';
 import { button, navigate } from '../ui/flows/managing.ts';
+import { beginAddingMachines, lineFor, upgradeAll } from './machine-flows.ts';
 import { startScreen } from './screen.ts';
 import { timeoutMs } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
 import { describeShell, usedSettings } from './stage.ts';
-
-/** The first site is observed for two minutes. */
-const longMs = 300_000;
-
-async function lineFor(page: Page, fields: Readonly<Record<string, string>>): Promise<string> {
-  const dialog = page.getByRole('dialog');
-  for (const [label, value] of Object.entries(fields))
-    await dialog.getByLabel(label, { exact: true }).fill(value);
-  await button(dialog, 'Show the command').click();
-  return dialog.locator('code', { hasText: 'curl' }).innerText({ timeout: timeoutMs });
-}
-
-async function upgradeAll(page: Page, result: string): Promise<string> {
-  const dialog = page.getByRole('dialog');
-  await button(page, 'Upgrade …').click();
-  await dialog.getByText('Version 9.1.0 for Linux').waitFor();
-  await dialog.getByLabel('Passphrase of the key').fill(passphrase);
-  await page.keyboard.press('Enter');
-  await dialog.getByText('cannot be upgraded from afar').waitFor();
-  await button(dialog, /^Upgrade.* 2 sites/).waitFor();
-  await button(dialog, /^Upgrade.* 2 sites/).click();
-  await dialog.getByRole('heading', { name: result }).waitFor({ timeout: longMs });
-  const text = await dialog.innerText();
-  await button(dialog, 'Close').click();
-  return text;
-}
 
 describeShell(
   'machines without the program',
@@ -137,16 +111,8 @@ describeShell(
         }
 
         async function refuseChangedFile(): Promise<void> {
-          await button(page, 'Add a machine').click();
-          await dialog.getByText('Allow upgrades from this workstation').click();
-          for (const label of ['New passphrase of the key', 'The passphrase again'])
-            await dialog.getByLabel(label).fill(passphrase);
-          await button(dialog, 'Create a key').click();
-          await dialog.getByText('Save a backup now').waitFor();
-          const line = await lineFor(page, {
-            'Name of the new site': 'lab-1',
-            'Address of its registry': edges[0].url,
-          });
+          await beginAddingMachines(page);
+          const line = await lineFor(page, 'lab-1', edges[0].url);
           const installers = path.join(hub.home, 'syncer/hub', 'installers');
           const file = await open(path.join(installers, (await readdir(installers))[0]!), 'r+');
           await file.write('touch /tmp/ran; exit\n', 10).finally(() => file.close());
@@ -159,10 +125,7 @@ describeShell(
 
         async function install(): Promise<void> {
           for (const { name, url, run } of edges) {
-            const line = await lineFor(page, {
-              'Name of the new site': name,
-              'Address of its registry': url,
-            });
+            const line = await lineFor(page, name, url);
             // It has a password, so it is no part of the line.
             await run(name === 'lab-2' ? `export https_proxy='${squid.url}'; ${line}` : line);
             await dialog.getByRole('heading', { name: `${name} is set up` }).waitFor();
@@ -179,7 +142,7 @@ describeShell(
           program = await unpacked(ownFile, folder);
           // As after an update of the desktop program.
           await copyFile(await laterVersion(program, '9.1.0', 'exits'), ownFile);
-          const text = await upgradeAll(page, 'Done at 0 of 3');
+          const text = await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 0 of 3');
           expect(text).toMatch(
             /lab-1[^]*has gone back.*exited with 78[^]*lab-2[^]*The roll-out has stopped/,
           );
@@ -193,7 +156,7 @@ describeShell(
 
         async function upgrade(): Promise<void> {
           await copyFile(await laterVersion(program, '9.1.0'), ownFile);
-          await upgradeAll(page, 'Done at 2 of 3');
+          await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 2 of 3');
           expect(await versions()).toEqual(['9.1.0', '9.1.0']);
           await edges[1].register('afterwards');
           await expectCopy(edges[0], 'afterwards');

@@ -202,7 +202,10 @@ export function drive(
 declare const syncerHost: HostBridge;
 
 /** Does what leaves the window of the first start, and returns the window that replaces it. */
-export async function nextWindow(shell: DrivenShell, leave: () => Promise<void>): Promise<Page> {
+export async function nextWindow(
+  shell: Pick<DrivenShell, 'window'>,
+  leave: () => Promise<void>,
+): Promise<Page> {
   const first = await shell.window();
   const closed = first.waitForEvent('close');
   await leave().catch((error: unknown) => {

@@ -86,7 +86,7 @@ export async function spawnShell(screen: Screen, options: SpawnOptions): Promise
 }
 
 /** Chromium only listens on the loopback of its own namespace. Returns a port here that leads there. */
-async function forwardPort(host: Host, port: string): Promise<number> {
+export async function forwardPort(host: Host, port: string): Promise<number> {
   const script = `process.stdin.pipe(net.connect(${port}, '127.0.0.1')).on('close', () => process.exit()).pipe(process.stdout)`;
   const [file, ...words] = commandOn(host, [process.execPath, '-e', script]);
   const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {

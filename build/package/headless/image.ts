@@ -96,11 +96,12 @@ async function writeArchitecture(
   await mkdir(path.join(own, dataDirectory), { recursive: true, mode: 0o755 });
   await chmod(path.join(own, dataDirectory), 0o700);
 
+  const level = input.quick ? 1 : 6;
   const layers = [
-    await writeLayer(layout, system, 0, ['.']),
-    await writeLayer(layout, program, 0, ['.']),
+    await writeLayer(layout, system, 0, ['.'], level),
+    await writeLayer(layout, program, 0, ['.'], level),
     // The data directory alone belongs to the user.
-    await writeLayer(layout, own, user, [`.${dataDirectory}`]),
+    await writeLayer(layout, own, user, [`.${dataDirectory}`], level),
   ];
   const config = await writeBlob(layout, 'application/vnd.oci.image.config.v1+json', {
     architecture,
@@ -191,6 +192,7 @@ async function writeLayer(
   folder: string,
   owner: number,
   members: string[],
+  level: number,
 ): Promise<{ readonly blob: Blob; readonly content: string }> {
   const file = `${folder}.tar`;
   packFolder(folder, file, owner, members);
@@ -199,7 +201,7 @@ async function writeLayer(
   const blob = await writeBlob(
     layout,
     'application/vnd.oci.image.layer.v1.tar+gzip',
-    gzipSync(archive, { level: 6 }),
+    gzipSync(archive, { level }),
   );
   return { blob, content: digestOf(archive) };
 }

@@ -3,12 +3,13 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildBundles, root } from '../../package/bundles.ts';
+import { buildBundles } from '../../package/bundles.ts';
+import { packNpmPackage } from '../../package/npm-package.ts';
 import { startApplications } from '../../support/application.ts';
 import { readRegistry } from '../../support/checker/read-registry.ts';
 import { createNetwork, hostsUnavailable } from '../../support/netns.ts';
@@ -24,42 +25,22 @@ const setupTimeoutMs = 600_000;
 /** Where packages come from could not be reached. */
 const unreachable = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ETIMEDOUT|ENETUNREACH/;
 
-interface PackedFile {
-  readonly path: string;
-  readonly mode: number;
-}
-
 let folder = '';
-let files: readonly PackedFile[] = [];
+let names: readonly string[] = [];
 /** Why the package could not be installed. */
 let missing: string | undefined;
 
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'syncer-npm-'));
-  const source = path.join(folder, 'source');
+  const bundles = path.join(folder, 'dist');
   const user = path.join(folder, 'user');
-  await mkdir(source);
   await mkdir(user);
-  await buildBundles(path.join(source, 'dist'), { shell: false });
-  const texts = ['README.md', 'README.zh-CN.md', 'LICENSE', 'CHANGELOG.md'];
-  for (const file of ['package.json', 'daemon/launch.mjs', 'daemon/bundled-node.mjs', ...texts]) {
-    await cp(path.join(root, file), path.join(source, file));
-  }
-  // `prepack` would build again what is built.
-  const packed = await npm(source, ['pack', '--json', '--ignore-scripts']);
-  const [archive] = JSON.parse(packed) as readonly {
-    readonly filename: string;
-    readonly files: readonly PackedFile[];
-  }[];
-  files = archive?.files ?? [];
+  await buildBundles(bundles, { shell: false });
+  const packed = await packNpmPackage(bundles, folder);
+  ({ names } = packed);
   await writeFile(path.join(user, 'package.json'), '{ "private": true }\n');
   try {
-    await npm(user, [
-      'install',
-      '--no-audit',
-      '--no-fund',
-      path.join(source, archive?.filename ?? ''),
-    ]);
+    await npm(user, ['install', '--no-audit', '--no-fund', packed.archive]);
   } catch (error) {
     const told = String((error as { readonly stderr?: unknown }).stderr);
     if (!unreachable.test(told)) throw error;
@@ -71,7 +52,6 @@ afterAll(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
 
 describe('the npm package', () => {
   it('holds the built daemon and page, and nothing of the desktop, of tests or of sources', () => {
-    const names = files.map((file) => file.path);
     for (const wanted of [
       'daemon/launch.mjs',
       'daemon/bundled-node.mjs',

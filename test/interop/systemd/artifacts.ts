@@ -22,6 +22,19 @@ export async function debianImage(): Promise<string> {
   });
 }
 
+/** Returns a larger disk of that Debian, with what a package depends on and nothing else. */
+export async function desktopImage(deb: string): Promise<string> {
+  const base = await debianImage();
+  const script = join(import.meta.dirname, 'add-packages.sh');
+  const depends = (await runProgram('dpkg-deb', ['--field', deb, 'Depends'])).trim();
+  const version = hash('sha256', `${base}${depends}${await readFile(script, 'utf8')}`, 'hex');
+  return cachedFile(`desktop-${version.slice(0, 12)}`, async (work) => {
+    await runProgram('cp', ['--sparse=always', join(base, 'disk'), work]);
+    await runProgram('unshare', ['--mount', 'sh', script, depends], { cwd: work });
+    return join(work, 'disk');
+  });
+}
+
 /** Builds a package of a checkout into `output`, and returns its file. */
 export async function buildPackage(
   form: 'deb-headless' | 'server',

@@ -22,14 +22,15 @@ export function containerUnavailable(): string | undefined {
   );
 }
 
-/** `onEnd` gets what has to be stopped, the latest first. */
+/** `onEnd` gets what has to be stopped, the latest first. `shared` are files of this machine that the container may read. */
 export async function startContainer(
   host: Host,
   folder: string,
   onEnd: (stop: () => unknown) => void,
+  { image, shared = [] }: { readonly image?: string; readonly shared?: readonly string[] } = {},
 ) {
   const [disk, root] = [join(folder, `${host.name}.disk`), join(folder, host.name)];
-  await runProgram('cp', ['--sparse=always', join(await debianImage(), 'disk'), disk]);
+  await runProgram('cp', ['--sparse=always', image ?? join(await debianImage(), 'disk'), disk]);
   mkdirSync(root);
   await runProgram('mount', ['-o', 'loop', disk, root]);
   onEnd(() => runProgram('umount', [root]));
@@ -69,6 +70,7 @@ export async function startContainer(
         '--console=passive',
       ],
       ...['--resolv-conf=off', '--link-journal=no', '--directory', root],
+      ...shared.map((file) => `--bind-ro=${file}`),
       `--network-namespace-path=/run/netns/${host.name}`,
     ],
     { stdio: ['ignore', 'ignore', 'inherit'] },
@@ -96,5 +98,14 @@ export async function startContainer(
       ])
     ).trim();
   await poll(() => run('systemctl is-active multi-user.target'), 60_000, 250);
-  return { run, journal: () => run('sudo journalctl --no-pager -n 60 -u syncer') };
+  return {
+    run,
+    /** Copies a file into the container, and returns its path there. */
+    async receive(file: string): Promise<string> {
+      const copy = `/srv/${basename(file)}`;
+      await runProgram('install', ['--mode=644', file, join(root, copy)]);
+      return copy;
+    },
+    journal: () => run('sudo journalctl --no-pager -n 60 -u syncer'),
+  };
 }

@@ -1,0 +1,43 @@
+// What a person does in the window to add a machine and to upgrade it.
+
+import type { Page } from 'playwright';
+import { passphrase } from '../support/upgrades.ts';
+import { button } from '../ui/flows/managing.ts';
+import { timeoutMs } from './shell.ts';
+
+/** The first of several sites is observed for two minutes. */
+const longMs = 300_000;
+
+/** Opens Add a machine, and makes the key for upgrades. */
+export async function beginAddingMachines(page: Page): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  await button(page, 'Add a machine').click();
+  await dialog.getByText('Allow upgrades from this workstation').click();
+  for (const label of ['New passphrase of the key', 'The passphrase again'])
+    await dialog.getByLabel(label).fill(passphrase);
+  await button(dialog, 'Create a key').click();
+  await dialog.getByText('Save a backup now').waitFor();
+}
+
+export async function lineFor(page: Page, name: string, registry: string): Promise<string> {
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Name of the new site', { exact: true }).fill(name);
+  await dialog.getByLabel('Address of its registry', { exact: true }).fill(registry);
+  await button(dialog, 'Show the command').click();
+  return dialog.locator('code', { hasText: 'curl' }).innerText({ timeout: timeoutMs });
+}
+
+/** Sends version 9.1.0 to the sites that can take it. Returns the text of the dialog once it has the heading `result`. */
+export async function upgradeAll(page: Page, verb: RegExp, result: string): Promise<string> {
+  const dialog = page.getByRole('dialog');
+  await button(page, 'Upgrade …').click();
+  await dialog.getByText('Version 9.1.0 for Linux').waitFor();
+  await dialog.getByLabel('Passphrase of the key').fill(passphrase);
+  await page.keyboard.press('Enter');
+  await dialog.getByText('cannot be upgraded from afar').first().waitFor();
+  await button(dialog, verb).click();
+  await dialog.getByRole('heading', { name: result }).waitFor({ timeout: longMs });
+  const text = await dialog.innerText();
+  await button(dialog, 'Close').click();
+  return text;
+}
