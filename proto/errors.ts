@@ -34,7 +34,10 @@ export class SyncerError extends Error {
   constructor(code: ErrorCode, given: MessageParameters = {}, cause?: unknown) {
     const parameters = redactValues(given);
     super(
-      english(errorMessageKeys(code).text, withPlainReason(parameters, english)),
+      english(
+        errorMessageKeys(code).text,
+        withPlainReason({ ...addedParameters[code], ...parameters }, english),
+      ),
       cause === undefined ? {} : { cause },
     );
     this.code = code;
@@ -64,6 +67,7 @@ const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first'
 const addedParameters: Partial<Record<ErrorCode, MessageParameters>> = {
   'invite.unreachable': { proxy: 'unknown', cause: 'other' },
   'invite.other-site': { proxy: 'none' },
+  'manage.away': { cause: 'away' },
   'pool.in-another': { failure: 'none' },
 };
 

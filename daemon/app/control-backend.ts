@@ -121,6 +121,13 @@ export function controlBackend(
         hadAdvertised,
         sync: formerView.status(sites.status()),
         routes: sites.routes(),
+        requestFailures: new Map(
+          listeners.fleet?.sites
+            .list()
+            .flatMap(({ name, requestFailure }) =>
+              requestFailure ? [[name, requestFailure.detail] as const] : [],
+            ),
+        ),
         through: directory.resolve(pinnedRelays(config)),
         members: directory.members(),
         pool: membership.view,

@@ -1,6 +1,8 @@
 // Lasting gRPC connections between the members of a closed pool, by the name of their site.
 
-import { Channel, connectivityState } from '@grpc/grpc-js';
+import { Channel, ChannelCredentials, Client, connectivityState } from '@grpc/grpc-js';
+import { errorMessage } from '../../proto/error-message.ts';
+import { grpcReason } from '../support/grpc-reason.ts';
 import type { Directory } from './directory/directory.ts';
 import { rpcAddressOf } from './directory/tags.ts';
 import { clientOptions } from './transport/grpc-client.ts';
@@ -112,46 +114,59 @@ function open(transport: Transport, to: Endpoint, timeoutMs: number): Promise<Me
   const opened = Promise.withResolvers<MemberChannel>();
   const closed = Promise.withResolvers<undefined>();
   transport
-    .channel(
-      { ...to, tls: true },
-      async ({ address, target = address, credentials, tunnel, superseded }) => {
-        const channel = new Channel(target, credentials, {
-          ...clientOptions,
-          // A tunnel closes when its other end is gone.
-          ...(tunnel === undefined
-            ? { ...pingOptions, 'grpc.keepalive_timeout_ms': patienceMs }
-            : {}),
-          'grpc.max_receive_message_length': largestAnswerBytes,
+    .channel({ ...to, tls: true }, async (path) => {
+      const { address, target = address, credentials, tunnel, superseded } = path;
+      const channel = new Channel(target, credentials, {
+        ...clientOptions,
+        // A tunnel closes when its other end is gone.
+        ...(tunnel === undefined
+          ? { ...pingOptions, 'grpc.keepalive_timeout_ms': patienceMs }
+          : {}),
+        'grpc.max_receive_message_length': largestAnswerBytes,
+      });
+      try {
+        await untilReady(channel, timeoutMs).catch((error: unknown) => {
+          throw new Error(path.failure?.() ?? errorMessage(error), { cause: error });
         });
-        try {
-          await untilReady(channel, Date.now() + timeoutMs);
-          const outdated = new AbortController();
-          channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
-          superseded?.addEventListener('abort', () => outdated.abort());
-          opened.resolve({
-            channel,
-            outdated: outdated.signal,
-            close: () => closed.resolve(undefined),
-          });
-          await closed.promise;
-        } finally {
-          channel.close();
-        }
-      },
-    )
+        const outdated = new AbortController();
+        channel.watchConnectivityState(connectivityState.READY, Infinity, () => outdated.abort());
+        superseded?.addEventListener('abort', () => outdated.abort());
+        opened.resolve({
+          channel,
+          outdated: outdated.signal,
+          close: () => closed.resolve(undefined),
+        });
+        await closed.promise;
+      } finally {
+        channel.close();
+      }
+    })
     .catch(opened.reject);
   return opened.promise;
 }
 
 /** Unlike gRPC's `waitForReady`, it rejects at the first failure. */
-async function untilReady(channel: Channel, deadline: number): Promise<void> {
+async function untilReady(channel: Channel, timeoutMs: number): Promise<void> {
+  const deadline = Date.now() + timeoutMs;
   for (;;) {
     const state = channel.getConnectivityState(true);
     if (state === connectivityState.READY) return;
-    if (state === connectivityState.TRANSIENT_FAILURE) throw new Error('the connection has failed');
+    if (state === connectivityState.TRANSIENT_FAILURE) throw new Error(await lastError(channel));
     const timeout = await new Promise<Error | undefined>((resolve) => {
       channel.watchConnectivityState(state, deadline, resolve);
     });
-    if (timeout !== undefined) throw timeout;
+    if (timeout !== undefined) throw new Error(`no answer within ${timeoutMs / 1_000} s`);
   }
+}
+
+/** gRPC only tells a call why its channel has failed. That call ends at once, and sends nothing. */
+function lastError(channel: Channel): Promise<string> {
+  const client = new Client('', ChannelCredentials.createInsecure(), { channelOverride: channel });
+  const same = (bytes: Buffer): Buffer => bytes;
+  const options = { deadline: Date.now() + firstTimeoutMs };
+  return new Promise((resolve) => {
+    client.makeUnaryRequest('/', same, same, Buffer.alloc(0), options, (error) =>
+      resolve(grpcReason(error)),
+    );
+  });
 }

@@ -8,6 +8,7 @@ import { environmentProxy } from '../../proto/proxy/variables.ts';
 import { systemProxyResolver } from '../../proto/system/system-proxy.ts';
 import { hostPort, isLoopback, readAddress } from './address.ts';
 import { systemClock, type Clock } from './clock.ts';
+import { isHandshakeFailure } from './handshake.ts';
 import { hasProxyVariable, proxiesFor } from './proxy/environment-proxy.ts';
 import { connectThrough } from './proxy/http-proxy.ts';
 import { race, type AllFailed } from './proxy/race.ts';
@@ -38,8 +39,12 @@ export function stalledAt(address: string): string {
   return `${stalled} ${address}`;
 }
 
-export function isStalled({ reason }: { readonly reason: string }): boolean {
-  return reason.includes(stalled);
+/** Returns what has failed after a port accepted the connection, if any of the reasons shows that one did. */
+export function faultBehindOpenPort(
+  reasons: readonly string[],
+): 'handshake' | 'stalled' | undefined {
+  if (reasons.some(isHandshakeFailure)) return 'handshake';
+  return reasons.some((reason) => reason.includes(stalled)) ? 'stalled' : undefined;
 }
 
 const portRemedy = 'many proxies allow only port 443: let the other site serve on that port';

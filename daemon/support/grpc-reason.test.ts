@@ -23,6 +23,14 @@ it.each([
   ],
   ['3 INVALID_ARGUMENT: etcdserver: authentication failed', 'etcdserver: authentication failed'],
   ['etcd gave no answer within 3000 ms', 'etcd gave no answer within 3000 ms'],
+  [
+    '14 UNAVAILABLE: No connection established. Last error: Error: 54236847807040:error:10000095:SSL routines:OPENSSL_internal:ERROR_PARSING_EXTENSION:../../third_party/boringssl/src/ssl/tls13_client.cc:794:\n. Resolution note: ',
+    'the TLS handshake failed: ERROR_PARSING_EXTENSION',
+  ],
+  [
+    '14 UNAVAILABLE: No connection established. Last error: Error: certificate has expired. Resolution note: ',
+    'the TLS handshake failed: certificate has expired',
+  ],
   ['', ''],
 ])('%j becomes %j', (text, reason) => {
   expect(grpcReason(new Error(text))).toBe(reason);

@@ -2,7 +2,7 @@
 // attempt.
 
 import { errorMessage } from '../../proto/error-message.ts';
-import { withoutOpenSslFrame } from '../../proto/text/openssl-reason.ts';
+import { withHandshakeNamed } from './handshake.ts';
 
 const wrapped =
   /^(?:\d+ [A-Z_]+: )?(?:No connection established\. Last error: )?(?:Error: )?(.*?)(?: \(\d{4}-[^)]*Z\))?\.?(?: Resolution note: .*)?$/s;
@@ -15,5 +15,5 @@ export function grpcReason(error: unknown): string {
   // gRPC has no last error while its first attempt runs.
   const text = errorMessage(error).replace(' Last error: null.', '');
   const reason = (wrapped.exec(text)?.[1] ?? '').replace(waitedFor, '$1');
-  return withoutOpenSslFrame(reason === '' ? text : reason);
+  return withHandshakeNamed(reason === '' ? text : reason);
 }

@@ -25,6 +25,7 @@ export function chooseAction(condition: Condition): Action | undefined {
 const ofRemedy: Readonly<Record<string, readonly Button[]>> = {
   'health.remedy.peer-unheard': ['sites', 'expel'],
   'health.route-remedy.edge': ['sites', 'expel'],
+  'health.route-remedy.handshake': ['sites'],
   'health.route-remedy.stalled': ['sites'],
   'health.route-remedy.cut-off': ['sites'],
   'health.route-remedy.open': ['sites', 'retire'],

@@ -14,9 +14,9 @@ import { groupFailures } from './fleet-failures.ts';
 import { firstStep, fleetIncidents, routeAt } from './fleet-incidents.ts';
 import { managedOf, missing } from './fleet.fixture.ts';
 import { fleetSites, judgeFleet, type FleetSite } from './fleet.ts';
-import { renderText } from './health.ts';
+import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
-import { conditionOf, nowMs } from './state.fixture.ts';
+import { conditionOf, nowMs, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
 const say = (text: Text): string => renderText(text, t, nowMs);
@@ -157,6 +157,8 @@ it('blames no healthy site in a random pool, and finds each failure that can be 
       const isTrue = {
         'cut-off': isAlone,
         refused: false,
+        handshake: false,
+        requests: false,
         unreachable: isAlone && pool.hubs.includes(site),
         offline: has(site, 'dead', 'stopped') || (has(site, 'line') && !pool.reports(site)),
         stopped: has(site, 'stopped'),
@@ -213,5 +215,35 @@ describe('a hub that was killed', () => {
     const report = SiteReport.fromPartial({ peers: [{ site: 'lab', state: 'connecting' }] });
     const members = [{ cluster: 'lab', status: 'failed' }];
     expect(causesOf({ connected: true, report }, { members })).toEqual([]);
+  });
+});
+
+describe('a failed handshake', () => {
+  const remedy = textOf('health.route-remedy.handshake');
+  const refusedBy = (site: string) => ({
+    ...missing(site),
+    conditions: [{ ...conditionOf('peer-silent', site), remedy }],
+  });
+  const detail = 'the TLS handshake failed: ERROR_PARSING_EXTENSION';
+  const requestFailure = { cause: 'handshake', detail, sinceMs: nowMs };
+  const workstation = State.fromPartial({
+    identity: { cluster: 'ops' },
+    registry: { kind: 'none' },
+    members: { dialFailures: [{ site: 'hub', kind: 'handshake' }] },
+  });
+
+  it.each<[string, ManagedSite[], State?]>([
+    ['The TLS handshake between a and b fails', [managedOf('a', refusedBy('b')), managedOf('b')]],
+    ['The TLS handshake with b fails', [managedOf('a', refusedBy('b')), asAway(managedOf('b'))]],
+    ['The TLS handshake with hub fails', [asAway(managedOf('hub', { peers: [] }))], workstation],
+    [
+      'lab sends its reports, but requests do not reach it',
+      [{ ...managedOf('lab'), requestFailure }],
+      stateOf(refusedBy('lab')),
+    ],
+  ])('is one incident: %s', (headline, managed, state) => {
+    const failures = groupFailures(fleetSites(managed, state)).flat();
+    expect(failures.map((one) => say(one.headline).replace(/ since .*/, ''))).toEqual([headline]);
+    expect(say(failures[0]!.remedy)).toContain(say(remedy));
   });
 });

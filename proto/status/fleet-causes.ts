@@ -14,6 +14,10 @@ const causeKinds = [
   'refused',
   'unreachable',
   'offline',
+  /** Its port is open, but TLS fails: with the manager, or with `others`. */
+  'handshake',
+  /** Its reports arrive, but the manager's requests do not reach it. */
+  'requests',
   /** The site runs, but has no connection with `others`, which run too. */
   'link',
   'registry',
@@ -73,6 +77,7 @@ const toleranceMs = 2_000;
 /** What `by` says about a site. */
 interface Testimony extends ReportedPeer {
   readonly by: string;
+  readonly isHandshake: boolean;
 }
 
 /** Returns the causes, the worst first, and among equals the one that isolates most sites. */
@@ -104,9 +109,11 @@ class PoolFacts {
       for (const peer of report?.peers ?? []) {
         // Each site lists all others, and nearly all of these entries add nothing.
         if (peer.state === 'in-sync' && this.reports(peer.site)) continue;
+        const absence = absences.find(({ subject }) => subject === peer.site);
         // Sites before 0.5.0 have the time only in their conditions.
-        const { sinceMs = absences.find(({ subject }) => subject === peer.site)?.sinceMs } = peer;
-        this.#testimonies.get(peer.site)?.push({ ...peer, sinceMs, by });
+        const { sinceMs = absence?.sinceMs } = peer;
+        const isHandshake = absence?.remedy?.key === 'health.route-remedy.handshake';
+        this.#testimonies.get(peer.site)?.push({ ...peer, sinceMs, by, isHandshake });
       }
     }
     this.#members = Map.groupBy(evidence.members?.members ?? [], ({ cluster }) => cluster);
@@ -125,6 +132,11 @@ class PoolFacts {
   about(site: string, from: 'present' | 'old' = 'present'): readonly Testimony[] {
     const all = this.#testimonies.get(site) ?? [];
     return all.filter(({ by }) => this.reports(by) === (from === 'present'));
+  }
+
+  /** How the manager's own attempts to connect to it have failed. */
+  dialFailureAt(site: string): string | undefined {
+    return this.evidence.members?.dialFailures.find((one) => one.site === site)?.kind;
   }
 
   /** When the manager itself saw its last syncer leave or fail. */
@@ -172,7 +184,7 @@ class PoolFacts {
 
 /** Returns a cause for each site that is not running, unless the loss of its relays explains its silence. */
 function findAbsences(pool: PoolFacts): readonly Cause[] {
-  const { managed, own, members, isDialable } = pool.evidence;
+  const { managed, own, isDialable } = pool.evidence;
   const names = pool.evidence.names.filter(
     (name) => name !== own && pool.stateOf(name) !== 'ended',
   );
@@ -214,9 +226,11 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
       return causeAt(site, 'stopped', earliest(timesOf(stops)) ?? pool.lostMs(site));
     // The other states begin with the start of the site that reports them.
     const lastHeardMs = latest(timesOf(testimonies.filter(({ state }) => state === 'silent')));
+    const isOpen =
+      pool.dialFailureAt(site) === 'handshake' || testimonies.some((one) => one.isHandshake);
     return causeAt(
       site,
-      'offline',
+      isOpen ? 'handshake' : 'offline',
       lastHeardMs ?? earliest(timesOf(testimonies)) ?? pool.lostMs(site),
     );
   };
@@ -226,7 +240,8 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
     const isVisible = !isCutOff && !hidden.has(site);
     if (isVisible && state !== undefined) return absenceOf(site, pool.about(site));
     const earlier = isVisible ? [] : lostEarlier(site);
-    const isKnown = state === 'stopped' || earlier.length > 0;
+    const isKnown =
+      state === 'stopped' || earlier.length > 0 || pool.dialFailureAt(site) === 'handshake';
     return isKnown ? absenceOf(site, [...pool.about(site), ...earlier]) : [];
   });
   const unexplained = absent.filter((site) => !known.some((cause) => cause.site === site));
@@ -240,7 +255,7 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
   const hasOutlived = (sinceMs ?? 0) > (relaysLostMs ?? Infinity) + toleranceMs;
   const [gateway] = gateways;
   if (gateway === undefined && !hasOutlived) return known;
-  const failure = members?.dialFailures.find(({ site }) => site === gateway)?.kind;
+  const failure = pool.dialFailureAt(gateway ?? '');
   const pointsThere =
     failure === undefined ? !isDialable || hidden.size === 0 : failure !== 'no-route';
   if (gateway !== undefined && gateways.length === 1 && pointsThere) {
@@ -274,8 +289,10 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
     }),
   );
   const relaysFor = (relay: string, site: string): boolean => pool.relaysOf(site).includes(relay);
-  /** An edge that has lost its relays misses all other sites too. */
+  const { own, managed } = pool.evidence;
+  /** An edge that has lost its relays misses all other sites too, and a manager the site that its requests do not reach. */
   const isEffect = ({ site, by, relay }: Testimony): boolean =>
+    (by === own && managed.get(site)?.requestFailure !== undefined) ||
     (detached.has(site) && !relaysFor(by, site)) ||
     (detached.has(by) && !relaysFor(site, by)) ||
     (relay !== '' && pool.stateOf(relay) !== 'running');
@@ -303,7 +320,7 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
       );
     const isOwn = (one: Testimony): boolean => one.site === site || one.by === site;
     causes.push({
-      kind: 'link',
+      kind: broken.some((one) => isOwn(one) && one.isHandshake) ? 'handshake' : 'link',
       site,
       others: others.toSorted(compareNames),
       affected: [...new Set([...others, ...(missedBy.get(site) ?? []).map(({ by }) => by)])],
@@ -315,7 +332,7 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
   return causes;
 }
 
-/** Returns the registries that fail, and the pauses. */
+/** Returns the sites that requests do not reach, the registries that fail, and the pauses. */
 function findLocalCauses(pool: PoolFacts): readonly Cause[] {
   return pool.evidence.names.flatMap((site) => {
     const report = pool.reports(site) ? pool.evidence.managed.get(site)?.report : undefined;
@@ -323,6 +340,14 @@ function findLocalCauses(pool: PoolFacts): readonly Cause[] {
       pool.about(site).flatMap(({ by, state }) => (states.includes(state as SiteKind) ? by : []));
     const causes: Cause[] = [];
     const base = { site, others: [], isolated: [] };
+    const { own, managed } = pool.evidence;
+    const { sinceMs: failingMs } = managed.get(site)?.requestFailure ?? {};
+    if (failingMs !== undefined) {
+      const affected = pool
+        .about(site)
+        .flatMap((one) => (one.by === own && isAbsent(one) ? own : []));
+      causes.push({ ...base, kind: 'requests', affected, sinceMs: failingMs });
+    }
     const fault = report?.conditions.find(having('area', 'registry'));
     if (report === undefined ? seenAs('registry-down').length > 0 : fault !== undefined) {
       const affected = seenAs('registry-down', 'registry-incomplete', 'registry-unknown');

@@ -45,7 +45,12 @@ export function describeCause(cause: Cause, rank: number, { managed, own }: Evid
     edges: String(isolated.every((name) => managed.get(name)?.report?.dialsOut === true)),
     effect: isCertain ? 'apart' : 'unknown',
   };
-  const hasEffect = isolated.length > 0 && kind !== 'cut-off' && kind !== 'link';
+  const hasEffect = isolated.length > 0 && kind !== 'cut-off' && others.length === 0;
+  const failed = kind === 'requests' ? managed.get(site)?.requestFailure : undefined;
+  const remedy =
+    kind === 'handshake' || failed?.cause === 'handshake'
+      ? textOf('health.route-remedy.handshake')
+      : textOf(`fleet.failure.${kind}.remedy`, values);
   return {
     ...cause,
     key: `${kind} ${site}`,
@@ -53,7 +58,7 @@ export function describeCause(cause: Cause, rank: number, { managed, own }: Evid
     tone: toneOf(cause, fault?.severity),
     state: fault ? faultHeadline(fault) : textOf(`fleet.failure.${kind}.state`, values),
     headline: hasEffect ? textOf('fleet.effect', effect) : title,
-    remedy: textOf(`fleet.failure.${kind}.remedy`, values),
+    remedy: failed ? textOf('fleet.reason', { detail: failed.detail, remedy }) : remedy,
   };
 }
 

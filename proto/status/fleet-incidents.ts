@@ -64,7 +64,11 @@ export function firstStep(
   { kind, site, others, affected }: Failure,
   sites: readonly FleetSite[],
 ): { readonly at: FleetSite | undefined; readonly action: Action } {
-  const reporting = sites.filter(({ managed }) => managed?.connected === true);
+  // Only the manager knows why its requests fail.
+  if (kind === 'requests') return { at: undefined, action: { do: 'diagnose', site: '' } };
+  const reporting = sites.filter(
+    ({ managed }) => managed?.connected === true && managed.requestFailure === undefined,
+  );
   const find = (names: readonly string[]) => {
     const found = reporting.filter(({ name }) => names.includes(name));
     // A site that others connect to knows most about their connections.

@@ -274,7 +274,10 @@ function isEffect(
   const has = (...kinds: readonly Failure['kind'][]): boolean =>
     failures.get(subject)?.some(({ kind }) => kinds.includes(kind)) === true;
   if (code === 'peer-origin-unknown') return has('registry');
-  return (code === 'calls-down' || code === 'export-unread') && has('offline', 'stopped', 'link');
+  return (
+    (code === 'calls-down' || code === 'export-unread') &&
+    has('offline', 'stopped', 'link', 'handshake', 'requests')
+  );
 }
 
 const needsPerson = ({ kind }: Failure): boolean => kind !== 'paused' && kind !== 'cut-off';

@@ -42,10 +42,11 @@ export function siteReport(state: State, level: string): SiteReport {
     dialsOut: identity?.dialsOut === true,
     ...(identity?.startsAtBoot !== undefined && { startsAtBoot: identity.startsAtBoot }),
     ...(conditions.some(({ code }) => code === 'upgrade-trial') && { onTrial: true }),
-    peers: sites.map(({ name, kind, relay = '', sinceMs }) => ({
+    peers: sites.map(({ name, kind, relay = '', sinceMs, outward }) => ({
       site: name,
       state: kind,
       relay,
+      receives: outward.flows,
       ...(sinceMs !== undefined && { sinceMs }),
     })),
   };
@@ -53,12 +54,13 @@ export function siteReport(state: State, level: string): SiteReport {
 
 /** Returns a site that no longer reports: its verdict is unknown, whatever it last said. */
 export function asAway(site: ManagedSite): ManagedSite {
+  const { answers: _answers, requestFailure: _failure, ...rest } = site;
   const { connected, seenMs, report } = site;
-  if (!connected || report === undefined) return { ...site, connected: false };
+  if (!connected || report === undefined) return { ...rest, connected: false };
   const was = report.verdict?.headline ?? '';
   const detail = [textOf('health.verdict.away-detail', { age: { elapsedSinceMs: seenMs }, was })];
   const verdict = { tone: 'unknown', headline: textOf('health.verdict.away'), detail };
-  return { ...site, connected: false, report: { ...report, verdict }, lastVerdict: report.verdict };
+  return { ...rest, connected: false, report: { ...report, verdict }, lastVerdict: report.verdict };
 }
 
 /** Returns a text that changes if a manager should hear of it at once. The figures within sentences can wait. */

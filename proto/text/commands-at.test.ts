@@ -12,7 +12,7 @@ it.each([
   ['errors.manage.away.remedy', ['sites']],
 ] as const)('adds --at only to the commands of %s that are for the site', (key, commands) => {
   for (const t of [translatorOf('en', en), translatorOf('zh-CN', zh)]) {
-    const text = withCommandsAt(t, 'lab')(key, { subject: 'old', own: 'lab' });
+    const text = withCommandsAt(t, 'lab')(key, { subject: 'old', own: 'lab', cause: 'away' });
     expect(text.match(/(?<=“syncer )[^”]+/g)).toEqual(commands);
   }
 });

@@ -1,4 +1,4 @@
-// An error of OpenSSL names a thread, a number, a source file and a line, with the actual problem in between.
+// An error of OpenSSL or BoringSSL names a thread, a number, a source file and a line, with the actual problem in between.
 
 const line =
   /[0-9A-F]+:error:[0-9A-F]+:[^:]*:[^:]*:([^:]+):[^:\s]*:\d+:(?:SSL alert number \d+)?\s*/g;

@@ -105,7 +105,7 @@
         </td>
         <td class="wide"><Seen at={seenOf(site)} /></td>
         <td class="roomy numeric">
-          {#if failure !== undefined && (managed?.connected !== true || failure.kind === 'link')}
+          {#if failure !== undefined && (managed?.connected !== true || !['registry', 'paused'].includes(failure.kind))}
             <FailureButton {failure} />
           {:else if standing === 'troubled' || standing === 'paused'}
             <RemedyButton

@@ -15,7 +15,7 @@
 
   const { at, error }: { at: Target; error: RemoteError | undefined } = $props();
   const { t } = language;
-  const { text, remedy } = $derived(describeSilence(error, at.node ?? at.site, t));
+  const { text, remedy } = $derived(describeSilence(error, at, t));
   const site = $derived(managedSites.get(at.site));
   const timeOf = (ms: number) => ({ time: formatTime(ms, Date.now(), language.locale) });
   const age = $derived.by(() => {

@@ -1,19 +1,27 @@
 // Why a managed site sends no state. The texts of these errors are for a command, which may have changed something.
 
+import type { Target } from '../../proto/control/transport.ts';
 import type { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { describeFailure, type Failure } from '../lib/failure.ts';
+import { managedSites } from '../lib/managed-sites.svelte.ts';
 
-export function describeSilence(
-  error: RemoteError | undefined,
-  site: string,
-  t: Translate,
-): Failure {
+export function describeSilence(error: RemoteError | undefined, at: Target, t: Translate): Failure {
+  const site = at.node ?? at.site;
+  const reports = managedSites.get(at.site)?.connected === true;
+  const { cause } = error?.parameters ?? {};
+  // The reports may have ended since the error.
+  if (error?.code === 'manage.away' && (cause === 'handshake' || (cause === 'other' && reports))) {
+    const { remedy } = describeFailure(error, t);
+    return { text: t('ui.manage.unreached', error.parameters), remedy };
+  }
   switch (error?.code) {
     case undefined:
     case 'manage.away':
     case 'manage.interrupted':
-      return { text: t('ui.manage.away', { site }), remedy: t('ui.manage.away-remedy') };
+      return reports && at.node === undefined
+        ? { text: t('ui.manage.no-state', { site }), remedy: t('ui.manage.no-state-remedy') }
+        : { text: t('ui.manage.away', { site }), remedy: t('ui.manage.away-remedy') };
     case 'manage.timeout':
       return { ...describeFailure(error, t), remedy: t('ui.manage.timeout-remedy') };
     case 'unreachable':

@@ -73,7 +73,7 @@ export function silenceNow(t: Translate): Failure | undefined {
   if (whole === 'stopping') return { text: t('ui.process.stopping'), remedy: '' };
   if (whole === 'starting') return { text: t('ui.process.started'), remedy: '' };
   if (connection.state === 'connecting') return undefined;
-  if (target !== undefined) return describeSilence(connection.error, target.node ?? target.site, t);
+  if (target !== undefined) return describeSilence(connection.error, target, t);
   const failure = describeFailure(connection.error, t);
   if (whole === 'session-ended') return failure;
   const sinceMs = heardMs === 0 ? connection.sinceMs : heardMs;

@@ -77,6 +77,7 @@ it.each<[string, Partial<SwitchFacts>]>([
   ['ports failed port-here c', answering({ reachesEtcdPort: false })],
   ['ports failed port-there c', withThird({ closedEtcdPort: '10.0.0.2:30192' })],
   ['ports failed port-there c', withThird({ readiness: undefined })],
+  ['ports failed handshake c', withThird({ readiness: undefined, handshakeFailure: 'an alert' })],
   ['registry failed registry c', answering({ registryError: 'refused' })],
   ['registry waiting reading c', answering({ follows: false })],
   ['sites waiting sites c', answering({ sites: [] })],

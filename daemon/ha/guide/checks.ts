@@ -17,6 +17,8 @@ export interface MachineFacts extends NewMachine {
   readonly etcdVersion: string;
   /** The address of its etcd member, if this machine cannot connect to it. */
   readonly closedEtcdPort?: string | undefined;
+  /** Why it did not answer, if the TLS handshake with it has failed. */
+  readonly handshakeFailure?: string | undefined;
   /** Its answer. `older`: it does not know the question. `undefined`: it did not answer. */
   readonly readiness: Readiness | 'older' | undefined;
 }
@@ -102,7 +104,11 @@ const findings: Record<
     ...(etcd?.portError === undefined ? [] : [failed('port-taken', node, etcd.portError)]),
     ...machines
       .filter(({ state, readiness }) => state === 'arrived' && readiness === undefined)
-      .map((one) => failed('port-there', one.node, one.address)),
+      .map((one) =>
+        one.handshakeFailure === undefined
+          ? failed('port-there', one.node, one.address)
+          : failed('handshake', one.node, one.handshakeFailure),
+      ),
     ...answered.flatMap(({ node: name, closedEtcdPort, readiness }) => {
       if (etcd === undefined) return [];
       if (!readiness.reachesEtcdPort) return [failed('port-here', name, String(etcd.port))];

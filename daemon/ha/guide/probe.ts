@@ -15,6 +15,8 @@ import { hostPort } from '../../support/address.ts';
 import { listenOn } from '../../support/listen.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { MachineFacts, SwitchFacts } from './checks.ts';
 import { importedSites, type GuideParts } from './parts.ts';
 
@@ -125,14 +127,19 @@ async function askMachine(
     return { ...known, readiness: undefined };
   }
   const at = { host: member.address, port: tags.clusterPort };
-  const [readiness, probed] = await Promise.all([
-    callMachine(closedPool, machine, 'reportReadiness', { etcdPort }).catch((error: unknown) =>
-      (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
+  const [answer, probed] = await Promise.all([
+    callMachine(closedPool, machine, 'reportReadiness', { etcdPort }).then(
+      (readiness) => ({ readiness }),
+      (error: unknown) => ({
+        readiness:
+          (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
+        handshakeFailure: [grpcReason(error)].find(isHandshakeFailure),
+      }),
     ),
     tags.etcd === undefined ? 'open' : tcpProbe(at),
   ]);
   const closedEtcdPort = probed === 'open' ? undefined : hostPort(at.host, at.port);
-  return { ...known, readiness, closedEtcdPort };
+  return { ...known, ...answer, closedEtcdPort };
 }
 
 function settingsProblem({ configAccess }: GuideParts): SwitchFacts['settings'] {

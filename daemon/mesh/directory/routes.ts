@@ -1,6 +1,7 @@
 // Which way leads to a site, from its syncers, the links and its stream.
 
-import { isStalled } from '../../support/dial.ts';
+import { faultBehindOpenPort } from '../../support/dial.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { ImportPath, RoutingStatus, Routes, SiteRoute, Syncer } from './types.ts';
 
 export const noRoutes: Routes = { dialsOut: undefined, uplink: undefined, sites: new Map() };
@@ -35,18 +36,23 @@ export function isLinked({ sites }: Routes): boolean {
   return [...sites.values()].some((site) => site.isLinked);
 }
 
-/** Whether a site that we dial has accepted the connection, and then nothing came. */
-export function hasStalled(routes: Iterable<SiteRoute | undefined>): boolean {
-  return [...routes].some(
-    (route) => route?.dialsOut !== true && route?.failures.some(isStalled) === true,
+/** Returns the remedy if a site that we dial has accepted the connection, so that its port is not to blame. */
+export function openPortRemedy(routes: Iterable<SiteRoute | undefined>) {
+  const failures = [...routes].flatMap((route) =>
+    route?.dialsOut === true ? [] : (route?.failures ?? []),
   );
+  const fault = faultBehindOpenPort(failures.map(({ reason }) => reason));
+  return fault && (`health.route-remedy.${fault}` as const);
 }
 
-/** Returns how every attempt to dial a site has failed, if that tells where the fault is. A proxy's own errors do not. */
-export function dialFailureOf(route: SiteRoute): 'refused' | 'no-host' | 'no-route' | undefined {
+/** Returns how the attempts to dial a site have failed, if that tells where the fault is. A proxy's own errors do not. */
+export function dialFailureOf(
+  route: SiteRoute,
+): 'handshake' | 'refused' | 'no-host' | 'no-route' | undefined {
   const all = (code: string): boolean =>
     route.failures.every(({ reason }) => reason.includes(code) && !reason.includes('proxy'));
   if (route.isLinked || route.failures.length === 0) return undefined;
+  if (route.failures.some(({ reason }) => isHandshakeFailure(reason))) return 'handshake';
   if (all('ECONNREFUSED')) return 'refused';
   if (all('EHOSTUNREACH')) return 'no-host';
   return all('ENETUNREACH') ? 'no-route' : undefined;

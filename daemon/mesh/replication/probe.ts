@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { readAddress } from '../../support/address.ts';
 import { forwardLocally } from '../transport/local-forward.ts';
 import type { Clock } from '../../support/clock.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
 import { clientOptions } from '../transport/grpc-client.ts';
 import { replicationService } from './grpc-service.ts';
 
@@ -75,5 +76,5 @@ export async function probeRpc(
 function detailOf({ code, details }: { code: status; details: string }): string {
   // A closed pool offers callers that it does not know nothing but joining.
   if (code === status.UNIMPLEMENTED) return 'it does not serve replication to this site';
-  return details.replace(/^.*Last error: (Error: )?|\.? Resolution note:.*$/gs, '').slice(0, 300);
+  return grpcReason(details).slice(0, 300);
 }

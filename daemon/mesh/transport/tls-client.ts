@@ -5,6 +5,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { readAddress } from '../../support/address.ts';
+import { handshakeFailure } from '../../support/handshake.ts';
 
 /** For TCP, TLS and a first message from each side together. */
 export const handshakeTimeoutMs = 10_000;
@@ -31,7 +32,7 @@ export async function secure(
   } catch (error) {
     socket.destroy();
     signal.throwIfAborted();
-    throw error;
+    throw new Error(handshakeFailure(error), { cause: error });
   }
 }
 

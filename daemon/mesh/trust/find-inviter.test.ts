@@ -130,3 +130,26 @@ it('names the MTU if a connection is accepted and stalls, and rpc.bind if it is 
   server.close();
   expect(remedyOf(await failure())).toContain('rpc.bind');
 });
+
+it.each([
+  ['sends an alert', Buffer.of(21, 3, 3, 0, 2, 2, 40)],
+  ['speaks HTTP', Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')],
+  ['hangs up', Buffer.of()],
+])('names the handshake, and no closed port, if a port %s', async (_name, answer) => {
+  useProxyVariables('');
+  const server = createServer((socket) =>
+    socket.on('error', () => undefined).once('data', () => socket.end(answer)),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const addresses = [`far.test:${port}`, address];
+  const error = await failureOf(findInviter({ ...invitationFor('a'), addresses }, Date.now(), 0));
+  expect(error.code).toBe('invite.unreachable');
+  expect(error.message).toMatch(/^There is no secure connection.*the TLS handshake failed/);
+  expect(remedyOf(withShellProxy(error, { https_proxy: 'p:1' }))).toMatch(/^The port is open/);
+  expect(describeError(error, createTranslator('zh-CN')).text).toContain('TLS 握手失败');
+  await expect(
+    transport.connectAt(address, 'h2', { signal: new AbortController().signal }),
+  ).rejects.toThrow('the TLS handshake failed');
+});

@@ -6,7 +6,14 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { dial, DialError, isStalled, stalledAt, type Dialled } from '../../support/dial.ts';
+import {
+  dial,
+  DialError,
+  faultBehindOpenPort,
+  stalledAt,
+  type Dialled,
+} from '../../support/dial.ts';
+import { handshakeFailure } from '../../support/handshake.ts';
 import { hasProxyVariable } from '../../support/proxy/environment-proxy.ts';
 import type { Invitation } from './code.ts';
 import { readRoot, type Root } from './site-key.ts';
@@ -106,7 +113,7 @@ async function fetchCertificate(
     await once(tls, 'secureConnect', { signal });
     return tls.getPeerCertificate(true);
   } catch (error) {
-    const reason = signal.aborted ? stalledAt(address) : `${address}: ${errorMessage(error)}`;
+    const reason = signal.aborted ? stalledAt(address) : `${address}: ${handshakeFailure(error)}`;
     throw proxy === undefined
       ? new DialError(reason, undefined)
       : new DialError(`${reason}, through the proxy ${proxy}`, 'failed');
@@ -130,11 +137,7 @@ function unreachable(errors: readonly unknown[]): SyncerError {
     reasons.every((one) => one.includes('ECONNREFUSED'));
   return new SyncerError('invite.unreachable', {
     reasons: reasons.join('; '),
-    cause: reasons.some((reason) => isStalled({ reason }))
-      ? 'stalled'
-      : isRefused
-        ? 'refused'
-        : 'other',
+    cause: faultBehindOpenPort(reasons) ?? (isRefused ? 'refused' : 'other'),
     proxy: problem ?? (hasProxyVariable(process.env) ? 'exempt' : 'none'),
   });
 }
@@ -144,7 +147,7 @@ export function withShellProxy(error: unknown, shell: NodeJS.ProcessEnv): unknow
   const isUnreachable = error instanceof SyncerError && error.code === 'invite.unreachable';
   return isUnreachable &&
     error.parameters.proxy === 'none' &&
-    error.parameters.cause !== 'stalled' &&
+    faultBehindOpenPort([String(error.parameters.reasons)]) === undefined &&
     hasProxyVariable(shell)
     ? new SyncerError(error.code, { ...error.parameters, proxy: 'shell', cause: 'other' }, error)
     : error;

@@ -21,7 +21,8 @@ import { hashOf } from './invitations.ts';
 import { joiningKey, type Neighbour } from './pool-file.ts';
 import { consentText, replicaText, successionText } from './statement.ts';
 import { pemOf, type Root } from './site-key.ts';
-import { stalledAt } from '../../support/dial.ts';
+import { faultBehindOpenPort, stalledAt } from '../../support/dial.ts';
+import { grpcReason } from '../../support/grpc-reason.ts';
 
 const timeoutMs = 5_000;
 /** The inviter may be restarting just now. */
@@ -158,14 +159,16 @@ export async function previewInvitation(
   }
 }
 
-/** The inviter has just shown its certificate, so a call without an answer has stalled. */
+/** The inviter has just shown its certificate, so its port is open, and a call without an answer has stalled. */
 function callError(error: ServiceError, to: { address: string; timeoutMs: number }): SyncerError {
-  if (error.code !== status.DEADLINE_EXCEEDED) return fromServiceError(error, to);
-  return new SyncerError(
-    'invite.unreachable',
-    { reasons: stalledAt(to.address), cause: 'stalled' },
-    error,
-  );
+  const reasons =
+    error.code === status.DEADLINE_EXCEEDED
+      ? stalledAt(to.address)
+      : `${to.address}: ${grpcReason(error)}`;
+  const cause = faultBehindOpenPort([reasons]);
+  return cause === undefined
+    ? fromServiceError(error, to)
+    : new SyncerError('invite.unreachable', { reasons, cause }, error);
 }
 
 function credentialsOf(root: Root): ChannelCredentials {

@@ -126,6 +126,8 @@ export interface CheckContext {
         readonly hadAdvertised?: boolean;
         readonly sync: SyncStatus;
         readonly routes?: Routes;
+        /** Why requests do not reach a managed site that reports, by its name. */
+        readonly requestFailures?: ReadonlyMap<string, string>;
         /** The only sites to use as relays, if any. */
         readonly through?: readonly string[];
         readonly members: readonly Member[];

@@ -51,6 +51,15 @@ it.each<[RegExp, Partial<OtherSites>]>([
   [/^warn .*does not answer a ping/, { ping: async () => ({ udp: false, tcp: false }) }],
   [/^warn .*but does not answer/, { rpc: async () => ({ kind: 'silent' }) }],
   [/^fail .*TLS.*expired/, { rpc: async () => ({ kind: 'refused', detail: 'expired' }) }],
+  [
+    /^fail Its RPC port .* is open.*does not speak TLS/,
+    {
+      rpc: async () => ({
+        kind: 'refused',
+        detail: 'the TLS handshake failed: wrong version number',
+      }),
+    },
+  ],
   [/^fail .*the site c answers/, { rpc: async () => ({ kind: 'answered', cluster: 'c' }) }],
   [/^ok .*clock is unknown/, { rpc: async () => ({ kind: 'answered' }) }],
   [

@@ -3,7 +3,7 @@
 import { peerCheckId, peersCheckId } from '../../../proto/status/checks.ts';
 import { fail, ok, skipped, warn, type Check, type CheckContext, type OtherSite } from './check.ts';
 import { probeSite, type SiteFinding } from './site-probe.ts';
-import { findingByClock, findingByRoute, withRoute } from './site-route.ts';
+import { findingByClock, findingByRoute, withRoute, withTunnelFailure } from './site-route.ts';
 import { isRegistryFailure } from '../../model/health-reason.ts';
 import { originUnknown } from '../health/peer-conditions.ts';
 
@@ -29,7 +29,8 @@ export function peerChecks({
     const known = findings.get(site);
     if (known !== undefined) return known;
     const byRoute =
-      findingByClock(site, running) ?? findingByRoute(site, running?.routes, isWorkstation);
+      findingByClock(site, running) ??
+      withTunnelFailure(findingByRoute(site, running?.routes, isWorkstation), site, running);
     if (byRoute !== undefined) return Promise.resolve(byRoute);
     const lane = findings.size % parallelSites;
     const finding = Promise.allSettled([lanes[lane]]).then(() =>
@@ -65,6 +66,9 @@ export function peerChecks({
       const values = { count: found.filter((one) => one?.answers).length, total };
       // A site that was not tried may well answer.
       if (values.count === 0 && total < sites.length) return skipped('doctor.text.needs-daemon');
+      const handshake = 'health.route-remedy.handshake';
+      if (values.count === 0 && found.some((one) => one?.remedy?.key === handshake))
+        return fail('doctor.text.peers-handshake', handshake, values);
       const stalled = 'health.route-remedy.stalled';
       if (values.count === 0 && found.every((one) => one?.remedy?.key === stalled))
         return fail('doctor.text.peers', stalled, values);

@@ -7,6 +7,7 @@ import type { MessageKey } from '../../../proto/text/translate.ts';
 import type { SyncerAddress } from '../../mesh/directory/addresses.ts';
 import type { ClockOffset } from '../../mesh/replication/probe.ts';
 import { splitAddress } from '../../config/addresses.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { CheckFinding, OtherSite, SiteProbes } from './check.ts';
 
 /** How long a port has to accept a connection, and then to answer. */
@@ -22,6 +23,7 @@ type ProbeFailure =
   | 'unreachable'
   | 'silent'
   | 'certificate'
+  | 'handshake'
   | 'not-syncer'
   | 'other-site'
   | 'gossip-closed'
@@ -30,7 +32,12 @@ type ProbeFailure =
   | 'clock';
 
 /** These need a change of the settings. The others may pass by themselves. */
-const failing: ReadonlySet<ProbeFailure> = new Set(['certificate', 'not-syncer', 'other-site']);
+const failing: ReadonlySet<ProbeFailure> = new Set([
+  'certificate',
+  'handshake',
+  'not-syncer',
+  'other-site',
+]);
 
 interface SyncerFinding {
   readonly answers: boolean;
@@ -101,6 +108,7 @@ const remedies: Readonly<Record<ProbeFailure, MessageKey>> = {
   unreachable: 'doctor.remedy.peer-unreachable',
   silent: 'health.route-remedy.stalled',
   certificate: 'doctor.remedy.peer-certificate',
+  handshake: 'health.route-remedy.handshake',
   'not-syncer': 'doctor.remedy.peer-address',
   'other-site': 'doctor.remedy.peer-address',
   'gossip-closed': 'doctor.remedy.peer-gossip',
@@ -130,7 +138,10 @@ async function probeSyncer(
   });
   if (answer.kind === 'unreachable') return failed('unreachable', answer.detail);
   if (answer.kind === 'silent') return failed('silent');
-  if (answer.kind === 'refused') return failed(tls ? 'certificate' : 'not-syncer', answer.detail);
+  if (answer.kind === 'refused') {
+    if (isHandshakeFailure(answer.detail)) return failed('handshake', answer.detail);
+    return failed(tls ? 'certificate' : 'not-syncer', answer.detail);
+  }
   if ((answer.cluster ?? cluster) !== cluster) return failed('other-site', answer.cluster);
   // Heartbeats measure more exactly than a single request with its handshake.
   const clock = stream?.clock ?? answer.clock;

@@ -153,3 +153,12 @@ it('names one reason once, and no version, for a site of this version that is cu
   expect(found['peer:hub']).toContain('hub:443, hub:444 failed: it hangs.');
   expect(found['peer:hub']).not.toContain('version');
 });
+
+it.each(['peer:hub', 'peers', 'relays'])(
+  'names a failed handshake with the hub in %s',
+  async (id) => {
+    const refused = [{ ...failures[0]!, reason: 'the TLS handshake failed: wrong version number' }];
+    const found = await run({ sites: { hub: { isLinked: false, failures: refused } } });
+    expect(found[id]).toContain('The port is open, but the TLS handshake fails.');
+  },
+);

@@ -4,8 +4,9 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
-import { hasStalled, isLinked } from '../../mesh/directory/routes.ts';
+import { isLinked, openPortRemedy } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes, SiteRoute } from '../../mesh/directory/types.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import { clocksApart, cutOffRemedy } from '../health/route-conditions.ts';
 import { ok, skipped, type CheckContext, type OtherSite } from './check.ts';
 import { joined, type SiteFinding } from './site-probe.ts';
@@ -66,6 +67,30 @@ export function findingByRoute(
   };
 }
 
+/** A route says nothing about the connections in its tunnel, so what the daemon knows of those comes first. */
+export function withTunnelFailure(
+  found: SiteFinding | undefined,
+  { cluster: site }: OtherSite,
+  running: CheckContext['running'],
+): SiteFinding | undefined {
+  if (found === undefined || running?.routes?.sites.get(site)?.isLinked !== true) return found;
+  const peer = running.sync.peers.find(({ cluster }) => cluster === site);
+  const detail =
+    peer !== undefined && peer.link !== 'connected' && isHandshakeFailure(peer.linkReason)
+      ? peer.linkReason
+      : running.requestFailures?.get(site);
+  if (detail === undefined) return found;
+  const remedy = isHandshakeFailure(detail)
+    ? textOf('health.route-remedy.handshake')
+    : textOf('doctor.remedy.peer-cut-off', { subject: shellWord(site) });
+  return {
+    answers: peer?.link === 'connected',
+    status: 'warn',
+    text: textOf('doctor.trouble.tunnel', { detail }),
+    remedy,
+  };
+}
+
 /** Adds what the links know to the result of trying a site's ports. */
 export function withRoute(
   found: SiteFinding,
@@ -95,8 +120,10 @@ export function withRoute(
 
 /** Only a site that is known to lack links gets advice about versions. */
 function remedyOfAbsent(route: SiteRoute | undefined) {
-  if (hasStalled([route])) return 'health.route-remedy.stalled';
-  return route?.isOlder === true ? 'health.remedy.peer-unheard' : 'doctor.remedy.peer-cut-off';
+  return (
+    openPortRemedy([route]) ??
+    (route?.isOlder === true ? 'health.remedy.peer-unheard' : 'doctor.remedy.peer-cut-off')
+  );
 }
 
 /** Addresses of a site that fail for the same reason share one sentence. */

@@ -6,6 +6,7 @@ import type { CallFailure, CallGateway } from '../../model/calls.ts';
 import { because } from '../../model/reason.ts';
 import { serviceTitle } from '../../model/service.ts';
 import { hostPort } from '../../support/address.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { CallChain, CalledSite, InstanceRow, Queries } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import type { WhyFacts } from './facts.ts';
@@ -142,7 +143,15 @@ async function tryChain(
 export function failureTexts({
   code,
   site,
-}: Pick<CallFailure, 'code' | 'site'>): Record<'failure' | 'remedy', Text> {
+  detail,
+}: CallFailure): Record<'failure' | 'remedy', Text> {
+  // It has no code of its own, because earlier versions take an unknown one for `not-allowed`.
+  if (code === 'no-route' && isHandshakeFailure(detail)) {
+    return {
+      failure: textOf('calls.handshake', { site, detail }),
+      remedy: textOf('health.route-remedy.handshake'),
+    };
+  }
   return {
     failure: textOf(`calls.failure.${code}`, { site }),
     remedy: textOf(`calls.remedy.${code}`, { site }),

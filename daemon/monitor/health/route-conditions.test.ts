@@ -93,3 +93,18 @@ it('says how the copies from a former pool go', () => {
   const text = said({ link: 'connecting' }, { pool: { ...pool, sites: ['beijing', 'hub'] } });
   expect(text).toMatch(/not a member of this pool.*syncer retire shanghai/);
 });
+
+it('does not blame the port if the handshake fails, in a stream or on a link', () => {
+  const reason = 'the TLS handshake failed: wrong version number';
+  const failures = [{ site: 'shanghai', address: 'shanghai:443', reason, atMs: 0 }];
+  for (const text of [
+    said({ link: 'silent', linkReason: reason }, {}),
+    said(
+      { link: 'connecting', linkReason: reason, sinceMs: 0 },
+      { pool: { ...pool, standing: 'open' } },
+    ),
+    said({ link: 'silent' }, { routes: atEdge({ failures }).routes() }),
+  ]) {
+    expect(text).toContain('The port is open, but the TLS handshake fails.');
+  }
+});

@@ -5,8 +5,9 @@ import type { RouteRemedy } from '../../../proto/status/actions.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { HealthCode } from '../../../proto/status/condition-table.ts';
 import { having } from '../../../proto/status/conditions.ts';
-import { hasStalled, isLinked, noRoutes, refusingRelays } from '../../mesh/directory/routes.ts';
+import { isLinked, noRoutes, openPortRemedy, refusingRelays } from '../../mesh/directory/routes.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
+import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput, PrivateCopies } from './input.ts';
@@ -64,7 +65,7 @@ export function clocksApart(subject: string, routes: Routes, own: string): Condi
 }
 
 export function cutOffRemedy({ sites }: Routes): RouteRemedy {
-  return `health.route-remedy.${hasStalled(sites.values()) ? 'stalled' : 'cut-off'}`;
+  return openPortRemedy(sites.values()) ?? 'health.route-remedy.cut-off';
 }
 
 function chooseRemedy(
@@ -83,7 +84,9 @@ function chooseRemedy(
   if (!isPresent(peer))
     return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
   if (isCutOff) return cutOffRemedy(routes);
-  if (hasStalled([route])) return 'health.route-remedy.stalled';
+  if (isHandshakeFailure(peer.linkReason)) return 'health.route-remedy.handshake';
+  const ofOpenPort = openPortRemedy([route]);
+  if (ofOpenPort !== undefined) return ofOpenPort;
   if (
     route?.isLinked !== true &&
     refusingRelays(routes).length > 0 &&

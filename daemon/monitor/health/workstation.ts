@@ -1,6 +1,8 @@
 // The health of a workstation. It synchronises nothing, so only its connection to the pool counts.
 
+import { textOf } from '../../../proto/status/health.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
+import { openPortRemedy } from '../../mesh/directory/routes.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
 import { isBefore040 } from '../../../proto/compatibility.ts';
@@ -28,8 +30,14 @@ export function workstationConditions(input: HealthInput): readonly Condition[] 
   const state = count > 0 ? 'connected' : isEarly ? 'connecting' : 'cut-off';
   const older = sitesOf(syncers.filter(isBefore040));
   const values = { sites: older.join(', '), count: older.length };
+  const found = condition(`workstation-${state}`, {
+    subject: '',
+    values: { count, total: sites.length },
+  });
+  const remedy =
+    state === 'cut-off' ? openPortRemedy(input.routes?.sites.values() ?? []) : undefined;
   return [
-    condition(`workstation-${state}`, { subject: '', values: { count, total: sites.length } }),
+    remedy === undefined ? found : { ...found, remedy: textOf(remedy) },
     ...(older.length === 0 ? [] : [condition('workstation-older-sites', { subject: '', values })]),
   ];
 }

@@ -1,6 +1,7 @@
 // Connects the parts of management, for both sides: any member of a closed pool can be managed, and can be a manager.
 
 import { buffer } from 'node:stream/consumers';
+import { asSyncerError } from '../../../../proto/errors.ts';
 import type { MemberChannels } from '../../../mesh/member-channels.ts';
 import type { StateStore } from '../../../store/ports.ts';
 import { every } from '../../../support/clock.ts';
@@ -45,13 +46,21 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const forwarder = new Forwarder({ ...options, sites });
   const closing = new AbortController();
   const asked = expiringMap<string, true>(clock, questions);
+  const asking = new Set<string>();
 
-  /** The forwarder forgets a site that refuses. After any other result, it stays unknown. */
-  const askForGrant = (site: string): void => {
-    asked.set(site, true);
+  /** Shows whether requests reach a site. The forwarder forgets a site that refuses and no longer reports. */
+  const ask = async (site: string): Promise<void> => {
+    asking.add(site);
     const request = { site, node: '', request: Buffer.alloc(0), timeoutMs: 0 };
     const person = { name: '', via: 'local', role: 'viewer' };
-    buffer(forwarder.send('whoAmI', request, person, closing.signal)).catch(() => undefined);
+    try {
+      await buffer(forwarder.send('whoAmI', request, person, closing.signal));
+    } catch (error) {
+      const { parameters, message } = asSyncerError(error);
+      sites.noteRequest(site, String(parameters.detail ?? message.replace(/\.$/, '')));
+    } finally {
+      asking.delete(site);
+    }
   };
 
   const review = (): void => {
@@ -62,8 +71,13 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     for (const { name, connected } of managed) {
       const isReplaced = !connected && channels.presentName(name) !== name;
       if (isReplaced || !channels.roster.has(name)) sites.forget(name);
-      else if (connected || !running.has(name)) asked.delete(name);
-      else if (!asked.has(name)) askForGrant(name);
+      else if (connected || !running.has(name)) {
+        asked.delete(name);
+        if (connected && sites.needsRequest(name) && !asking.has(name)) void ask(name);
+      } else if (!asked.has(name)) {
+        asked.set(name, true);
+        void ask(name);
+      }
     }
   };
 

@@ -25,7 +25,7 @@ async function sendTo(version: string, failure: object): Promise<unknown> {
     site: 'ops',
     version: '0.4.0',
     clock: systemClock,
-    sites: { reporters: () => [], forget: () => undefined },
+    sites: { reporters: () => [], forget: () => undefined, noteRequest: () => undefined },
     channels: {
       roster: { has: () => true } as never,
       presentName: (site) => site,

@@ -13,6 +13,7 @@ import {
 import { compareVersions } from '../../../../proto/versions.ts';
 import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
 import type { Clock } from '../../../support/clock.ts';
+import { isHandshakeFailure } from '../../../support/handshake.ts';
 import { Connections } from './connections.ts';
 import type { ManagedSites } from './managed-sites.ts';
 import { decodeUntrusted, withoutControls } from './untrusted.ts';
@@ -24,7 +25,7 @@ export interface ForwarderOptions {
   readonly site: string;
   readonly version: string;
   readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'presentName' | 'connect'>;
-  readonly sites: Pick<ManagedSites, 'reporters' | 'forget'>;
+  readonly sites: Pick<ManagedSites, 'reporters' | 'forget' | 'noteRequest'>;
   readonly clock: Clock;
 }
 
@@ -59,11 +60,12 @@ export class Forwarder {
         { person },
         open,
       )) {
+        this.#options.sites.noteRequest(to.site);
         yield rpc.responseSerialize(decodeUntrusted(rpc.responseDeserialize, answer));
         if (!rpc.responseStream) return;
       }
     } catch (error) {
-      throw this.#explain(error, to);
+      throw this.#explain(error, to, node);
     } finally {
       timer?.cancel();
       connection.close();
@@ -81,11 +83,27 @@ export class Forwarder {
     site: string,
     node: string,
   ): Promise<{ to: SyncerEndpoint; connection: Transport }> {
+    const reasons: string[] = [];
     for (const to of this.#candidates(site, node)) {
-      const connection = await this.#connections.acquire(to).catch(() => undefined);
-      if (connection !== undefined) return { to, connection };
+      try {
+        return { to, connection: await this.#connections.acquire(to) };
+      } catch (error) {
+        reasons.push(withoutControls(errorMessage(error)));
+      }
     }
-    throw new SyncerError('manage.away', { site: node === '' ? site : `${site}/${node}` });
+    const detail = reasons.find(isHandshakeFailure) ?? reasons[0] ?? `'${site}' is not connected`;
+    if (node === '') this.#options.sites.noteRequest(site, detail);
+    throw this.#unreached(site, node, detail);
+  }
+
+  /** Only a site that neither reports nor accepts the connection is said to be away. */
+  #unreached(site: string, node: string, detail: string): SyncerError {
+    const reports = this.#options.sites
+      .reporters(site)
+      .some((one) => [one.node, ''].includes(node));
+    const cause = isHandshakeFailure(detail) ? 'handshake' : reports ? 'other' : 'away';
+    const name = node === '' ? site : `${site}/${node}`;
+    return new SyncerError('manage.away', { site: name, cause, reports: String(reports), detail });
   }
 
   /** Returns the running syncers that may answer, the leader first. */
@@ -106,7 +124,7 @@ export class Forwarder {
   }
 
   /** No error of a site may pass for one of the manager's daemon, which would make a client disconnect or sign out. */
-  #explain(error: unknown, { site, version = '0' }: SyncerEndpoint): SyncerError {
+  #explain(error: unknown, { site, version = '0' }: SyncerEndpoint, node: string): SyncerError {
     const { site: name, version: ownVersion, sites } = this.#options;
     const invalid = (): SyncerError =>
       new SyncerError('manage.bad-answer', { site, detail: withoutControls(errorMessage(error)) });
@@ -128,8 +146,9 @@ export class Forwarder {
     }
     // An older replica takes a manager for a replica without the token. A present version may only be starting.
     if (code === 'control.unsupported' || code === 'access.token') {
-      const isOlder = compareVersions(version, ownVersion) < 0;
-      return new SyncerError(isOlder ? 'manage.too-old' : 'manage.away', { site, ownVersion });
+      return compareVersions(version, ownVersion) < 0
+        ? new SyncerError('manage.too-old', { site, ownVersion })
+        : this.#unreached(site, node, 'its syncer is starting');
     }
     // gRPC reports a reset stream as an internal error.
     const isReset = code === 'internal.bug' && String(parameters.detail).includes('RST_STREAM');

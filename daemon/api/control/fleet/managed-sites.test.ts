@@ -101,3 +101,40 @@ it.each([86_400_000, -86_400_000])(
     expect(new ManagedSites(store, saved, clock).list()).toMatchObject([{ seenMs: clock.nowMs() }]);
   },
 );
+
+it('takes a report for no answer, and a short failure for no fault', async () => {
+  const site = connect('one');
+  await site.send({ report: reportWith('good') });
+  const requests = () =>
+    sites.list().map(({ answers, requestFailure }) => [answers, requestFailure]);
+  expect([requests(), sites.needsRequest('lab')]).toEqual([[[false, undefined]], true]);
+  sites.noteRequest('lab');
+  expect([requests(), sites.needsRequest('lab')]).toEqual([[[true, undefined]], false]);
+
+  const [detail, sinceMs] = ['the TLS handshake failed: wrong version number', clock.nowMs()];
+  sites.noteRequest('lab', detail);
+  expect([requests(), sites.needsRequest('lab')]).toEqual([[[false, undefined]], true]);
+  clock.advance(6_000);
+  sites.noteRequest('lab', detail);
+  expect(requests()).toEqual([[false, { cause: 'handshake', detail, sinceMs }]]);
+  clock.advance(5_000);
+  expect(sites.needsRequest('lab')).toBe(false);
+  clock.advance(1_000);
+  expect(sites.needsRequest('lab')).toBe(true);
+
+  await site.end();
+  expect(requests()).toEqual([[undefined, undefined]]);
+  await connect('one').send({ report: reportWith('good') });
+  expect(requests()).toEqual([[false, undefined]]);
+});
+
+it('only says that a site without answers still reports once it has done so', async () => {
+  const site = connect('one');
+  await site.send({ report: reportWith('good') });
+  sites.noteRequest('lab', 'no answer within 15 s');
+  clock.advance(18_000);
+  sites.noteRequest('lab', 'no answer within 15 s');
+  expect(sites.list()[0]?.requestFailure).toBeUndefined();
+  await site.send({});
+  expect(sites.list()[0]?.requestFailure).toMatchObject({ cause: 'other' });
+});

@@ -7,7 +7,8 @@ import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/mana
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { StateStore } from '../../../store/ports.ts';
 import { stateKeys } from '../../../store/state-keys.ts';
-import { ClockSteps, type Clock } from '../../../support/clock.ts';
+import { ClockSteps, Moment, type Clock } from '../../../support/clock.ts';
+import { isHandshakeFailure } from '../../../support/handshake.ts';
 import { heartbeatMs } from './reporter.ts';
 import { acceptReport, asAway } from '../../../../proto/status/site-report.ts';
 
@@ -16,6 +17,8 @@ const prefix = stateKeys.managedSite;
 const silenceMs = heartbeatMs * 1.5;
 /** A smaller difference between the clocks may be the time on the way. */
 const clockToleranceMs = 5_000;
+/** A site that starts or stops fails requests for a moment, although it reports. */
+const confirmFailureMs = 5_000;
 
 /** The last word of one syncer. */
 interface Heard {
@@ -34,6 +37,17 @@ interface Site {
   /** By the root of each syncer. */
   readonly streams: Map<string, Stream>;
   last?: Omit<Heard, 'node'>;
+  /** How requests have fared since its reports began. */
+  requests?: 'answered' | Failing | undefined;
+}
+
+interface Failing {
+  readonly detail: string;
+  readonly since: Moment;
+  /** From the first failure to the last. */
+  readonly lastedMs: number;
+  /** When the first one failed, monotonic. */
+  readonly firstMs: number;
 }
 
 export class ManagedSites {
@@ -77,6 +91,30 @@ export class ManagedSites {
       .sort((one, other) => leads(other) - leads(one));
   }
 
+  /** Takes the result of a request: answered, or why it has not reached the site. */
+  noteRequest(name: string, failure?: string): void {
+    const site = this.#sites.get(name);
+    if (site === undefined || this.reporters(name).length === 0) return;
+    const before = site.requests;
+    if (failure === undefined && before === 'answered') return;
+    const nowMs = this.#clock.monotonicMs();
+    const { firstMs = nowMs, since = new Moment(this.#clock) } =
+      typeof before === 'object' ? before : {};
+    site.requests =
+      failure === undefined
+        ? 'answered'
+        : { detail: failure, since, firstMs, lastedMs: nowMs - firstMs };
+    this.#changes.emit();
+  }
+
+  /** Whether a site that reports should get a request now. The pauses double, because each attempt costs a handshake. */
+  needsRequest(name: string): boolean {
+    const requests = this.#sites.get(name)?.requests;
+    if (typeof requests !== 'object') return requests === undefined;
+    const { firstMs, lastedMs } = requests;
+    return this.#clock.monotonicMs() - firstMs >= lastedMs + Math.min(lastedMs, heartbeatMs);
+  }
+
   /** Takes the stream of one syncer, in place of its former one. Rejects if it breaks or is invalid. */
   async receive(
     from: { readonly site: string; readonly root: string },
@@ -96,7 +134,9 @@ export class ManagedSites {
         const before = stream.heard;
         stream.heard = this.#read(message, before);
         if (before === undefined) this.#remember(from.site, site, stream.heard);
-        if (message.report !== undefined || message.role !== before?.role) this.#changes.emit();
+        const isFailing = typeof site.requests === 'object';
+        if (message.report !== undefined || message.role !== before?.role || isFailing)
+          this.#changes.emit();
       }
     } finally {
       if (isCurrent()) this.#end(from.site, from.root);
@@ -131,12 +171,34 @@ export class ManagedSites {
     if (heard !== undefined) {
       const { role, report } = heard;
       const trustedSyncers = this.#trustedAt(name);
-      return { name, role, report, connected: true, seenMs: this.#clock.nowMs(), trustedSyncers };
+      const seenMs = this.#clock.nowMs();
+      return {
+        name,
+        role,
+        report,
+        connected: true,
+        seenMs,
+        trustedSyncers,
+        ...this.#requestsAt(name),
+      };
     }
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
     const { role, seenMs, report } = last;
     return asAway({ name, role, report, connected: true, seenMs, trustedSyncers: [] });
+  }
+
+  #requestsAt(name: string): Pick<ManagedSite, 'answers' | 'requestFailure'> {
+    const requests = this.#sites.get(name)?.requests;
+    if (typeof requests !== 'object' || requests.lastedMs < confirmFailureMs)
+      return { answers: requests === 'answered' };
+    const { detail, since } = requests;
+    const cause = isHandshakeFailure(detail) ? 'handshake' : 'other';
+    // The stream of a machine that has just died is still open.
+    const isAlive =
+      cause === 'handshake' || this.reporters(name).some(({ seenMs }) => seenMs > since.dateMs);
+    if (!isAlive) return { answers: false };
+    return { answers: false, requestFailure: { cause, detail, sinceMs: since.dateMs } };
   }
 
   #trustedAt(name: string): string[] {
@@ -190,6 +252,7 @@ export class ManagedSites {
     const stream = site?.streams.get(root);
     if (site === undefined || stream === undefined) return;
     site.streams.delete(root);
+    if (site.streams.size === 0) site.requests = undefined;
     stream.cancel();
     if (stream.heard !== undefined) this.#remember(name, site, stream.heard);
     this.#changes.emit();

@@ -2,7 +2,12 @@
 
 import { textOf } from '../../../../proto/status/health.ts';
 import { ownRouteText } from '../../../../proto/status/site-state.ts';
-import { hasStalled, isLinked, noRoutes, refusingRelays } from '../../../mesh/directory/routes.ts';
+import {
+  isLinked,
+  noRoutes,
+  openPortRemedy,
+  refusingRelays,
+} from '../../../mesh/directory/routes.ts';
 import type { Routes } from '../../../mesh/directory/types.ts';
 import type { SyncStatus } from '../../../sync/types.ts';
 import { clocksApart } from '../../health/route-conditions.ts';
@@ -47,9 +52,7 @@ function cutOff(routes: Routes, own: string): CheckFinding {
   return {
     status: 'fail',
     text: joined([textOf('doctor.text.relays-cut-off'), ...failures]),
-    remedy: textOf(
-      hasStalled(sites.values()) ? 'health.route-remedy.stalled' : 'doctor.remedy.relays-cut-off',
-    ),
+    remedy: textOf(openPortRemedy(sites.values()) ?? 'doctor.remedy.relays-cut-off'),
   };
 }
 

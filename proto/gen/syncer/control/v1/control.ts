@@ -766,7 +766,7 @@ export interface DialFailure {
   site: string;
   /**
    * `refused`: nothing listens at its address, or a firewall says so. `no-host`: its network is reached, but not
-   * its machine. `no-route`: this machine has no route there.
+   * its machine. `no-route`: this machine has no route there. `handshake`: its port is open, but TLS fails.
    */
   kind: string;
 }
@@ -1840,6 +1840,20 @@ export interface ManagedSite {
     | undefined;
   /** Its reporting syncers that did not join with the invitation of a manager. Only these get a secret unasked. */
   trustedSyncers: string[];
+  /** Whether it has answered a request since its reports began, and none has failed since. Absent before 0.6.0. */
+  answers?:
+    | boolean
+    | undefined;
+  /** Set while its reports arrive, but requests have not reached it for some seconds. */
+  requestFailure?: RequestFailure | undefined;
+}
+
+export interface RequestFailure {
+  /** `handshake`: TLS has failed. Otherwise `other`. */
+  cause: string;
+  /** In English. */
+  detail: string;
+  sinceMs: number;
 }
 
 /** What a site tells its managers of itself. */
@@ -1889,7 +1903,11 @@ export interface ReportedPeer {
   /** The site through which it is followed; empty: none. */
   relay: string;
   /** When a state such as `silent`, `stopped` or `paused` began, if that is known. */
-  sinceMs?: number | undefined;
+  sinceMs?:
+    | number
+    | undefined;
+  /** Whether that site receives the export of the reporting one. Absent before 0.6.0. */
+  receives?: boolean | undefined;
 }
 
 export interface UiLinkRequest {
@@ -18190,6 +18208,8 @@ function createBaseManagedSite(): ManagedSite {
     report: undefined,
     lastVerdict: undefined,
     trustedSyncers: [],
+    answers: undefined,
+    requestFailure: undefined,
   };
 }
 
@@ -18215,6 +18235,12 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     }
     for (const v of message.trustedSyncers) {
       writer.uint32(58).string(v!);
+    }
+    if (message.answers !== undefined) {
+      writer.uint32(64).bool(message.answers);
+    }
+    if (message.requestFailure !== undefined) {
+      RequestFailure.encode(message.requestFailure, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -18288,6 +18314,22 @@ export const ManagedSite: MessageFns<ManagedSite> = {
             message.trustedSyncers.push(reader.string());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.answers = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.requestFailure = RequestFailure.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18316,6 +18358,89 @@ export const ManagedSite: MessageFns<ManagedSite> = {
       ? Verdict.fromPartial(object.lastVerdict)
       : undefined;
     message.trustedSyncers = object.trustedSyncers?.map((e) => e) || [];
+    message.answers = object.answers ?? undefined;
+    message.requestFailure = (object.requestFailure !== undefined && object.requestFailure !== null)
+      ? RequestFailure.fromPartial(object.requestFailure)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseRequestFailure(): RequestFailure {
+  return { cause: "", detail: "", sinceMs: 0 };
+}
+
+export const RequestFailure: MessageFns<RequestFailure> = {
+  encode(message: RequestFailure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cause !== "") {
+      writer.uint32(10).string(message.cause);
+    }
+    if (message.detail !== "") {
+      writer.uint32(18).string(message.detail);
+    }
+    if (message.sinceMs !== 0) {
+      writer.uint32(25).double(message.sinceMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RequestFailure {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRequestFailure();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cause = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.detail = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RequestFailure>): RequestFailure {
+    return RequestFailure.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RequestFailure>): RequestFailure {
+    const message = createBaseRequestFailure();
+    message.cause = object.cause ?? "";
+    message.detail = object.detail ?? "";
+    message.sinceMs = object.sinceMs ?? 0;
     return message;
   },
 };
@@ -18643,7 +18768,7 @@ export const Verdict: MessageFns<Verdict> = {
 };
 
 function createBaseReportedPeer(): ReportedPeer {
-  return { site: "", state: "", relay: "", sinceMs: undefined };
+  return { site: "", state: "", relay: "", sinceMs: undefined, receives: undefined };
 }
 
 export const ReportedPeer: MessageFns<ReportedPeer> = {
@@ -18659,6 +18784,9 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
     }
     if (message.sinceMs !== undefined) {
       writer.uint32(33).double(message.sinceMs);
+    }
+    if (message.receives !== undefined) {
+      writer.uint32(40).bool(message.receives);
     }
     return writer;
   },
@@ -18708,6 +18836,14 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
             message.sinceMs = reader.double();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.receives = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18729,6 +18865,7 @@ export const ReportedPeer: MessageFns<ReportedPeer> = {
     message.state = object.state ?? "";
     message.relay = object.relay ?? "";
     message.sinceMs = object.sinceMs ?? undefined;
+    message.receives = object.receives ?? undefined;
     return message;
   },
 };
