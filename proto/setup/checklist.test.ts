@@ -13,7 +13,9 @@ const inSync: DeepPartial<State> = {
   registry: { state: 'answering' },
   figures: { foreignInstances: 3 },
   peers: { peers: [shanghai] },
-  links: { links: [{ from: 'beijing', to: 'shanghai', transport: 'subscribe' }] },
+  links: {
+    links: [{ from: 'beijing', to: 'shanghai', transport: 'subscribe', state: 'connected' }],
+  },
   members: { members: [self] },
   pool: { standing: 'closed' },
 };
@@ -123,4 +125,9 @@ it('ticks off a replica once it sees another syncer of its site', () => {
     tones: 'good good good',
     verdict: 'replica',
   });
+});
+
+it('is only in sync once the other site reads from this one', () => {
+  const links = { links: [{ from: 'beijing', to: 'shanghai', state: 'connecting' }] };
+  expect(listOf({ links }).verdict).toBe('joined');
 });

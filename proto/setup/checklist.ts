@@ -4,6 +4,7 @@ import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
 import { renderText } from '../status/health.ts';
 import type { Translate } from '../text/translate.ts';
 import { factsOf } from '../status/conditions.ts';
+import { siteStates, type SiteState } from '../status/site-state.ts';
 import { connectedNames } from '../status/workstation.ts';
 
 export type TickId = 'registry' | 'ports' | 'pool' | 'copy' | 'replica';
@@ -154,7 +155,13 @@ export function hasOtherSyncer({ members, identity }: State): boolean {
 
 export type ChecklistVerdict = 'starting' | 'problem' | 'alone' | 'joined' | 'in-sync' | 'replica';
 
-/** Sums the list up. Only the daemon's own summary may say "in sync". */
+/** Returns the connected sites of a closed pool that do not receive our export. Elsewhere, one way may be intended. */
+export function unreadBy(state: State): readonly SiteState[] {
+  if (state.pool?.standing !== 'closed') return [];
+  return siteStates(state).filter(({ inward, outward }) => inward.flows && !outward.flows);
+}
+
+/** Sums the list up. "In sync" needs the daemon's own summary, which only knows of a missing reader after a while. */
 export function judgeChecklist(
   ticks: readonly Tick[],
   { state, role }: ChecklistFacts,
@@ -163,5 +170,7 @@ export function judgeChecklist(
   if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
   if (role === 'replica') return 'replica';
   if (connectedNames(state).length === 0) return 'alone';
-  return state.summary?.overall === 'in-sync' ? 'in-sync' : 'joined';
+  return state.summary?.overall === 'in-sync' && unreadBy(state).length === 0
+    ? 'in-sync'
+    : 'joined';
 }

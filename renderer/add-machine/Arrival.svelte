@@ -3,7 +3,6 @@
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { DaemonClient } from '../../proto/ipc/contract.ts';
   import type { SetupAnswers } from '../../proto/setup/setup-line.ts';
-  import { withCommandsAt } from '../../proto/text/commands-at.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -18,7 +17,7 @@
   import TickRow from '../wizard/TickRow.svelte';
   import { followInvitations } from './invitations.svelte.ts';
   import LineToPaste from './LineToPaste.svelte';
-  import { arrivalSteps, type ArrivalFacts } from './steps.ts';
+  import { arrivalSteps, arrivalTitle, type ArrivalFacts } from './steps.ts';
 
   interface Props {
     answers: Required<Omit<SetupAnswers, 'code'>>;
@@ -55,20 +54,16 @@
     const facts = {
       name,
       manager,
-      managed,
+      managed: managedSites.sites,
       download: installs ? (download ?? { size: 1, sentBytes: 0 }) : undefined,
       state: current,
       isOutdated: connection.state !== 'connected',
     };
-    const found = arrivalSteps(facts, withCommandsAt(t, name));
+    const found = arrivalSteps(facts, t);
     // At a managed site, `t` has aimed the commands of a remedy at that site already.
     return target === undefined ? found : found.map((step) => ({ ...step, remedy: '' }));
   });
-  const title = $derived.by(() => {
-    const left = steps.filter(({ tone }) => tone !== 'good');
-    if (!hasJoined || left.some(({ id }) => id !== 'boot')) return t('ui.add.adding', { name });
-    return t(left.length === 0 ? 'ui.add.done' : 'ui.add.until-reboot', { name });
-  });
+  const title = $derived(arrivalTitle(steps, name, t));
 
   function revoke(): void {
     inviter

@@ -11,6 +11,7 @@ import { startDaemon, type DaemonOptions } from '../support/daemon.ts';
 import { ask } from '../support/encrypted-site.ts';
 import { freePort } from '../support/free-port.ts';
 import { startRegistry } from '../support/registry.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { syncerProgram } from '../support/syncer-program.ts';
 import { ensurePage } from '../web/page.ts';
 import { syncer } from '../web/ui-session.ts';
@@ -37,7 +38,7 @@ async function start(options: DaemonOptions): Promise<string> {
 }
 
 /** Runs the line as on a machine of its own, and returns its data directory. */
-async function paste(line: string): Promise<string> {
+async function paste(line: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'syncer-'));
   const dataDir = join(folder, 'data');
   onTestFinished(async () => {
@@ -51,6 +52,7 @@ async function paste(line: string): Promise<string> {
     NODE: process.execPath,
     PROGRAM: syncerProgram,
     DATA: dataDir,
+    ...variables,
   };
   await promisify(execFile)('sh', ['-c', script], { env });
   return dataDir;
@@ -121,5 +123,59 @@ it(
     expect(await ask(hub, 'invite', '--list')).toMatchObject({
       invitations: [{ replica: true }, { replica: true }],
     });
+  },
+);
+
+/** Makes the servers of a process answer every syncer with a TLS alert. Its own connections still work. */
+const refusingTls = `import { Server } from 'node:tls';
+  const { setSecureContext } = Server.prototype;
+  Server.prototype.setSecureContext = function (options) {
+    setSecureContext.call(this, { ...options, minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' });
+  };`;
+
+it(
+  'names the handshake everywhere if a machine reports, but refuses the connections of its manager',
+  { tags: 'posix', timeout: 300_000 },
+  async ({ skip }) => {
+    skip(browserMissing() !== undefined, browserMissing());
+    ensurePage();
+    const ops = await start({
+      cluster: 'ops',
+      registries: [await registry()],
+      flags: ['--profile', 'local', '--ui-addr', '127.0.0.1:0'],
+    });
+    await ask(ops, 'invite');
+    const browser = await launchBrowser(shortVisitFlags);
+    onTestFinished(() => browser.close());
+    const page = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+    page.setDefaultTimeout(flowPatienceMs);
+    const dialog = page.getByRole('dialog');
+    await page.goto(await syncer(ops, 'ui'));
+    await page.getByRole('link', { name: 'Peers', exact: true }).first().click();
+    await page.getByRole('button', { name: 'Add a machine' }).last().click();
+    await dialog.getByLabel('Name of the new site').fill('lab');
+    await dialog.getByLabel('Address of its registry').fill(await registry());
+    await dialog.getByRole('button', { name: 'Show the command' }).click();
+    const line = await dialog.locator('code', { hasText: 'sudo' }).innerText();
+    await paste(line, {
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(refusingTls)}`,
+    });
+
+    const said = 'lab sends its reports, but requests do not reach it: the TLS handshake failed';
+    await dialog.locator('[data-tick=manager][data-tone=bad]', { hasText: said }).waitFor();
+    await dialog.getByRole('heading', { name: 'Adding lab' }).waitFor();
+    expect(await dialog.locator('[data-tick][data-tone=good]').count()).toBe(1);
+
+    for (const command of ['sites', 'status --at lab', 'doctor peers']) {
+      const { out, error } = await askSyncer(ops, command.split(' '));
+      const text = (out + error).replaceAll(/\s+/g, ' ');
+      expect(text).toContain('the TLS handshake failed');
+      expect(text).toContain('The port is open');
+      expect(text).not.toMatch(/is away|firewall/);
+    }
+
+    await dialog.getByRole('link', { name: 'Open lab' }).click();
+    await page.getByText(said).first().waitFor();
+    expect(await page.getByText('is away').count()).toBe(0);
   },
 );

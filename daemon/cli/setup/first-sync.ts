@@ -5,6 +5,7 @@ import {
   checklist,
   hasOtherSyncer,
   judgeChecklist,
+  unreadBy,
   type ChecklistFacts,
 } from '../../../proto/setup/checklist.ts';
 import { having } from '../../../proto/status/conditions.ts';
@@ -90,6 +91,7 @@ function hasSynced(state: State, role: Role): boolean {
   if (connected.length === 0) return connectedNames(state).length > 0;
   return (
     connected.every(({ tone }) => tone !== 'busy') &&
+    unreadBy(state).every(({ tone }) => tone !== 'good') &&
     connected.some(
       ({ peer, tone }) => ['good', 'paused', 'held'].includes(tone) || (peer?.copies ?? 0) > 0,
     )
