@@ -61,7 +61,10 @@ esac
 
   async function run(script: string, ...words: string[]): Promise<string> {
     const text = await readFile(path.join(folder, 'scripts', `${script}.sh`), 'utf8');
-    const here = text.replace(/\/(?=run\/|etc\/syncer|var\/|usr\/lib\/)/g, `${folder}/`);
+    const here = text.replace(
+      /\/(?=run\/|etc\/(?:syncer|default)|var\/|usr\/lib\/)/g,
+      `${folder}/`,
+    );
     const PATH = `${folder}/bin:${process.env.PATH ?? ''}`;
     return execFileSync('sh', ['-c', here, script, ...words], {
       env: { PATH, SUDO_UID: '1000' },
@@ -163,6 +166,13 @@ describe('the unit', async () => {
   it('lets the daemon stop its etcd, after it has handed over', () => {
     expect(setting('KillMode')).toBe('process');
     expect(setting('ExecStopPost')).toContain('end-processes.sh');
+  });
+
+  it('begins each command with a program that SELinux lets leave the domain of systemd', async () => {
+    const cleanup = path.join(root, 'build/package/linux/syncer-cleanup.service');
+    const programs = (text + (await readFile(cleanup, 'utf8'))).match(/(?<=^Exec\w+=-?)\/\S+/gm);
+    expect(new Set(programs)).toEqual(new Set(['/usr/bin/env', '/bin/true']));
+    expect(setting('SyslogIdentifier')).toBe('syncer');
   });
 
   it('waits for readiness, has a watchdog, and never stops trying', () => {
