@@ -1,15 +1,39 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { expect, it } from 'vitest';
 import { installLine, offerInstaller, setupLine } from './setup-line.ts';
 
 it('keeps each answer one argument, and takes only a code from the inviting site', () => {
-  expect(setupLine({ code: 'AB-12\n; date', name: '-x', registry: 'nacos://a?b=1&c=2' })).toBe(
-    "sudo syncer setup --cluster-name=-x --registry-addr 'nacos://a?b=1&c=2' --invitation AB-12 --compatibility 0.5.0",
+  expect(setupLine({ code: 'AB-12\n; date', name: '-x', registry: 'nacos://a?b=1&c=2' })).toMatch(
+    /^sh -ec '[^']+' sh syncer setup --cluster-name=-x --registry-addr 'nacos:\/\/a\?b=1&c=2' --invitation AB-12 --compatibility 0.5.0$/,
   );
 });
 
 it('chooses no level for another syncer of a site', () => {
-  expect(setupLine({ code: 'AB-12' })).toBe('sudo syncer setup --invitation AB-12');
+  expect(setupLine({ code: 'AB-12' })).toMatch(/' sh syncer setup --invitation AB-12$/);
 });
+
+it.for(['sh', 'bash'])(
+  'gives sudo no secret, and setup its flags and its input, in %s',
+  { tags: 'posix' },
+  (shell, { onTestFinished }) => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'syncer line-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const mock = (name: string, script: string) =>
+      writeFileSync(path.join(folder, name), `#!/bin/sh\n${script}`, { mode: 0o700 });
+    mock('sudo', 'echo "$*"; exec "$@"');
+    mock('syncer', 'printf "%s|" "$@"; cat');
+    const line = `${setupLine({ code: 'AB-12' }).replace(/^sh/, shell)} --proxy ' u:p\\$w*@h' ''`;
+    const env = { PATH: `${folder}:/usr/bin:/bin`, TMPDIR: folder, HOME: folder };
+    const output = execFileSync('sh', ['-c', line], { env, input: 'typed', encoding: 'utf8' });
+    const [logged, received] = output.split('\n');
+    expect(logged).not.toMatch(/AB-12|u:p/);
+    expect(received).toBe('setup|--invitation|AB-12|--proxy| u:p\\$w*@h||typed');
+    expect(readdirSync(folder).sort()).toEqual(['sudo', 'syncer']);
+  },
+);
 
 it('takes only plain addresses from the inviting site, and the checksum from its own file', async () => {
   const program = {

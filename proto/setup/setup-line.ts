@@ -28,9 +28,24 @@ export interface Download extends Pick<Program, 'sha256' | 'size'> {
 
 const hostAndPort = /^(?:\w[\w.-]*|\[[\d:.a-f]+\]):\d{1,5}$/i;
 
+/**
+ * Defines `r`, which runs a command as root and exits. sudo logs its arguments, and these have the invitation and maybe a
+ * password, so they travel in a file of the private folder `$d`. A pipe would take the terminal from setup's questions.
+ */
+const runAsRoot = [
+  'd=$(mktemp -d)',
+  String.raw`trap "rm -r \"$d\"" EXIT`,
+  'trap "exit 75" HUP INT TERM',
+  String.raw`r() { printf "%s\n" "$@" >"$d/command"`,
+  // sudo drops the variables.
+  '$(command -v sudo >/dev/null && echo sudo) env NO_PROXY="${no_proxy:-$NO_PROXY}" ' +
+    String.raw`sh -c "while IFS= read -r w; do set -- \"\$@\" \"\$w\"; done <\"\$0\"; exec \"\$@\"" "$d/command"`,
+  'exit; }',
+].join('; ');
+
 /** For a machine that has the program. */
 export function setupLine(answers: SetupAnswers): string {
-  return `sudo syncer setup ${flagsOf(answers)}`;
+  return `sh -ec '${runAsRoot}; r "$@"' sh syncer setup ${flagsOf(answers)}`;
 }
 
 /**
@@ -39,22 +54,26 @@ export function setupLine(answers: SetupAnswers): string {
  */
 export function installLine(download: Download, { proxy = '', ...answers }: SetupAnswers): string {
   const { addresses, path, sha256, size } = download;
-  const curl = `curl -fk# --http1.1 --connect-timeout 10 -y 60 -C - -o "$f" "https://$a/${path}"`;
+  const curl = `curl -fk# --http1.1 --connect-timeout 10 -y 60 -C - -w "%{http_code}" -o "$f" "https://$a/${path}"`;
   const script = [
-    // sudo drops the variables.
+    runAsRoot,
     'p=${https_proxy:-$HTTPS_PROXY}; set -- ${p:+--proxy "$p"} "$@"',
-    'r() { $(command -v sudo >/dev/null && echo sudo) env NO_PROXY="${no_proxy:-$NO_PROXY}" "$@"; exit; }',
-    'd=$(mktemp -d); f=$d/syncer.run',
-    String.raw`trap "rm -r \"$d\"" EXIT`,
-    'for i in 1 2 3 4 5',
+    // `n` counts the failed rounds, and `s` collects the HTTP statuses.
+    'f=$d/syncer.run n=0 s=',
+    'while [ $((n+=1)) -le 5 ]',
     `do for a in ${addresses.map((address) => `"${address}"`).join(' ')}`,
-    `do (ulimit -f ${Math.ceil(size / 512)}; ${curl}) && break 2`,
+    `do until c=$(ulimit -f ${Math.ceil(size / 512)}; ${curl})`,
+    // The site serves only a few machines at once, and answers 503 to the others.
+    'do s=$s$c; [ "$c" = 503 ] || continue 2; n=0; echo The site is busy. Waiting for a turn. >&2; sleep 5; done',
+    `echo "${sha256}  $f" | sha256sum -c >&2`,
+    'r sh "$f" "$@"',
     // An earlier run has used the invitation, and with it the download has ended.
     'done; [ -s "$f" ] || ! command -v syncer >/dev/null || r syncer setup "$@"',
     'sleep 2; done',
-    '[ -s "$f" ] || { echo No download: the invitation has ended, or its site is not reachable. >&2; exit 69; }',
-    `echo "${sha256}  $f" | sha256sum -c >&2`,
-    'r sh "$f" "$@"',
+    'case $s in *429*) echo The invitation allows no more downloads.;; ' +
+      '""|*20*) echo The download failed. The reason is above.;; ' +
+      '*) echo No download: the invitation has ended, or its site is not reachable.; esac >&2',
+    'exit 69',
   ].join('; ');
   const prefix = proxy === '' ? '' : `https_proxy=${shellWord(proxy)} `;
   return `${prefix}sh -ec '${script}' sh ${flagsOf(answers)}`;

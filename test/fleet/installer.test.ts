@@ -1,4 +1,5 @@
-// The line that installs, in a real shell and with a real curl, against a real daemon. Its sudo is a mock that runs nothing.
+// The line that installs, in a real shell and with a real curl, against a real daemon. Its sudo is a mock that logs, and its
+// server file installs nothing.
 // test/desktop/install-and-upgrade.test.ts has the installation.
 // @module-tag linux
 
@@ -69,10 +70,12 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     file = path.join(await mkdtemp(path.join(tmpdir(), 'syncer-')), 'server.run');
     const input = { root, version: '9.0.0', target: thisMachine(), quick: true };
     await writeFile(file, await packServerFile(path.join(folder, 'program'), input));
+    await mock('bin/sudo', `echo "$*" >>"${folder}/sudo.log"; exec "$@"`);
     await mock(
-      'bin/sudo',
-      `[ "$3" != sh ] || cmp "$4" ${file} || exit; printf '%s|' "$2" "$3"; shift 4; printf '%s|' "$@"`,
+      'bin/sh',
+      `case $1 in -*) exec /bin/sh "$@" ;; esac; cmp "$1" ${file} || exit; shift; printf '%s|' "$NO_PROXY" "$@"`,
     );
+    await mock('hurried/sleep', 'exec /bin/sleep 0.1');
     const ports = { gossipPort: await freePort(), rpcPort: await freePort() };
     hub = await startDaemon({ cluster: 'hub', registries: ['http://127.0.0.1:9'], ...ports });
   });
@@ -81,13 +84,15 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     for (const one of [folder, path.dirname(file)]) await rm(one, { recursive: true });
   });
 
-  it('runs the file with its flags and the proxy, and leaves nothing behind', async () => {
+  it('runs the file with its flags and the proxy, tells sudo neither, and leaves nothing behind', async () => {
     const { line, code, id } = await invite();
-    const variables = { https_proxy: 'http://127.0.0.1:9', no_proxy: '*' };
+    const variables = { https_proxy: 'http://li:secret@127.0.0.1:9', no_proxy: '*' };
     expect(await shell(`${line} --cluster-name "a b"`, variables)).toMatchObject({
       code: 0,
-      out: `NO_PROXY=*|sh|--proxy|http://127.0.0.1:9|--invitation|${code}|--compatibility|0.5.0|--cluster-name|a b|`,
+      out: `*|--proxy|${variables.https_proxy}|--invitation|${code}|--compatibility|0.5.0|--cluster-name|a b|`,
     });
+    const logged = await readFile(path.join(folder, 'sudo.log'), 'utf8');
+    expect(logged).not.toMatch(new RegExp(`secret|${code}`));
     expect(await readdir(path.join(folder, 'tmp'))).toEqual([]);
     const size = (await readFile(file)).length;
     expect((await listed(id)).download).toEqual({ size, sentBytes: size });
@@ -97,10 +102,10 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
   it('only repeats the setup after its invitation has ended, or says so on a bare machine', async () => {
     const { line, code, id } = await invite();
     await ask(hub.dataDir, 'invite', '--revoke', id);
-    for (const name of ['installed/syncer', 'hurried/sleep']) await mock(name, '');
+    await mock('installed/syncer', `printf '%s|' "$@"`);
     expect(await shell(`PATH="${folder}/installed:$PATH"; ${line}`)).toMatchObject({
       code: 0,
-      out: expect.stringContaining(`|syncer|--invitation|${code}|`),
+      out: expect.stringContaining(`setup|--invitation|${code}|`),
     });
     expect(await shell(`PATH="${folder}/hurried:$PATH"; ${line}`)).toMatchObject({
       code: 69,
@@ -111,7 +116,7 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
   });
 
   it('serves one path, resumably and not without end, and only while the invitation is open', async () => {
-    const { url, id } = await invite();
+    const { url, id, line } = await invite();
     for (const other of [`${url}0`, `${url}/../../pool.key`, `https://${hub.rpc}/`])
       expect(await status(other, '--path-as-is')).toBe('404');
     expect(await status(url, '-X PUT')).toBe('404');
@@ -120,6 +125,10 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     const repeated = [];
     while (repeated.length < 11) repeated.push(await status(url));
     expect(repeated).toEqual([...Array.from({ length: 10 }, () => '200'), '429']);
+    expect(await shell(`PATH="${folder}/hurried:$PATH"; ${line}`)).toMatchObject({
+      code: 69,
+      error: expect.stringMatching(/allows no more downloads.\n$/),
+    });
     await ask(hub.dataDir, 'invite', '--revoke', id);
     expect((await shell(`curl -k --http1.1 ${url}`)).error).toMatch(/no application protocol/i);
   });
@@ -138,10 +147,49 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
   });
 
   it('does not fill the disk with an endless answer', async () => {
-    await mock('endless/curl', 'while [ "$1" != -o ]; do shift; done; yes >"$2"; wc -c <"$2"');
-    const { out, code } = await shell(`PATH="${folder}/endless:$PATH"; ${(await invite()).line}`);
+    await mock('endless/curl', 'while [ "$1" != -o ]; do shift; done; yes >"$2"; wc -c <"$2" >&2');
+    const { error, code } = await shell(`PATH="${folder}/endless:$PATH"; ${(await invite()).line}`);
     expect(code).toBe(1);
-    expect(Number(out)).toBeLessThan(2 * 2_600_000);
+    expect(Number(/^\d+$/m.exec(error)![0])).toBeLessThan(2 * 2_600_000);
+  });
+
+  it.for([
+    ['curl is missing', 'exit 127'],
+    ['the disk is full', 'printf 200; exit 23'],
+  ])('does not blame the invitation if %s', async ([, curl]) => {
+    await mock('failing/curl', curl!);
+    const { line } = await invite();
+    expect(await shell(`PATH="${folder}/failing:${folder}/hurried:$PATH"; ${line}`)).toEqual({
+      code: 69,
+      out: '',
+      error: 'The download failed. The reason is above.\n',
+    });
+  });
+
+  it('waits for its turn as long as that takes, also on a machine that has the program', async () => {
+    const tries = `"${folder}/tries"`;
+    await mock(
+      'busy/curl',
+      `echo >>${tries}; [ $(wc -l <${tries}) -le 20 ] || exec /usr/bin/curl "$@"; printf 503; exit 22`,
+    );
+    await mock('busy/syncer', 'exit 1');
+    const { line } = await invite();
+    const { code, error } = await shell(`PATH="${folder}/busy:${folder}/hurried:$PATH"; ${line}`);
+    expect([code, error.match(/Waiting for a turn/g)?.length]).toEqual([0, 20]);
+  });
+
+  it('serves ten machines that share a slow line', { timeout: 180_000 }, async (context) => {
+    const { internet, start } = createEdgeNetwork(context);
+    const router = internet.addRouter();
+    const machine = router.addHost();
+    await internet.degrade(router, { roundTripMs: 50, lossPercent: 0, megabits: 5 });
+    const { line } = await askJson<{ line: string }>(
+      await start('far', internet.addHost()),
+      `invite --uses 10 --program ${file}`,
+    );
+    const runs = await Promise.all(Array.from({ length: 10 }, () => shell(line, {}, machine)));
+    expect(runs.map(({ code }) => code)).toEqual(runs.map(() => 0));
+    expect(runs.map(({ error }) => error).join('')).toContain('Waiting for a turn');
   });
 
   it('works behind NAT at 1 Mbit/s, which takes longer than a stranger may stay', async (context) => {

@@ -127,7 +127,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     const ops = add('10.0.0.20');
     await startSite(hub, 'hub');
     await ops.run(page.take('none', { '44DG8-ZR000-…': await invite(hub) }));
-    const values = { 'sudo ': '', '10.3.0.5': lab.address, CODE: await invite(hub) };
+    const values = { 'sudo ': '', '10.3.0.5': lab.address, '@invitation.txt': await invite(hub) };
     expect(await lab.run(page.take('--managed-by', values))).toContain('ops now manages');
     await ops.until(page.take('sites'), 'lab-3 is in sync');
     expect(await ops.run(page.take('logs'))).toContain('ready');
