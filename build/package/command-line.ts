@@ -8,6 +8,11 @@ import type { PackageTarget } from './target.ts';
 const shell = `#!/bin/sh
 # The command line of ServiceCenter Syncer, on the Node that its package brings.
 resources=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
+# The system's command names the version from afar that the service runs. The starter makes that link.
+if { [ "$*" = --version ] || [ "$*" = -V ]; } && [ "$0" -ef /usr/bin/syncer ]; then
+  running=$(readlink /var/cache/syncer/version | tr -cd '[:alnum:].+-')
+  [ -z "$running" ] || exec echo "$running"
+fi
 entry=index.js
 # The service may run a version that came from afar. Root never does, and the desktop program has its own updates.
 if [ -n "$UPGRADE_PROGRAMS" ] && [ "$1" = daemon ] && [ "$(id -u)" -gt 0 ] && [ ! -e "$resources/app.asar" ]; then

@@ -19,6 +19,8 @@ if getent passwd syncer >/dev/null; then
 fi
 
 # Each version of the package has its own upgrades from afar, so this one takes the place of the others.
+# Until the service has started again and made this link anew, the command names the package's version.
+rm -f /var/cache/syncer/version || true
 own=$(/usr/bin/syncer --version 2>/dev/null) || true
 for link in /var/lib/syncer/programs/*/current; do
   afar=$(readlink "$link" | tr -cd '[:alnum:].-')

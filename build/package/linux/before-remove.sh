@@ -15,7 +15,7 @@ if [ "$1" = remove ] && [ -z "$2" ] && [ -d /run/systemd/system ]; then
   # systemd would stop it a moment later, when its script may be gone.
   systemctl stop --quiet syncer-cleanup.service || true
   # Upgrades from afar belong to the program, not to the state.
-  rm -rf --one-file-system /var/lib/syncer/programs
+  rm -rf --one-file-system /var/lib/syncer/programs /var/cache/syncer/version
 fi
 
 # dpkg follows a link in place of its configuration file, and would replace or purge what the service's user has chosen.
