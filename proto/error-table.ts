@@ -314,6 +314,11 @@ export const errorTable = {
   'service.cancelled': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'service.no-start': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.no-stop': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'service.needs-root': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'service.debian-package': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
+  'service.no-uninstaller': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
+  'service.copies-stay': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
+  'service.withdrawal-unfinished': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
   'accept.holder-runs': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
 
@@ -407,6 +412,7 @@ export const errorTable = {
   'upgrade.unwritable': { grpc: 'RESOURCE_EXHAUSTED', exit: 'io' },
   'upgrade.not-offered': { grpc: 'FAILED_PRECONDITION', exit: 'temporary' },
   'upgrade.damaged': { grpc: 'INVALID_ARGUMENT', exit: 'failure' },
+  'upgrade.blocked': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'upgrade.check-failed': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'upgrade.on-trial': { grpc: 'FAILED_PRECONDITION', exit: 'temporary' },
   'upgrade.not-healthy': { grpc: 'FAILED_PRECONDITION', exit: 'temporary' },

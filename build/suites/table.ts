@@ -120,7 +120,8 @@ export const suites: Readonly<Record<string, Suite>> = {
       'daemon/app/{run-daemon,shutdown,systemd-notifier}.ts',
       'daemon/calls/gateway/{main,handover}.ts',
       'daemon/{cli/setup,upgrade}',
-      'proto/service',
+      'daemon/cli/commands/uninstall.ts',
+      'proto/{service,setup}',
     ],
   },
   overload: {

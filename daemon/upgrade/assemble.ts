@@ -7,7 +7,7 @@ import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Manifest, ProgramFile } from '../../proto/program/manifest.ts';
 import { syncDirectory } from '../../proto/system/sync-directory.ts';
-import { isIntact, sizeOf, writingTo, type Inbox } from './inbox.ts';
+import { isIntact, requireAllowed, sizeOf, writingTo, type Inbox } from './inbox.ts';
 import { lastLines } from './output.ts';
 import { commandOf } from './program-folder.ts';
 
@@ -65,6 +65,10 @@ export function checkProgram(program: string, daemonFlags: readonly string[]): P
         const ending = error?.killed === true ? 'ETIMEDOUT' : (error?.code ?? error?.signal);
         resolve(error === null ? undefined : lastLines(`${stdout}${stderr}`) || String(ending));
       });
+    }).catch((error: unknown) => {
+      // Node throws for EPERM, and passes most other errors of a start to the callback.
+      requireAllowed(node, error);
+      throw error;
     });
     if (failure !== undefined) throw new SyncerError('upgrade.check-failed', { output: failure });
   });

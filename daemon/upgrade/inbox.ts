@@ -7,7 +7,7 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { inflateRaw } from 'node:zlib';
-import { errorMessage } from '../../proto/error-message.ts';
+import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { FilePiece, FileRange } from '../../proto/gen/syncer/control/v1/upgrade.ts';
 import { pieceBytes, type ProgramFile } from '../../proto/program/manifest.ts';
@@ -74,8 +74,17 @@ export async function isIntact(file: string, { sha256, size }: Expected): Promis
   const hash = createHash('sha256');
   return pipeline(createReadStream(file), hash).then(
     () => hash.digest('hex') === sha256,
-    () => false,
+    (error: unknown) => {
+      requireAllowed(file, error);
+      return false;
+    },
   );
+}
+
+/** Throws `upgrade.blocked` for the error with which fapolicyd keeps a service from opening or running a file. */
+export function requireAllowed(file: string, cause: unknown): void {
+  if (process.platform === 'linux' && errorCode(cause) === 'EPERM')
+    throw new SyncerError('upgrade.blocked', { file }, cause);
 }
 
 export async function sizeOf(file: string): Promise<number> {

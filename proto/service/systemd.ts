@@ -5,7 +5,7 @@ import type { Host } from './host.ts';
 import { expectSuccess, type ServiceManager, type ServiceState } from './manager.ts';
 
 const unit = 'syncer.service';
-const unitFile = `/usr/lib/systemd/system/${unit}`;
+export const unitFile = `/usr/lib/systemd/system/${unit}`;
 export const enabledLink = `/etc/systemd/system/multi-user.target.wants/${unit}`;
 /** Members may open the socket in the operator directory. */
 const operatorGroup = 'syncer';

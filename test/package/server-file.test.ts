@@ -9,13 +9,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { packServerFile } from '../../build/package/headless/server-file.ts';
+import { writeDebScripts } from '../../build/package/linux/deb-scripts.ts';
 import { headlessFolder, writeServiceFiles } from '../../build/package/linux/root.ts';
 import { thisMachine } from '../../build/package/target.ts';
+import { uninstaller } from '../../daemon/cli/commands/uninstall.ts';
 import { root } from './bundles.ts';
 
 /** Keeps in files whether the service is enabled and runs, and logs what changes it. */
 const systemctl = `cd /run
-for word; do case $word in --now) now=1 ;; --*|*.service) ;; *) verb=$word ;; esac; done
+for word; do case $word in --now) now=1 ;; fapolicyd.service) exec test -e fapolicyd ;; --*|*.service) ;; *) verb=$word ;; esac; done
 case $verb in
   is-enabled) [ -e enabled ] ;;
   is-active) [ ! -e failed ] || echo failed; [ -e active ] ;;
@@ -25,12 +27,18 @@ case $verb in
   disable) rm -f enabled; [ -z "$now" ] || rm -f active ;;
 esac`;
 
+/** Runs the command as the user that it names. The mocks above are in a folder that only root can enter. */
+const systemdRun = `while [ "$1" != /usr/bin/env ]; do case $1 in User=*) user=\${1#*=} ;; esac; shift; done
+exec setpriv --reuid "$user" "$@" >/dev/null`;
+
 let folder: string;
 let machine: ReturnType<typeof spawn>;
 
 beforeEach(async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'syncer server-'));
   await mock('systemctl', systemctl);
+  await mock('systemd-run', systemdRun);
+  await mock('journalctl', '');
   const mounts = `mkdir layers && mount -t tmpfs none layers && mount -t tmpfs none /run && mkdir -p /run/systemd/system
     for name in usr etc var; do
       mkdir layers/$name layers/$name.work
@@ -60,7 +68,7 @@ const mock = (name: string, script: string) => write(`bin/${name}`, `#!/bin/sh\n
 
 async function build(name: string, version: string, files: Record<string, string> = {}) {
   const all = {
-    'bin/syncer': `#!/bin/sh\nprintf '%s|' ${version} "$@"; [ "$2" != --wrong ] || exit 64`,
+    'bin/syncer': `#!/bin/sh\n[ "$1" != --help ] || exec "\${0%/bin/*}/node/node"\nprintf '%s|' ${version} "$@"; [ "$2" != --wrong ] || exit 64`,
     'node/node': '#!/bin/sh\n',
     [`daemon/${'long/'.repeat(25)}index.js`]: version,
     ...files,
@@ -144,12 +152,26 @@ it.for(['/etc/syncer', '/usr/lib/systemd/system/syncer.service', '/usr/bin/synce
   },
 );
 
-it('warns of a command that hides its own, and of a package whose purge deletes the settings', async () => {
+it('warns of a command that hides its own', () => {
   expect(run('sh new.run').stderr).not.toContain('Warning');
-  await mock('dpkg-query', '[ "$2" = /etc/syncer/syncer.yaml ] && echo "removed: $2"');
   expect(run('touch /usr/local/bin/syncer && sh new.run').stderr).toMatch(
-    /may run \/usr\/local\/bin\/syncer.*\n.*package removed would delete/,
+    /may run \/usr\/local\/bin\/syncer/,
   );
+});
+
+it('keeps settings and state when a removed Debian package is purged, and lets dpkg have them back', async () => {
+  await writeDebScripts(root, path.join(folder, 'scripts'), 'headless');
+  await write('deb/DEBIAN/conffiles', '/etc/syncer/syncer.yaml\n');
+  await write(
+    'deb/DEBIAN/control',
+    'Package: former\nVersion: 1\nArchitecture: all\nMaintainer: x\nDescription: x\n',
+  );
+  await write('deb/etc/syncer/syncer.yaml', 'packaged');
+  output(`cp scripts/after-remove.sh deb/DEBIAN/postrm && chmod -R 755 deb && dpkg-deb -b deb former.deb
+    PATH=$PATH:/usr/sbin; dpkg -i former.deb && dpkg -r former && mkdir /var/lib/syncer &&
+    echo mine | tee /etc/syncer/syncer.yaml /var/lib/syncer/pool.key && sh new.run && dpkg -P former`);
+  expect(output('cat /etc/syncer/syncer.yaml /var/lib/syncer/pool.key')).toBe('mine\nmine');
+  expect(output('sh new.run --uninstall && dpkg-divert --list')).not.toContain('syncer');
 });
 
 it('goes back to an older version only after an uninstallation, and then starts it', async () => {
@@ -183,6 +205,33 @@ it('leaves only settings, state and the user after an uninstallation', () => {
     'var/lib/syncer/state.db',
   ]);
   expect(output('rm -r /etc/syncer && sh new.run && ls /run')).not.toContain('active');
+});
+
+it('uninstalls without the file, and a purge leaves no setting and no key', () => {
+  const secrets = '/var/lib/syncer/pool.key /etc/syncer-upgrade-keys /etc/default/syncer';
+  output(`sh new.run && rm new.run && mkdir /var/lib/syncer && touch ${secrets} /run/active`);
+  expect(output(`stat -c '%U %a' ${uninstaller}`)).toBe('root 644');
+  output(`sh ${uninstaller} --uninstall --keep-copies --purge`);
+  expect(output("cd layers && find usr etc var -path '*syncer*'")).toBe('');
+  expect(output('ls /run')).not.toMatch(/active|removed/);
+});
+
+it('has the copies withdrawn before a purge, but not before a change of version', () => {
+  expect(output('sh new.run && sh new.run --uninstall --purge')).toBe(
+    '2.0.0|system-service|uninstall|--purge|--yes|',
+  );
+  expect(run('sh new.run --uninstall')).toEqual({
+    status: 0,
+    stdout: '',
+    stderr: expect.stringContaining('copies stay in the registry'),
+  });
+});
+
+it('purges what an uninstallation has left, but not the files of another installation', () => {
+  output('sh new.run && sh new.run --uninstall && touch /usr/bin/syncer');
+  expect(run('sh new.run --uninstall --purge').status).toBe(71);
+  expect(output('ls /etc/syncer && rm /usr/bin/syncer')).toBe('syncer.yaml');
+  expect(output('sh new.run --uninstall --purge && ls /etc')).not.toContain('syncer');
 });
 
 it.for(['mv', 'ln', 'install', 'sync', 'systemd-sysusers'])(
@@ -243,12 +292,38 @@ it.for([
   expect(changes()).toBe(before);
 });
 
-it('keeps the installed version if the new Node does not start', async () => {
-  await build('newer.run', '3.0.0', { 'node/node': '#!/bin/sh\nexit 127\n' });
+it.for([
+  ['does not start', 'exit 127'],
+  ['starts only for root', '[ "$(id -u)" = 0 ]'],
+])('keeps the installed version if the new Node %s', async ([, node]) => {
+  await build('newer.run', '3.0.0', { 'node/node': `#!/bin/sh\n${node}\n` });
   output('sh new.run');
   const before = changes();
   expect(run('sh newer.run').stderr).toContain('does not start on this machine');
   expect(changes()).toBe(before);
+});
+
+it('has fapolicyd trust exactly the installed program, and waits until it does', async () => {
+  const list = '/etc/fapolicyd/trust.d/servicecenter-syncer';
+  await mock(
+    'fapolicyd-cli',
+    `if [ "$1" = --update ]; then touch /run/loading; else find "$3" -type f >>/etc/fapolicyd/trust.d/$5; fi`,
+  );
+  await mock('sleep', `rm /run/loading; cp ${list} /run/trusted`);
+  const node = '#!/bin/sh\n[ ! -e /run/loading ] && grep -qxF "$0" /run/trusted';
+  await build('old.run', '1.0.0', { 'node/node': node, gone: '' });
+  await build('newer.run', '3.0.0', { 'node/node': node });
+  await build('broken.run', '4.0.0', { 'node/node': '#!/bin/sh\nexit 1' });
+  output('mkdir -p /etc/fapolicyd/trust.d && touch /run/fapolicyd && sh old.run && sh newer.run');
+  const expectTrusted = () =>
+    expect(output(`sort ${list}`)).toBe(output(`find ${headlessFolder} -type f | sort`));
+  expectTrusted();
+  expect(run('sh broken.run')).toMatchObject({
+    status: 71,
+    stderr: expect.stringContaining('fapolicyd'),
+  });
+  expectTrusted();
+  expect(output('sh new.run --uninstall && ls /etc/fapolicyd/trust.d')).toBe('');
 });
 
 it('sets the labels of SELinux, and names the command for firewalld', async () => {
@@ -277,6 +352,8 @@ it('explains itself in both languages, and takes a misplaced flag for no install
     '--extract a b',
     'uninstall',
     '--unistall',
+    '--purge',
+    '--uninstall --prge',
   ]) {
     expect(run(`sh new.run ${flags}`).status).toBe(64);
   }

@@ -20,6 +20,8 @@ unit=/usr/lib/systemd/system/syncer.service
 settings=/etc/syncer/syncer.yaml
 # Has the version, and the checksum once the installation is complete.
 receipt=$place/installed
+# This script without its archive, which "syncer system-service uninstall" runs.
+uninstaller=installer.sh
 
 # say ENGLISH CHINESE. Standard output is left to "syncer setup --json".
 say() {
@@ -44,22 +46,28 @@ help() {
   say "Installs or upgrades ServiceCenter Syncer $version as a systemd service, on Linux for $processor.
 
   sudo sh FILE [FLAG]…       installs it, then passes any flags to “syncer setup”
-  sudo sh FILE --uninstall   removes it, and keeps its settings and state
+  sudo sh FILE --uninstall   removes it, and keeps settings, state and copies for another version
+  sudo sh FILE --uninstall --purge [--keep-copies]
+                             withdraws the copies, and removes it with its settings and state
   sh FILE --extract FOLDER   only unpacks it; the command is then FOLDER/bin/syncer
   sh FILE --version
 
 Example: sudo sh $0 --cluster-name lab-3 --registry-addr 10.3.0.5
+Without this file, “sudo syncer system-service uninstall” removes it.
 
 Exit codes: 64 wrong usage, 71 unsuitable machine, 74 damaged file or full disk, 77 needs root,
 69 the service has failed; otherwise that of “syncer setup”." \
     "在 $processor 的 Linux 上，将 ServiceCenter Syncer $version 安装或升级为 systemd 服务。
 
   sudo sh 文件 [选项]…       安装，然后将选项（如有）传给“syncer setup”
-  sudo sh 文件 --uninstall   卸载，保留配置和状态
+  sudo sh 文件 --uninstall   卸载，为其他版本保留配置、状态和同步实例
+  sudo sh 文件 --uninstall --purge [--keep-copies]
+                             撤回同步实例，然后卸载并删除配置和状态
   sh 文件 --extract 目录     仅解压；命令为 目录/bin/syncer
   sh 文件 --version
 
 示例：sudo sh $0 --cluster-name lab-3 --registry-addr 10.3.0.5
+没有此文件时，可用“sudo syncer system-service uninstall”卸载。
 
 退出码：64 用法错误，71 机器不适用，74 文件损坏或磁盘已满，77 需要 root，
 69 服务启动失败；其他情况为“syncer setup”的退出码。" 2>&1
@@ -116,8 +124,8 @@ check_right_to_change() {
   if package=$(dpkg-query --search "$unit" 2>/dev/null); then
     package=${package%%:*}
     refuse 71 \
-      "The Debian package $package is installed, so use apt. To change to this file, first run “apt remove ${package}”. Never purge it, which deletes the settings." \
-      "已安装 Debian 软件包 ${package}，请使用 apt。若要改用此文件，请先运行“apt remove ${package}”。切勿 purge，那会删除配置。"
+      "The Debian package $package is installed, so use apt. To change to this file, first run “apt remove ${package}”. A purge before the change would delete the settings." \
+      "已安装 Debian 软件包 ${package}，请使用 apt。若要改用此文件，请先运行“apt remove ${package}”。在切换之前 purge 会删除配置。"
   fi
   [ "$(id -u)" = 0 ] || refuse 77 'This needs root. Run it with sudo.' '需要 root 权限，请用 sudo 运行。'
   need find flock
@@ -146,13 +154,45 @@ unpack() {
 # system_files FOLDER: prints what the program in FOLDER installs elsewhere, as absolute paths.
 system_files() { [ ! -d "$1/system" ] || find "$1/system/usr" -type f -printf '/usr/%P\n'; }
 
-# The next two are the scripts of the Debian packages.
+# The next three are the scripts of the Debian packages.
 after_install() {
   : '@after-install.sh@'
 }
 
 before_remove() {
   : '@before-remove.sh@'
+}
+
+after_remove() {
+  : '@after-remove.sh@'
+}
+
+# fapolicyd lets a service run only the files that it trusts. Makes it trust those of the program that exist now.
+update_trust() {
+  [ -d /etc/fapolicyd/trust.d ] && has fapolicyd-cli || return 0
+  rm -f /etc/fapolicyd/trust.d/servicecenter-syncer
+  for folder in "$place" "$place.new"; do
+    [ ! -d "$folder" ] || fapolicyd-cli --file add "$folder" --trust-file servicecenter-syncer >/dev/null || true
+  done
+  ! has_fapolicyd || fapolicyd-cli --update >/dev/null || true
+}
+
+has_fapolicyd() { systemctl is-active --quiet fapolicyd.service; }
+
+# starts_as_service FOLDER. SELinux and fapolicyd let root's shell run what a service may not, so systemd runs it like the unit.
+starts_as_service() {
+  user=syncer tries=1
+  getent passwd $user >/dev/null || user=nobody
+  # fapolicyd loads its new list in the background.
+  if has_fapolicyd; then tries=30; fi
+  until systemd-run --quiet --collect --unit syncer-check -p Type=oneshot -p TimeoutStartSec=120 -p User=$user \
+    -p NoNewPrivileges=yes -p StandardOutput=null -p StandardError=journal /usr/bin/env "$1/bin/syncer" --help; do
+    if [ $((tries -= 1)) = 0 ]; then
+      { journalctl --sync && journalctl --quiet --no-pager --output cat --lines 8 --unit syncer-check; } >&2 || true
+      return 1
+    fi
+    sleep 2
+  done
 }
 
 # The folders of the syncer may have disks of their own.
@@ -174,14 +214,20 @@ check_folders() {
 unpack_beside() {
   rm -rf "$place.new"
   check_folders
-  trap 'rm -rf "$place.new"' EXIT
+  trap 'rm -rf "$place.new"; update_trust' EXIT
   trap 'exit 75' HUP INT TERM
-  { mkdir "$place.new" && unpack "$place.new" && echo "$version" >"$place.new/installed" && sync -f "$place.new"; } ||
+  {
+    mkdir "$place.new" && unpack "$place.new" && echo "$version" >"$place.new/installed" &&
+      head -c "-$archive_bytes" <"$0" | sed 3d >"$place.new/$uninstaller" && sync -f "$place.new"
+  } ||
     refuse 74 "The program cannot be written to $place.new; the reason is above." "无法将程序写入 $place.new，原因见上。"
-  "$place.new/node/node" --version >/dev/null || refuse 71 \
-    'The program does not start on this machine; the reason is above. It needs libstdc++ and libgcc.' \
-    '程序无法在本机启动，原因见上。它需要 libstdc++ 和 libgcc。'
+  update_trust
+  starts_as_service "$place.new" || refuse 71 \
+    "The program does not start on this machine as a service; the reason is above. It needs libstdc++ and libgcc. SELinux must allow executable memory, and fapolicyd the files in $place and $place.new." \
+    "程序无法在本机作为服务启动，原因见上。它需要 libstdc++ 和 libgcc；SELinux 须允许可执行内存，fapolicyd 须允许 $place 和 $place.new 中的文件。"
 }
+
+divert_settings() { dpkg-divert --quiet --local --no-rename --divert $settings.debian "$1" $settings; }
 
 replace_files() {
   # A dropped SSH connection must not leave half of each version.
@@ -199,17 +245,20 @@ replace_files() {
     # The service that ran before an uninstallation has lost its settings, and must not start by itself.
     rm -f /run/syncer.removed
   fi
-  # Under SELinux, systemd starts the command only with the label of a "bin" folder, and new files have that of /usr/lib.
+  # The purge of a removed Debian package deletes its configuration file, unless that is diverted.
+  if dpkg-query --search $settings >/dev/null 2>&1; then divert_settings --add; fi
+  # Under SELinux, new files have the label of their folder, which is not always the policy's.
   if has restorecon; then
     # shellcheck disable=SC2046
     restorecon -R "$place" "$command" /etc/syncer $(system_files "$place") || true
   fi
+  update_trust
   sync -f "$place"
   trap - HUP INT TERM EXIT
 }
 
 is_complete() {
-  for file in "$command" $settings $(system_files "$place"); do [ -e "$file" ] || return 1; done
+  for file in "$command" $settings "$place/$uninstaller" $(system_files "$place"); do [ -e "$file" ] || return 1; done
 }
 
 install_or_upgrade() {
@@ -231,6 +280,10 @@ install_or_upgrade() {
   say "Installing ServiceCenter Syncer $version …" "正在安装 ServiceCenter Syncer ${version}……"
   unpack_beside
   replace_files
+  if has_fapolicyd && ! starts_as_service "$place"; then
+    say "fapolicyd does not trust $place yet. Run this file again." "fapolicyd 尚未信任 ${place}。请再次运行此文件。"
+    exit 69
+  fi
   after_install >&2
   rm -rf "$place.old"
   echo "$version $sha256" >"$receipt"
@@ -247,10 +300,6 @@ warn_of_other_installations() {
       "警告：命令“syncer”可能会运行另一个安装（如 npm 包）的 ${other}。请停止并卸载它。"
     break
   done
-  if package=$(dpkg-query --search $settings 2>/dev/null); then
-    say "Warning: purging the removed Debian package ${package%%:*} would delete $settings. Save that file before you do, and put it back." \
-      "警告：purge 已卸载的 Debian 软件包 ${package%%:*} 会删除 ${settings}。请先保存该文件，之后再放回。"
-  fi
 }
 
 # A service that somebody has stopped is "inactive".
@@ -272,22 +321,52 @@ $line" "firewalld 正在运行。如果其他站点要连接本机，请开放�
 $line"
 }
 
-uninstall() {
-  check_right_to_change
-  rm -rf "$place.new"
-  if ! is_installed; then
-    say 'Nothing is installed from such a file.' '没有通过此类文件安装的程序。'
-    return
-  fi
+remove_program() {
   trap '' HUP INT TERM
   if [ -f "$unit" ]; then before_remove remove ''; fi
   for file in $(system_files "$place.old") $(system_files "$place"); do rm -f "$file"; done
   rm -rf "$place" "$place.old" /var/cache/syncer
   if is_installed; then rm "$command"; fi
   rmdir /usr/lib/syncer 2>/dev/null || true
+  if has dpkg-divert; then divert_settings --remove || true; fi
+  update_trust
   systemctl daemon-reload || true
-  say 'Removed. The settings in /etc/syncer, the state in /var/lib/syncer and the user “syncer” stay.' \
-    '已卸载。/etc/syncer 中的配置、/var/lib/syncer 中的状态和用户“syncer”保留。'
+}
+
+uninstall() {
+  purges='' keeps_copies=''
+  for word; do
+    case $word in
+      --uninstall) ;;
+      --purge) purges=yes ;;
+      --keep-copies) keeps_copies=yes ;;
+      *) wrong_usage ;;
+    esac
+  done
+  check_right_to_change
+  # Without a purge, another version or package may follow, so the copies stay. The command comes back with --keep-copies.
+  if [ -n "$purges" ] && [ -z "$keeps_copies" ] && [ -f "$place/$uninstaller" ]; then
+    exec "$place/bin/syncer" system-service uninstall --purge --yes 9>&-
+  fi
+  rm -rf "$place.new"
+  if is_installed; then
+    remove_program
+    say 'Removed the program.' '已卸载程序。'
+    [ -n "$keeps_copies" ] || say \
+      'Its copies stay in the registry, unless “syncer withdraw” has removed them. In Consul, ZooKeeper and Kubernetes they never expire.' \
+      '除非已用“syncer withdraw”撤回，否则同步实例仍留在注册中心。在 Consul、ZooKeeper 和 Kubernetes 中，它们永不过期。'
+  else
+    say 'Nothing is installed from such a file.' '没有通过此类文件安装的程序。'
+    [ -n "$purges" ] || return 0
+    check_no_other_syncer
+  fi
+  if [ -n "$purges" ]; then
+    after_remove purge >/dev/null
+    say 'Deleted the settings, the state and the keys. The user “syncer” stays.' '已删除配置、状态和密钥。用户“syncer”保留。'
+  else
+    say 'The settings in /etc/syncer, the state in /var/lib/syncer and the user “syncer” stay.' \
+      '/etc/syncer 中的配置、/var/lib/syncer 中的状态和用户“syncer”保留。'
+  fi
 }
 
 extract() {
@@ -301,15 +380,15 @@ extract() {
 }
 
 wrong_usage() {
-  refuse 64 'Pass --uninstall alone, --extract with one folder, or flags of “syncer setup”. See --help.' \
-    '请单独使用 --uninstall，或 --extract 加一个目录，或“syncer setup”的选项。参见 --help。'
+  refuse 64 'Pass --uninstall with its flags, --extract with one folder, or flags of “syncer setup”. See --help.' \
+    '请使用 --uninstall 及其选项，或 --extract 加一个目录，或“syncer setup”的选项。参见 --help。'
 }
 
 install_and_set_up() {
   for word; do
     case $word in
       -h | --help) help && return ;;
-      --un* | --extr* | --version) wrong_usage ;;
+      --un* | --purge | --keep-copies | --extr* | --version) wrong_usage ;;
     esac
   done
   case ${1:---} in --*) ;; *) wrong_usage ;; esac
@@ -324,7 +403,7 @@ install_and_set_up() {
 
 case $#:${1:-} in
   1:--version) echo "$version" ;;
-  1:--uninstall) uninstall ;;
+  [123]:--uninstall) uninstall "$@" ;;
   1:--extract=?*) extract "${1#*=}" ;;
   2:--extract) extract "$2" ;;
   *) install_and_set_up "$@" ;;

@@ -79,7 +79,7 @@ async function readEntries(folder: string): Promise<readonly ArchiveEntry[]> {
 /** Returns installer.sh with the scripts that it shares with the Debian packages. */
 async function readTemplate(folder: string): Promise<string> {
   let text = await readFile(path.join(folder, 'headless/installer.sh'), 'utf8');
-  for (const name of ['after-install.sh', 'before-remove.sh']) {
+  for (const name of ['after-install.sh', 'before-remove.sh', 'after-remove.sh']) {
     const shared = await readFile(path.join(folder, 'linux', name), 'utf8');
     text = text.replace(`  : '@${name}@'\n`, () => shared);
   }

@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { fakeHost, systemdHost } from '../../../proto/service/host.fixture.ts';
+import { asSyncerError } from '../../../proto/errors.ts';
+import { fakeHost, systemdFiles, systemdHost } from '../../../proto/service/host.fixture.ts';
 import type { Host } from '../../../proto/service/host.ts';
 import { createTranslator, type Locale } from '../../../proto/text/translate.ts';
+import { dataPath } from '../../store/data-dir/table.ts';
 import { systemClock } from '../../support/clock.ts';
 import { runProgram } from '../program.ts';
 import { serviceNotices } from '../service-notice.ts';
 import { serviceCommand } from './service.ts';
+import { decideCopies, uninstaller } from './uninstall.ts';
 
 async function run(host: Host, line: string, locale: Locale = 'en') {
   let out = '';
@@ -59,6 +62,71 @@ describe('syncer system-service', () => {
       code: 'service.not-installed',
       exitCode: 66,
     });
+  });
+});
+
+describe('syncer system-service uninstall', () => {
+  const machine = (files: readonly string[], debianPackage?: string) => ({
+    ...fakeHost('linux', [...systemdFiles, ...files], (command) =>
+      command.startsWith('dpkg-query')
+        ? { code: debianPackage === undefined ? 1 : 0, stdout: `${debianPackage}: /usr/lib\n` }
+        : undefined,
+    ),
+    isRoot: true,
+  });
+
+  it('changes nothing unasked, and then runs the script of the server file', async () => {
+    const host = machine([uninstaller, dataPath('/var/lib/syncer', 'state.db')]);
+    const line = 'service uninstall --keep-copies --purge --json';
+    const answer = { purge: true, copies: 'keep' };
+    const asked = await run(host, line);
+    expect([asked.code, JSON.parse(asked.out)]).toEqual([1, { ...answer, done: false }]);
+    expect(host.commands.join()).not.toContain(uninstaller);
+    const done = await run(host, `${line} --yes`);
+    expect([done.code, JSON.parse(done.out)]).toEqual([0, { ...answer, done: true }]);
+    expect(host.commands.at(-1)).toBe(`/bin/sh ${uninstaller} --uninstall --keep-copies --purge`);
+  });
+
+  it('needs no daemon on a machine that was never set up', async () => {
+    const { code, out } = await run(machine([uninstaller]), 'service uninstall --yes');
+    expect([code, out]).toEqual([0, expect.not.stringContaining('copies')]);
+  });
+
+  it.for([
+    [
+      machine([uninstaller], 'some-syncer'),
+      { code: 'service.debian-package', parameters: { command: 'apt purge some-syncer' } },
+    ],
+    [machine([]), { code: 'service.no-uninstaller', exitCode: 71 }],
+    [
+      { ...machine([uninstaller]), isRoot: false },
+      { code: 'service.needs-root', exitCode: 77 },
+    ],
+  ] as const)('refuses what it cannot uninstall (%#)', async ([host, error]) => {
+    await expect(run(host, 'service uninstall --purge --yes')).rejects.toMatchObject(error);
+    expect(host.commands.join()).not.toContain(uninstaller);
+  });
+
+  it.for([
+    ['a single syncer', {}, 'withdraw'],
+    ['a workstation', { kind: 'none' }, 'none'],
+    ['a registry that is down', { reason: 'unreachable' }, 'refused: registry'],
+    ['one of three', { others: ['left', 'alive'] }, 'shared'],
+    ['one whose replicas may come back', { others: ['left', 'failed'] }, 'refused: replicas'],
+    ['the last after a withdrawal', { others: ['left'], withdrawn: true, copies: 0 }, 'none'],
+    ['the last during a withdrawal', { others: ['left'], withdrawn: true }, 'withdraw'],
+  ] as const)('decides about the copies of %s', async ([, given, expected]) => {
+    const facts = { kind: 'consul', reason: '', others: [], withdrawn: false, copies: 1, ...given };
+    const others = facts.others.map((status) => ({ status, self: false }));
+    const daemon = {
+      state: async () => ({ registry: facts, figures: facts }),
+      cluster: async () => ({ replicas: [{ status: 'alive', self: true }, ...others] }),
+      retire: async () => facts,
+    };
+    const decision = await decideCopies({ daemon } as never).catch(
+      (error: unknown) => `refused: ${String(asSyncerError(error).parameters.cause)}`,
+    );
+    expect(decision).toBe(expected);
   });
 });
 

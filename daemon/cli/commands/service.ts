@@ -8,7 +8,7 @@ import { failureLogName } from '../../../proto/service/scheduled-task.ts';
 import { installedService, type SystemService } from '../../../proto/service/service.ts';
 import { daemonNodeFlags } from '../../../proto/system/node-flags.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
-import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
+import { textOption, yesOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
 import type { Session } from '../session.ts';
 import { becomeUserOf } from '../../config/service-user.ts';
@@ -63,12 +63,34 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
     },
   };
 
+  const uninstall: CommandSpec = {
+    name: 'uninstall',
+    about: 'cli.about.service-uninstall',
+    examples: [
+      'syncer system-service uninstall',
+      'syncer system-service uninstall --purge --yes',
+      'syncer system-service uninstall --keep-copies',
+    ],
+    options: [
+      { flags: '--purge', about: 'cli.uninstall.option.purge' },
+      { flags: '--keep-copies', about: 'cli.uninstall.option.keep-copies' },
+      yesOption,
+    ],
+    local: true,
+    exits: ['notFound', 'system'],
+    async run(session, _args, options) {
+      // Loaded here, because the scheduled task keeps this module in memory.
+      const { runUninstall } = await import('./uninstall.ts');
+      return runUninstall(session, hostOf(session.io.environment), serviceOf(session), options);
+    },
+  };
+
   return {
     name: 'system-service',
     alias: 'service',
     about: 'cli.about.system-service',
     examples: ['syncer system-service status'],
-    subcommands: [status, action('start'), action('stop'), allow, runCommand],
+    subcommands: [status, action('start'), action('stop'), allow, uninstall, runCommand],
     defaultSubcommand: 'status',
   } satisfies CommandSpec;
 }
