@@ -81,6 +81,7 @@ describe('syncer system-service uninstall', () => {
     const answer = { purge: true, copies: 'keep' };
     const asked = await run(host, line);
     expect([asked.code, JSON.parse(asked.out)]).toEqual([1, { ...answer, done: false }]);
+    expect(await run(host, `${line} --yes --dry-run`)).toEqual({ ...asked, code: 0 });
     expect(host.commands.join()).not.toContain(uninstaller);
     const done = await run(host, `${line} --yes`);
     expect([done.code, JSON.parse(done.out)]).toEqual([0, { ...answer, done: true }]);

@@ -8,7 +8,13 @@ import { failureLogName } from '../../../proto/service/scheduled-task.ts';
 import { installedService, type SystemService } from '../../../proto/service/service.ts';
 import { daemonNodeFlags } from '../../../proto/system/node-flags.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
-import { textOption, yesOption, type CommandSpec, type OptionValues } from '../command.ts';
+import {
+  dryRunOption,
+  textOption,
+  yesOption,
+  type CommandSpec,
+  type OptionValues,
+} from '../command.ts';
 import { superviseDaemon } from '../service-runner.ts';
 import type { Session } from '../session.ts';
 import { becomeUserOf } from '../../config/service-user.ts';
@@ -75,6 +81,7 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
       { flags: '--purge', about: 'cli.uninstall.option.purge' },
       { flags: '--keep-copies', about: 'cli.uninstall.option.keep-copies' },
       yesOption,
+      dryRunOption,
     ],
     local: true,
     exits: ['notFound', 'system'],

@@ -45,10 +45,11 @@ export async function runUninstall(
       session.paragraph(t('cli.uninstall.plan', { purge }));
       if (copies !== 'none') session.paragraph(t('cli.uninstall.copies', { copies }));
     }
-    if (options.yes !== true && !(await isConfirmed(session, t('action.ask')))) {
+    const isDryRun = options.dryRun === true;
+    if (isDryRun || (options.yes !== true && !(await isConfirmed(session, t('action.ask'))))) {
       if (json) session.printJson({ done: false, purge, copies });
-      else session.paragraph(t('action.needs-yes'));
-      return exitCodes.failure;
+      else session.paragraph(t(isDryRun ? 'cli.say.move-dry' : 'action.needs-yes'));
+      return isDryRun ? exitCodes.ok : exitCodes.failure;
     }
     if (site !== undefined && copies === 'withdraw')
       await withdraw(site, session).finally(() => endProgress(session));
