@@ -17,6 +17,8 @@ entry=index.js
 # The service may run a version that came from afar. Root never does, and the desktop program has its own updates.
 if [ -n "$UPGRADE_PROGRAMS" ] && [ "$1" = daemon ] && [ "$(id -u)" -gt 0 ] && [ ! -e "$resources/app.asar" ]; then
   entry=starter.js
+  # The starter hands these on, so that their preloads run only in the daemon.
+  export UPGRADE_NODE_OPTIONS="$NODE_OPTIONS" NODE_OPTIONS=
 fi
 exec "$resources/node/node" "$resources/daemon/$entry" "$@"
 `;

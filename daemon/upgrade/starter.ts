@@ -12,6 +12,7 @@ import {
 } from './program-folder.ts';
 import { runTrial } from './trial.ts';
 
+process.env.NODE_OPTIONS = process.env.UPGRADE_NODE_OPTIONS ?? process.env.NODE_OPTIONS ?? '';
 const args = process.argv.slice(2);
 const installed = (process.env[packageVariable] = path.dirname(import.meta.dirname));
 const folder = new ProgramFolder(process.env[programsVariable] ?? '', installed);

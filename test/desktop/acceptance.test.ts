@@ -124,16 +124,15 @@ describeShell('the installed packages', () => {
       }
 
       async function upgradeEdge(): Promise<void> {
+        const window = await office.window();
         // As after an update of the desktop program.
         const later = await laterVersion(await unpacked(packages.server, folder), '9.1.0');
         await office.run(
           `sudo cp ${await office.receive(later)} /opt/Service*/resources/server/*.run`,
         );
-        await navigate(page, 'All sites');
-        await upgradeAll(page, /^Upgrade/, 'Done at 1 of');
-        expect(JSON.parse(await edge.run('sudo syncer status --json')).identity.version).toBe(
-          '9.1.0',
-        );
+        await navigate(window, 'All sites');
+        await upgradeAll(window, /^Upgrade/, 'Done at 1 of');
+        expect(await edge.run('syncer --version')).toBe('9.1.0');
       }
 
       async function joinByVariables(
@@ -197,27 +196,34 @@ describeShell('the installed packages', () => {
         await setLogLevel(page, 'hub', hub, 'warn');
       }
 
-      async function endDaemonWithItsParent(): Promise<void> {
-        const daemon = await office.run(
-          'syncer status --json | grep -o "\\"pid\\": *[0-9]*" | tr -cd 0-9',
+      async function preloadOnce(): Promise<void> {
+        const preload =
+          'if (require("worker_threads").isMainThread) require("fs").appendFileSync("/run/syncer/ran", process.pid + " ")';
+        await hub.run(`echo '${preload}' | sudo tee /srv/preload.cjs`);
+        await hub.run(
+          'echo NODE_OPTIONS=--require=/srv/preload.cjs | sudo tee /etc/default/syncer',
         );
+        await hub.run('sudo systemctl restart syncer');
+        const daemon = await hub.run('systemctl show --value --property MainPID syncer');
+        const ran = (await hub.run('sudo cat /run/syncer/ran')).split(' ');
+        expect(ran.filter((pid) => pid === daemon)).toEqual([daemon]);
+      }
+
+      async function endDaemonWithItsParent(): Promise<void> {
+        const daemon = await office.run('pgrep --oldest --full "[i]ndex.js daemon"');
         expect(await office.run(`readlink /proc/${daemon}/exe`)).toMatch(/resources\/node\/node$/);
         await office.run(`kill -KILL $(ps -o ppid= ${daemon})`);
         await poll(() => office.run(`test ! -e /proc/${daemon}`), timeoutMs, 250);
       }
 
-      const steps = [
-        setUpServer,
-        joinFromWindow,
-        addMachineBehindNat,
-        changeSettings,
-        upgradeEdge,
-        joinNpmAndImage,
-        joinAsWorkstation,
-        endDaemonWithItsParent,
-      ];
-      try {
+      const inTurn = async (...steps: (() => Promise<void>)[]): Promise<void> => {
         for (const step of steps) await printDuration(step.name, step);
+      };
+      try {
+        await inTurn(setUpServer, joinFromWindow, addMachineBehindNat, changeSettings);
+        // The upgraded site is observed for two minutes.
+        await Promise.all([inTurn(upgradeEdge), inTurn(joinNpmAndImage, joinAsWorkstation)]);
+        await inTurn(preloadOnce, endDaemonWithItsParent);
       } catch (error) {
         console.error(
           await page.locator('body').ariaSnapshot(),
