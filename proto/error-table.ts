@@ -315,7 +315,6 @@ export const errorTable = {
   'service.no-start': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.no-stop': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.needs-root': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
-  'service.debian-package': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'service.no-uninstaller': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'service.copies-stay': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'service.withdrawal-unfinished': { grpc: 'UNAVAILABLE', exit: 'unavailable' },

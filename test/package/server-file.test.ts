@@ -134,7 +134,7 @@ it('upgrades a running service, keeps its settings, and removes what the new ver
   expect(changes()).not.toMatch(/gone|\.old|\.new/);
 });
 
-it.for(['true', 'sh old.run --uninstall'])(
+it.for(['true', 'sh old.run --uninstall --keep-copies'])(
   'fails, also when it runs again, if the service does not come back after %s',
   async (before) => {
     await build('old.run', '1.0.0');
@@ -178,7 +178,7 @@ it('goes back to an older version only after an uninstallation, and then starts 
   await build('old.run', '1.10.0');
   output('sh new.run && touch /run/active /run/enabled');
   expect(run('sh old.run')).toMatchObject({ status: 71, stderr: expect.stringMatching(/older/) });
-  expect(output('sh old.run --uninstall && ls /run')).not.toMatch(/active|enabled/);
+  expect(output('sh old.run --uninstall --keep-copies && ls /run')).not.toMatch(/active|enabled/);
   expect(output('sh old.run && ls /run/active /run/enabled >&2 && syncer')).toBe('1.10.0|');
 });
 
@@ -197,7 +197,7 @@ it('does not replace an upgrade from afar by something older, and uninstalls it 
 
 it('leaves only settings, state and the user after an uninstallation', () => {
   output('sh new.run && mkdir /var/lib/syncer && touch /var/lib/syncer/state.db /run/active');
-  output('sh new.run --uninstall && sh new.run --uninstall');
+  output('sh new.run --uninstall --keep-copies && sh new.run --uninstall');
   expect(output("cd layers && find usr etc var -path '*syncer*'").split('\n')).toEqual([
     'etc/syncer',
     'etc/syncer/syncer.yaml',
@@ -216,11 +216,14 @@ it('uninstalls without the file, and a purge leaves no setting and no key', () =
   expect(output('ls /run')).not.toMatch(/active|removed/);
 });
 
-it('has the copies withdrawn before a purge, but not before a change of version', () => {
+it('has the copies withdrawn first, unless the service is stopped and keeps its state', () => {
   expect(output('sh new.run && sh new.run --uninstall --purge')).toBe(
     '2.0.0|system-service|uninstall|--purge|--yes|',
   );
-  expect(run('sh new.run --uninstall')).toEqual({
+  expect(output('touch /run/active && sh new.run --uninstall')).toBe(
+    '2.0.0|system-service|uninstall|--yes|',
+  );
+  expect(run('rm /run/active && sh new.run --uninstall')).toEqual({
     status: 0,
     stdout: '',
     stderr: expect.stringContaining('copies stay in the registry'),

@@ -113,7 +113,7 @@ it(
     await dialog.getByText('Second and third syncer').click();
     await dialog.getByLabel('Site', { exact: true }).selectOption('hub');
     await press('Show the commands');
-    await page.getByText('sudo syncer setup --invitation').nth(1).waitFor();
+    await page.getByText('syncer setup --invitation').nth(1).waitFor();
 
     await page.getByRole('link', { name: 'Peers', exact: true }).first().click();
     const row = page.getByRole('row', { name: '1/3 ops' });

@@ -46,9 +46,9 @@ help() {
   say "Installs or upgrades ServiceCenter Syncer $version as a systemd service, on Linux for $processor.
 
   sudo sh FILE [FLAG]…       installs it, then passes any flags to “syncer setup”
-  sudo sh FILE --uninstall   removes it, and keeps settings, state and copies for another version
-  sudo sh FILE --uninstall --purge [--keep-copies]
-                             withdraws the copies, and removes it with its settings and state
+  sudo sh FILE --uninstall   withdraws the copies if the service runs, and removes it
+      --keep-copies          leaves the copies, for another package or an older version
+      --purge                also deletes the settings and the state
   sh FILE --extract FOLDER   only unpacks it; the command is then FOLDER/bin/syncer
   sh FILE --version
 
@@ -60,9 +60,9 @@ Exit codes: 64 wrong usage, 71 unsuitable machine, 74 damaged file or full disk,
     "在 $processor 的 Linux 上，将 ServiceCenter Syncer $version 安装或升级为 systemd 服务。
 
   sudo sh 文件 [选项]…       安装，然后将选项（如有）传给“syncer setup”
-  sudo sh 文件 --uninstall   卸载，为其他版本保留配置、状态和同步实例
-  sudo sh 文件 --uninstall --purge [--keep-copies]
-                             撤回同步实例，然后卸载并删除配置和状态
+  sudo sh 文件 --uninstall   若服务正在运行则撤回同步实例，然后卸载
+      --keep-copies          保留同步实例，用于更换软件包或回退版本
+      --purge                同时删除配置和状态
   sh 文件 --extract 目录     仅解压；命令为 目录/bin/syncer
   sh 文件 --version
 
@@ -275,8 +275,8 @@ install_or_upgrade() {
     if is_older "$former" "$afar"; then former=$afar; fi
   fi
   ! is_older "$version" "$former" || refuse 71 \
-    "Version $former is installed, and this file has the older $version. To go back, first run it with --uninstall, which keeps settings and state." \
-    "已安装版本 ${former}，而此文件是较旧的 ${version}。若要回退，请先用 --uninstall 运行（保留配置和状态）。"
+    "Version $former is installed, and this file has the older $version. To go back, first run it with “--uninstall --keep-copies”, which keeps settings and state." \
+    "已安装版本 ${former}，而此文件是较旧的 ${version}。若要回退，请先用“--uninstall --keep-copies”运行（保留配置和状态）。"
   say "Installing ServiceCenter Syncer $version …" "正在安装 ServiceCenter Syncer ${version}……"
   unpack_beside
   replace_files
@@ -338,15 +338,16 @@ uninstall() {
   for word; do
     case $word in
       --uninstall) ;;
-      --purge) purges=yes ;;
+      --purge) purges=--purge ;;
       --keep-copies) keeps_copies=yes ;;
       *) wrong_usage ;;
     esac
   done
   check_right_to_change
-  # Without a purge, another version or package may follow, so the copies stay. The command comes back with --keep-copies.
-  if [ -n "$purges" ] && [ -z "$keeps_copies" ] && [ -f "$place/$uninstaller" ]; then
-    exec "$place/bin/syncer" system-service uninstall --purge --yes 9>&-
+  # A stopped service cannot withdraw. Without a purge, that can still be done after another installation.
+  if [ -z "$keeps_copies" ] && [ -f "$place/$uninstaller" ] && { [ -n "$purges" ] || systemctl is-active --quiet syncer.service; }; then
+    # The command comes back with --keep-copies.
+    exec "$place/bin/syncer" system-service uninstall ${purges:+"$purges"} --yes 9>&-
   fi
   rm -rf "$place.new"
   if is_installed; then

@@ -3,7 +3,7 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { lstat, mkdir, mkdtemp, readFile, readlink, rm, stat, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, mkdtemp, readFile, readlink, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -115,7 +115,7 @@ async function versionProblems(root: string, version: string): Promise<readonly 
 }
 
 async function checkWithTools(root: string): Promise<readonly string[]> {
-  const service = await serviceFromHere(root);
+  const service = path.join(root, 'usr/lib/systemd/system/syncer.service');
   const tools: readonly (readonly [command: string, ...args: readonly string[]])[] = [
     [
       'desktop-file-validate',
@@ -136,17 +136,4 @@ async function checkWithTools(root: string): Promise<readonly string[]> {
     }
   }
   return skipped;
-}
-
-/** Returns the service file with the path of the unpacked command, because systemd checks that it exists. */
-async function serviceFromHere(root: string): Promise<string> {
-  const units = path.join(root, 'usr/lib/systemd/system');
-  const unit = await readFile(path.join(units, 'syncer.service'), 'utf8');
-  const command = `"${path.join(root, debApplication, 'resources/bin/syncer')}"`;
-  const changed = unit.replace('/usr/bin/syncer', () => command);
-  if (changed === unit) throw new Error('the service does not start /usr/bin/syncer');
-  // Beside the unit that it requires.
-  const file = path.join(units, 'syncer-unpacked.service');
-  await writeFile(file, changed);
-  return file;
 }

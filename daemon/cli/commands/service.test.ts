@@ -88,16 +88,21 @@ describe('syncer system-service uninstall', () => {
     expect(host.commands.at(-1)).toBe(`/bin/sh ${uninstaller} --uninstall --keep-copies --purge`);
   });
 
+  it.for([
+    ['', '--remove'],
+    [' --purge', '--purge'],
+  ])('leaves a Debian package to dpkg%s', async ([flag, action]) => {
+    const host = machine([], 'some-syncer');
+    expect((await run(host, `service uninstall --yes${flag}`)).code).toBe(0);
+    expect(host.commands.at(-1)).toBe(`/usr/bin/dpkg ${action} some-syncer`);
+  });
+
   it('needs no daemon on a machine that was never set up', async () => {
     const { code, out } = await run(machine([uninstaller]), 'service uninstall --yes');
     expect([code, out]).toEqual([0, expect.not.stringContaining('copies')]);
   });
 
   it.for([
-    [
-      machine([uninstaller], 'some-syncer'),
-      { code: 'service.debian-package', parameters: { command: 'apt purge some-syncer' } },
-    ],
     [machine([]), { code: 'service.no-uninstaller', exitCode: 71 }],
     [
       { ...machine([uninstaller]), isRoot: false },

@@ -1,4 +1,4 @@
-// `syncer system-service uninstall`: withdraws the site's copies, then runs the server file's own uninstaller. It withdraws from
+// `syncer system-service uninstall`: withdraws the site's copies, then runs the package's own uninstaller. It withdraws from
 // every kind of registry: some never expire a copy, and the others would send callers to stale ones until they do.
 
 import type { Site } from '../../../proto/actions/action.ts';
@@ -31,7 +31,7 @@ export async function runUninstall(
 ): Promise<number> {
   const { t, json } = session;
   const purge = options.purge === true;
-  await requireServerFile(host, purge);
+  const [program, ...args] = await removalCommand(host, purge);
   if (!host.isRoot) throw new SyncerError('service.needs-root');
 
   // Not the daemon that SYNCER_URL or SYNCER_DATA_DIR names.
@@ -55,9 +55,8 @@ export async function runUninstall(
       await withdraw(site, session).finally(() => endProgress(session));
     local.close();
 
-    const args = [uninstaller, '--uninstall', '--keep-copies', ...(purge ? ['--purge'] : [])];
     // Stopping the service takes longer than a query may.
-    expectSuccess(`sh ${args.join(' ')}`, await host.run('/bin/sh', args, { mayPrompt: true }));
+    expectSuccess([program, ...args].join(' '), await host.run(program, args, { mayPrompt: true }));
     if (json) session.printJson({ done: true, purge, copies });
     else session.paragraph(t('cli.uninstall.done', { purge }));
     if (!json && site !== undefined && copies === 'withdraw')
@@ -68,13 +67,12 @@ export async function runUninstall(
   }
 }
 
-async function requireServerFile(host: Host, purge: boolean): Promise<void> {
+async function removalCommand(host: Host, purge: boolean): Promise<readonly [string, ...string[]]> {
   const { code, stdout } = await host.run('dpkg-query', ['--search', unitFile]);
-  if (code === 0) {
-    const command = `apt ${purge ? 'purge' : 'remove'} ${stdout.replace(/:.*/s, '')}`;
-    throw new SyncerError('service.debian-package', { command });
-  }
+  if (code === 0)
+    return ['/usr/bin/dpkg', purge ? '--purge' : '--remove', stdout.replace(/:.*/s, '')];
   if (!host.exists(uninstaller)) throw new SyncerError('service.no-uninstaller');
+  return ['/bin/sh', uninstaller, '--uninstall', '--keep-copies', ...(purge ? ['--purge'] : [])];
 }
 
 async function reach(local: Session): Promise<Site> {

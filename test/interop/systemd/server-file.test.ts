@@ -76,7 +76,7 @@ describe.skipIf(skipped !== '')(`the server file${skipped}`, () => {
 
   it('goes back to an older file after an uninstallation, and is upgraded from it', async () => {
     const before = await settingsAndKey();
-    await shell('sudo sh /srv/old.run --uninstall && sudo sh /srv/old.run');
+    await shell('sudo sh /srv/old.run --uninstall --keep-copies && sudo sh /srv/old.run');
     expect(await shell('syncer --version')).toBe('0.4.0');
     await expectWorking();
 

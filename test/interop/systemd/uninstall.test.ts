@@ -64,7 +64,7 @@ it('uninstalls a machine with one command', { timeout: 1_200_000 }, async (conte
 
   // The way back to an older file keeps the copies.
   await copyFile(file, join(folder, host.name, 'srv/own.run'));
-  await run('sudo sh /srv/own.run --uninstall');
+  await run('sudo sh /srv/own.run --uninstall --keep-copies');
   expect(await hasCopy()).toBe(true);
   await run('sudo sh /srv/own.run && sudo rm /srv/own.run');
   expect(await versions()).toBe(`${manifest.version} ${manifest.version}`);
