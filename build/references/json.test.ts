@@ -3,7 +3,6 @@ import { jsonReference } from './json.ts';
 
 it('lists the fields of each object once, the document first', () => {
   const page = jsonReference([
-    'command held list',
     'json held list .held[].state string',
     'json held list .held[].state can be "kept"',
     'json held list .held[].ports[] number',

@@ -1,4 +1,4 @@
-// The reference of `--json`, from the same facts that guard the released interface (../interface/README.md).
+// The reference of `--json`, from the types of what each command prints (command-code.ts).
 
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -26,10 +26,7 @@ export function readCommandFacts(): readonly string[] {
 }
 
 export function jsonReference(facts: readonly string[]): string {
-  const fields = [...new Set(facts)]
-    .filter((fact) => fact.startsWith('json '))
-    .sort()
-    .map(parseField);
+  const fields = [...new Set(facts)].sort().map(parseField);
   const sections = groupBy(fields, 'command').map(([command, ofCommand]) => {
     const lines = groupBy(ofCommand, 'parent').map(
       ([parent, ofObject]) => `- **${code(parent)}** ${formatObject(ofObject)}`,

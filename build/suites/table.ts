@@ -164,7 +164,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   },
   system: {
     tests: ['test/*/**'],
-    paths: ['daemon', 'proto/!(locales)', 'test/support', 'docs/monitoring', 'build/interface'],
+    paths: ['daemon', 'proto/!(locales)', 'test/support', 'docs/monitoring'],
   },
   unit: { tests: ['{daemon,proto,build,renderer,main}/**'], paths: [] },
 };

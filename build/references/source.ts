@@ -1,6 +1,5 @@
-// Gives access to the types of the source, for the facts that no table has.
+// Gives access to the types of the source, for the reference of `--json`.
 
-import { globSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 
@@ -28,21 +27,14 @@ export function openSource(): Source {
     const text = ts.sys.readFile(file);
     return file.endsWith('.d.ts') ? text : text?.replaceAll(/\): (?:unknown|object) \{$/gm, ') {');
   };
-  const entries = globSync(['daemon/index.ts', 'daemon/driver-kit/{index,testing}.ts'], {
-    cwd: root,
-  });
-  const program = ts.createProgram(
-    entries.map((file) => path.join(root, file)),
-    options,
-    host,
-  );
+  const program = ts.createProgram([path.join(root, 'daemon/index.ts')], options, host);
   return {
     checker: program.getTypeChecker(),
     files(start) {
       const wanted = path.join(root, start).replaceAll(path.sep, '/');
       const found = program.getSourceFiles().filter(({ fileName }) => fileName.startsWith(wanted));
       if (found.length === 0)
-        throw new Error(`${start} has moved. Tell build/interface its new place`);
+        throw new Error(`${start} has moved. Tell build/references its new place`);
       return found;
     },
   };
@@ -59,7 +51,7 @@ export function nodesIn(start: ts.Node): readonly ts.Node[] {
   return nodes;
 }
 
-/** The keys of messages are no interface, and the codes of errors and conditions have their own facts. */
+/** The keys of messages may change, and the codes of errors and conditions have their own pages. */
 const catalogues = /\.(?:key|code)$/;
 
 /** Describes a value of this type as JSON: the path and type of each leaf, and the texts that it is limited to. */

@@ -1,4 +1,4 @@
-// Follows the code of each command, to find what it prints with `--json` and what it assumes for a missing flag.
+// Follows the code of each command, to find what it prints with `--json`.
 
 import type { Debugger } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
@@ -10,7 +10,6 @@ import { jsonFacts, nodesIn, root, type Source } from './source.ts';
 export interface RunnableCommand {
   readonly name: string;
   readonly run: object;
-  readonly flags: readonly string[];
 }
 
 export async function commandCodeFacts(
@@ -24,7 +23,7 @@ export async function commandCodeFacts(
     .filter(({ fileName }) => !fileName.endsWith('/run-action.ts'));
   const unreached = new Set(files.flatMap(nodesIn).filter(isPrintJson));
   const places = await placesOf(commands.map(({ run }) => run));
-  const facts = commands.flatMap(({ name, flags }, at) => {
+  const facts = commands.flatMap(({ name }, at) => {
     const run = functionAt(source, places[at]);
     return [...reachedFrom(run, checker, new Set(files))].flatMap((node) => {
       if (isJsonOfAction(node)) {
@@ -33,8 +32,7 @@ export async function commandCodeFacts(
           ...jsonFacts(checker, `json ${name} `, one.getReturnType()),
         ]);
       }
-      if (!isPrintJson(node))
-        return fallbackOf(node, checker, flags).map((fact) => `command ${name} ${fact}`);
+      if (!isPrintJson(node)) return [];
       unreached.delete(node);
       return [
         ...jsonFacts(
@@ -87,26 +85,6 @@ function reachedFrom(
     }
   }
   return reached;
-}
-
-/** Finds the constant in `numberOption(options, 'limit') ?? 20`. */
-function fallbackOf(
-  node: ts.Node,
-  checker: ts.TypeChecker,
-  flags: readonly string[],
-): readonly string[] {
-  if (
-    !ts.isBinaryExpression(node) ||
-    node.operatorToken.kind !== ts.SyntaxKind.QuestionQuestionToken
-  )
-    return [];
-  const name = /^(?:text|number)Option\(\w+, '(\w+)'/.exec(node.left.getText())?.[1];
-  const flag = `--${name?.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-  if (!flags.some((words) => words.includes(`${flag} `))) return [];
-  const type = checker.getTypeAtLocation(node.right);
-  return type.isLiteral() && type.value !== ''
-    ? [`${flag} default ${JSON.stringify(type.value)}`]
-    : [];
 }
 
 interface Place {
