@@ -261,8 +261,8 @@ export function lowerLevel(one: Level, other: Level): Level {
 }
 
 /** Whether a site at this level has the changed behaviour. */
-export function hasChange(level: Level | undefined, name: ChangeName): boolean {
-  return levels.indexOf(level ?? defaultLevel) >= levels.indexOf(changes[name].since);
+export function hasChange(_level: Level | undefined, name: ChangeName): boolean {
+  return levels.indexOf(newestLevel) >= levels.indexOf(changes[name].since);
 }
 
 /** Returns the changes that one of the two levels has and the other has not. */

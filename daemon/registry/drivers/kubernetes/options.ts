@@ -38,7 +38,7 @@ export const kubernetes = {
     },
     isolate: {
       type: 'boolean',
-      default: false,
+      default: true,
       about: {
         en: 'Create Services only in a namespace of their own, where they cannot block deployments: “imported”, unless namespace is given. Pods call http://orders.imported',
         'zh-CN':

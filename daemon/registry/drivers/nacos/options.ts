@@ -75,7 +75,7 @@ export const nacos = {
     copyType: {
       type: 'text',
       words: ['ephemeral', 'per-service', 'persistent'],
-      default: 'ephemeral',
+      default: 'per-service',
       about: {
         en: 'A service rejects instances of another type than it has. Copies are always ephemeral; or persistent in services that are persistent already; or persistent in all services without ephemeral applications',
         'zh-CN':
