@@ -14,6 +14,8 @@ export const overrideKeys = {
   /** Followed by the site that the services move to. */
   formerNames: 'former-names/',
   hasMoved: 'has-moved',
+  /** An operator has ended the pause that follows an upgrade (model/review.ts). */
+  migrated: 'migrated',
   /** Followed by a site: whether it inherits the import rules of its predecessors. */
   successor: 'successor/',
   /** Followed by a site that rules name. The value is the key that they mean. */
@@ -30,9 +32,10 @@ export function isOverride(key: string): boolean {
 
 /** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
 export function needsBackup(key: string): boolean {
-  const { outage, quarantined, successor, siteKey } = overrideKeys;
+  const { migrated, outage, quarantined, successor, siteKey } = overrideKeys;
   return (
-    isOverride(key) && ![outage, quarantined, successor, siteKey].some((one) => key.startsWith(one))
+    isOverride(key) &&
+    ![migrated, outage, quarantined, successor, siteKey].some((one) => key.startsWith(one))
   );
 }
 

@@ -16,7 +16,9 @@ export function pauseConditions(
   );
   const sendsNothing = new Set(peers.filter(hasPausedExport).map(({ cluster }) => cluster));
   const begins = new Map(pausedThere.map(({ cluster, sinceMs }) => [cluster, sinceMs]));
+  const { reviewReason: why } = sync;
   return [
+    ...(why === undefined ? [] : [condition('upgrade-review', { subject: '', values: { why } })]),
     ...(sync.pausedAll ? [condition('paused-all', factsOf('', sync, stillReceiving))] : []),
     ...here.map((peer) => {
       const still = stillReceiving.filter((site) => site === peer.cluster);

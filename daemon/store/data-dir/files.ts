@@ -58,3 +58,9 @@ export function writeDataFile(dataDir: string, name: DataFileName, text: string)
 export function removeDataFile(dataDir: string, name: DataFileName): void {
   rmSync(dataPath(dataDir, name), { force: true });
 }
+
+/** Whether no site has run in a data directory. */
+export function isUnused(dataDir: string): boolean {
+  const traces = ['rules-in-force.json', 'level.json', 'site.json', 'state.db'] as const;
+  return !traces.some((name) => hasDataFile(dataDir, name));
+}

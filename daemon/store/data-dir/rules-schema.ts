@@ -1,7 +1,6 @@
-// The formats of `rules-in-force.json`. config/rules-record.ts upgrades the older ones.
+// The formats of `rules-in-force.json`. config/migration.ts upgrades the older ones.
 
 import * as z from 'zod';
-import { levels } from '../../../proto/compatibility.ts';
 import type { Rule } from '../../model/rules.ts';
 
 const values = z.record(z.string(), z.unknown());
@@ -31,7 +30,7 @@ const settingsSchema = z.object({
   modifiedMs: z.number(),
   outline: z.array(z.tuple([z.string(), z.number()]).readonly()).readonly(),
   keys: z.array(z.string()).readonly().optional(),
-  /** Otherwise their level is only that of the data directory. */
+  /** Only 0.5.0 reads it. */
   namesLevel: z.boolean().optional(),
 });
 /** The rules in the file and the variables of this syncer. */
@@ -47,8 +46,8 @@ export type ConfirmationReason = z.infer<typeof doubt>;
 const recordSchema = z.object({
   values,
   settings: settingsSchema,
-  /** The compatibility level while the settings name none. */
-  levelOfData: z.enum(levels),
+  /** Only 0.5.0 reads it. */
+  levelOfData: z.string(),
   /** Missing until this syncer has been a replica. */
   site: siteRulesSchema.optional(),
   /** Changed settings that wait for a person, because the file looks damaged or outdated, or because they would remove so many copies. */
@@ -60,7 +59,6 @@ export type RulesRecord = z.infer<typeof recordSchema>;
 
 /** The format of 0.2.0. A record with the level of a later version must not pass for it. */
 const levellessSchema = recordSchema.extend({ levelOfData: z.never().exactOptional() });
-export type LevellessRecord = z.infer<typeof levellessSchema>;
 
 /** The format of 0.1.0. */
 const earlierSchema = z.object({

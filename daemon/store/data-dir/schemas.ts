@@ -3,7 +3,6 @@
 
 import * as z from 'zod';
 import { because, writeReason } from '../../model/reason.ts';
-import { levels } from '../../../proto/compatibility.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { rulesFileSchema } from './rules-schema.ts';
 import type { DataFileName } from './table.ts';
@@ -74,8 +73,16 @@ export const schemas = {
 
   'rules-in-force.json': rulesFileSchema,
 
-  /** Repeats the levels in `rules-in-force.json`. If that is lost, the settings have the rules, but not what they mean. */
-  'level.json': z.lazy(() => z.object({ inForce: z.enum(levels), ofSettings: z.enum(levels) })),
+  /** Written by 0.4.0 and 0.5.0, beside the compatibility level in `rules-in-force.json`. */
+  'level.json': z.lazy(() => z.object({ inForce: z.string() })),
+
+  /** See config/migration.ts. */
+  'migration.json': z.lazy(() =>
+    z.object({
+      review: z.enum(['rules', 'dubbo', 'version']).optional(),
+      sharesNamespace: z.boolean(),
+    }),
+  ),
 
   /** The registry that the settings, given by their hash, have led to. */
   'registry.json': z.lazy(() => z.object({ settings: z.string(), identity: z.string() })),

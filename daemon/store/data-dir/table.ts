@@ -30,6 +30,7 @@ const table = {
   'sites.json': { owner: 'site', ifDamaged: 'ignore' },
   'rules-in-force.json': { owner: 'site', ifDamaged: 'ignore' },
   'level.json': { owner: 'site', ifDamaged: 'ignore' },
+  'migration.json': { owner: 'site', ifDamaged: 'ignore' },
   'registry.json': { owner: 'site', ifDamaged: 'restrict' },
   'place.json': { owner: 'site', ifDamaged: 'ignore' },
   'duplicate.json': { owner: 'site', ifDamaged: 'restrict' },

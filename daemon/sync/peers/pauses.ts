@@ -1,11 +1,12 @@
 // Which peers a person has paused, since when and until when. Kept across restarts.
 
 import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
+import type { ReviewReason } from '../../model/review.ts';
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
 
-const { paused: onePrefix, pausedAll: allKey } = overrideKeys;
+const { paused: onePrefix, pausedAll: allKey, migrated: reviewedKey } = overrideKeys;
 
 /** Times are milliseconds since 1970. */
 export interface Pause {
@@ -25,7 +26,12 @@ interface Running {
   readonly storedSinceMs: number;
 }
 
+/** It is not stored, so that a replica of 0.5.0, or 0.5.0 after a failed trial, works as before. */
+const reviewPause: Pause = { stopsExport: true };
+
 export class Pauses {
+  /** Says why the rules need a review, also after it. */
+  needsReview: () => ReviewReason | undefined = () => undefined;
   /** The pause of a site also holds for its successors. */
   successions: Successions = new Map();
   readonly #overrides: OverrideStore;
@@ -33,6 +39,7 @@ export class Pauses {
   /** By site; `undefined` stands for all peers. */
   readonly #pauses = new Map<string | undefined, Running>();
   readonly #ended = new Map<string | undefined, Moment>();
+  #isReviewed = false;
 
   constructor(overrides: OverrideStore, clock: Clock) {
     this.#overrides = overrides;
@@ -41,6 +48,7 @@ export class Pauses {
 
   /** Takes a stored override, or one from another replica; without a `value` the pause has ended. */
   take(key: string, value: string | undefined): void {
+    if (key === reviewedKey) this.#isReviewed = value !== undefined;
     if (key !== allKey && !key.startsWith(onePrefix)) return;
     const site = key === allKey ? undefined : key.slice(onePrefix.length);
     if (value === undefined) this.#forget(site);
@@ -50,18 +58,25 @@ export class Pauses {
     }
   }
 
+  /** Set while all peers are paused for that review. */
+  get reviewReason(): ReviewReason | undefined {
+    return this.#isReviewed ? undefined : this.needsReview();
+  }
+
   /** The pause of all peers. */
   get all(): Pause | undefined {
-    return this.#shown(undefined);
+    return this.reviewReason === undefined ? this.#shown(undefined) : reviewPause;
   }
 
   /** Returns the pause that applies to a peer. */
   of(site: string): Pause | undefined {
+    if (this.reviewReason !== undefined) return reviewPause;
     if (this.#pauses.size === 0) return undefined;
     return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
   stopsExportTo(site: string): boolean {
+    if (this.reviewReason !== undefined) return true;
     if (this.#pauses.size === 0) return false;
     return [undefined, ...this.#namesOf(site)].some(
       (name) => this.#pauses.get(name)?.shown.stopsExport === true,
@@ -90,6 +105,13 @@ export class Pauses {
 
   /** Resumes one peer, or all of them, however they were paused. */
   resume(site: string | undefined): void {
+    if (site === undefined && this.reviewReason !== undefined) {
+      // The review has hidden the pauses that people have set, so these stay.
+      this.#isReviewed = true;
+      this.#ended.set(undefined, new Moment(this.#clock));
+      this.#overrides.putState(reviewedKey, 'true');
+      return;
+    }
     for (const each of site === undefined ? [...this.#pauses.keys()] : this.#namesOf(site)) {
       this.#end(each);
     }
