@@ -82,7 +82,6 @@ export const errorTable = {
 
   'data-dir.held': { grpc: 'ALREADY_EXISTS', exit: 'temporary' },
   'data-dir.unusable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
-  'data-dir.level-unknown': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'store.newer-version': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'store.unreadable': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'store.unwritable': { grpc: 'UNAVAILABLE', exit: 'io' },

@@ -2,7 +2,6 @@
 
 /** By key. The first also names the variable. A second one suits every kind of registry, where the first is the Go syncer's. */
 export const flagsByKey: Readonly<Record<string, readonly string[]>> = {
-  compatibility: ['compatibility'],
   mode: ['mode'],
   node: ['node'],
   clusterName: ['cluster-name'],

@@ -5,7 +5,6 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { format } from 'oxfmt';
 import style from '../../.oxfmtrc.json' with { type: 'json' };
-import { setupLevel } from '../../proto/compatibility.ts';
 
 export const chart = fileURLToPath(new URL('chart', import.meta.url));
 
@@ -76,8 +75,7 @@ export function manifestFile({ name }: Manifest): string {
 /** Returns the text of a manifest. `helm` is the program, which needs no cluster for this. */
 export async function renderManifest(manifest: Manifest, helm: string): Promise<string> {
   const { name, head, namespace = 'unnamed', values } = manifest;
-  const level = { compatibility: '', initialCompatibility: setupLevel };
-  const input = JSON.stringify({ clusterName: 'beijing', ...level, ...values });
+  const input = JSON.stringify({ clusterName: 'beijing', ...values });
   const words = ['template', 'syncer', chart, '--namespace', namespace, '--values', '-'];
   const objects = execFileSync(helm, words, { input, encoding: 'utf8' })
     .replace(/^---\n/, '')

@@ -77,8 +77,8 @@ const causes: Readonly<Record<Cause, readonly [meaning: Localized, remedy: Local
       '提供者按实例 ID 查找调用方的公钥',
     ),
     both(
-      "`compatibility: 0.4.0` at the provider's site",
-      '在提供者的站点设置 `compatibility: 0.4.0`',
+      "copy the caller's service to the provider's site, without a rename",
+      '将调用方的服务同步到提供者的站点，且不改名',
     ),
   ],
 };

@@ -95,10 +95,6 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Carries out that plan, if its version still holds.',
     'zh-CN': '若该计划的版本未变，则执行它。',
   },
-  compatibility: {
-    en: 'What another compatibility level would change; empty for the newest.',
-    'zh-CN': '改用其他兼容级别会带来的变化；留空表示最新级别。',
-  },
   plan: {
     en: 'What would be written, optionally with other rules (YAML).',
     'zh-CN': '将要写入的内容，可试用其他规则（YAML）。',

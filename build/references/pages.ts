@@ -9,7 +9,6 @@ import { createTranslator, locales, type Locale } from '../../proto/text/transla
 import { formatMarkdown } from '../format-markdown.ts';
 import { callersReference } from './callers.ts';
 import { commandReference } from './commands.ts';
-import { compatibilityReference } from './compatibility.ts';
 import { dataFileReference } from './data-files.ts';
 import { httpApiReference } from './http-api.ts';
 import { jsonReference, readCommandFacts } from './json.ts';
@@ -36,11 +35,6 @@ function manualPages(locale: Locale): readonly GeneratedPage[] {
       path: `${folder}/reference/commands.md`,
       mark: 'commands',
       generate: () => commandReference(locale),
-    },
-    {
-      path: `${folder}/reference/older-versions.md`,
-      mark: 'changes',
-      generate: () => compatibilityReference(locale),
     },
     {
       path: `${folder}/reference/configuration.md`,

@@ -19,7 +19,7 @@ import { followKinds } from './last-kinds.ts';
 import { startMoves } from '../move/moves.ts';
 import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
-import { formerView } from '../api/control/former-view.ts';
+import { withHeardPeers } from '../api/control/heard-peers.ts';
 import { trySites } from '../monitor/explain/calls.ts';
 import { startsAtBoot } from '../upgrade/installation.ts';
 
@@ -76,8 +76,6 @@ export function controlBackend(
         return startsAtBoot(process.env);
       },
     },
-    isStrict: config.notify.strict,
-    compatibility: config.compatibility,
     engine,
     sites,
     gateway: site.gateway,
@@ -108,7 +106,7 @@ export function controlBackend(
     consumersOf: sameRegistry.driver.builtIn?.consumersOf,
     previewInvitation: (code) => previewInvitation(code, clock.nowMs()),
     moves: startMoves(context, parts, () =>
-      formerView.status(sites.status()).peers.map((peer) => peer.cluster),
+      withHeardPeers(sites.status()).peers.map((peer) => peer.cluster),
     ),
     moveFacts: (name, request, timeoutMs) =>
       name === cluster
@@ -119,7 +117,7 @@ export function controlBackend(
         node,
         securityMode: parts.poolAdmin.view().standing,
         hadAdvertised,
-        sync: formerView.status(sites.status()),
+        sync: withHeardPeers(sites.status()),
         routes: sites.routes(),
         requestFailures: new Map(
           listeners.fleet?.sites

@@ -12,7 +12,7 @@ import { startWebServer, type WebServer } from '../api/web/web-server.ts';
 
 /** Serves the page at `ui.bind`. */
 export async function servePage(
-  { ui, tls, dataDir, compatibility }: Config,
+  { ui, tls, dataDir }: Config,
   { identity, auth, audit, clock, demo }: ControlBackend,
   control: ControlAddress,
   logger: Logger,
@@ -23,7 +23,7 @@ export async function servePage(
   const signIn =
     ui.signIn.issuer === undefined
       ? undefined
-      : (await import('../api/auth/from-config.ts')).signInOf({ ui, compatibility }, clock);
+      : (await import('../api/auth/from-config.ts')).signInOf({ ui }, clock);
   return startWebServer({
     bind: ui.bind,
     control,

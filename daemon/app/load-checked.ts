@@ -11,7 +11,7 @@ import { missingEtcd } from '../ha/etcd-member/binary.ts';
 import { problemOfRejection } from '../config/driver-rejection.ts';
 import { readConfigText } from '../config/machine.ts';
 import { damageOf } from '../config/file-outline.ts';
-import { readRulesRecord } from '../config/rules-record.ts';
+import { readRulesRecord } from '../config/migration.ts';
 import { configFileOf, areSettingsNamed, loadConfig, type LoadedConfig } from '../config/load.ts';
 import type { ConfigProblem, Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';

@@ -1,12 +1,10 @@
 // What `syncer daemon` runs: logging first, then the syncer, until somebody ends it.
 
-import { levelKey, type Level } from '../../proto/compatibility.ts';
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput } from '../config/input.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
-import { differingKeys, rulesOf, withRules } from '../config/rule-values.ts';
-import { readRulesRecord } from '../config/rules-record.ts';
+import { rulesOf, withRules } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
 import { createLogger, type LogSettings } from '../monitor/observability/logger.ts';
 import { LogRing, parseLogLine } from '../../proto/log/log-ring.ts';
@@ -137,11 +135,10 @@ function loggerOf({ config, logOutput }: DaemonRun, ring: LogRing) {
 }
 
 /** Returns the exit code, or `restart`. */
-async function runOnce(given: OneRun): Promise<number | 'restart'> {
-  const inForce = await openRules(given, (error) =>
+async function runOnce(run: OneRun): Promise<number | 'restart'> {
+  const inForce = await openRules(run, (error) =>
     logger.warn({ error: String(error) }, 'the rules in force could not be stored'),
   );
-  const run = atLevel(given, inForce.config.compatibility);
   const { clock, interrupt, trials, ring } = run;
   const config = withRules(run.config, inForce.config);
   ring.beginRun();
@@ -187,6 +184,7 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
     trials,
     input: run.input,
     rules: inForce,
+    retired: run.loaded.retired,
     demo: run.demo,
   });
   trials.runningSites = () => syncer.reach()?.running() ?? [];
@@ -208,7 +206,6 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
       version: run.version,
       cluster: config.clusterName,
       node: config.node,
-      compatibility: config.compatibility,
     },
     'ready',
   );
@@ -222,7 +219,6 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   }
   const unfollow = followConfig(configAccess, { clock, logger });
   const directory = dataDirGone(config.dataDir, clock);
-  restartAtOtherLevel(syncer, inForce, config, logger);
   const reason = await Promise.race([syncer.exitRequested, aborted(interrupt), directory.gone]);
   const isRefused = reason === 'evicted' || reason === 'refused';
   const isUndone = isRefused && trials.change.failRefused();
@@ -245,37 +241,6 @@ async function runOnce(given: OneRun): Promise<number | 'restart'> {
   // systemd only starts a service again that has ended with an error.
   if (reason === 'upgrade') return exitCodes.temporary;
   return isRefused ? exitCodes.config : exitCodes.ok;
-}
-
-/** Returns the run with the defaults of the level in force, which need not be that of the settings. */
-function atLevel(run: OneRun, levelInForce: Level): OneRun {
-  const input = { ...run.input, levelInForce };
-  if (levelInForce === run.config.compatibility) return { ...run, input };
-  const loaded = loadChecked(input);
-  // After a failed start, the file is the one that failed.
-  const config = run.trials.failure === undefined ? loaded.config : undefined;
-  return config === undefined ? { ...run, input } : { ...run, input, loaded, config };
-}
-
-/** All parts but the rules read the compatibility level at their start. */
-function restartAtOtherLevel(
-  syncer: Syncer,
-  rules: ActiveRules,
-  started: Config,
-  logger: Logger,
-): void {
-  const check = (): void => {
-    const { compatibility } = rules.config;
-    if (compatibility === started.compatibility) return;
-    // Otherwise the next run would begin with the old level again, and so on without end.
-    const stored = readRulesRecord(started.dataDir)?.values;
-    if (stored === undefined || differingKeys(stored, rules.values).includes(levelKey)) return;
-    logger.info({ compatibility }, `the compatibility level is now ${compatibility}`);
-    // After the answer to the request that changed it.
-    setImmediate(() => syncer.requestRestart());
-  };
-  rules.onChange(check);
-  check();
 }
 
 /** Only after a successful start: a second daemon that fails on the ports of the first must not claim a directory. */

@@ -43,9 +43,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());
-  const stopFleet = backend.fleet?.start(async () =>
-    siteReport(await viewSiteState(backend, true), config.compatibility),
-  );
+  const stopFleet = backend.fleet?.start(async () => siteReport(await viewSiteState(backend)));
   onStop('management', () => stopFleet?.());
   started.web = await servePage(config, backend, control.address, loggerOf('web'));
   onStop('web', () => started.web?.stop());

@@ -6,6 +6,7 @@ import type { ConfigInput } from '../config/input.ts';
 import type { ActiveRules } from '../config/live/active-rules.ts';
 import type { Trials } from '../config/live/trials.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
+import type { RetiredValues } from '../config/retired.ts';
 import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -23,6 +24,7 @@ export interface SyncerDependencies {
   readonly input?: ConfigInput;
   /** A replica shares them with the others. */
   readonly rules?: ActiveRules;
+  readonly retired?: RetiredValues | undefined;
   /** Set at a sample site. */
   readonly demo?: DemoAccess | undefined;
 }

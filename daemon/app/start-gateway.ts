@@ -4,7 +4,6 @@ import path from 'node:path';
 import { controlAddress } from '../../proto/control/address.ts';
 import { prepareSocket } from '../api/control/socket.ts';
 import { GatewayClient } from '../calls/gateway-client.ts';
-import { usesLinks } from '../mesh/security-mode.ts';
 import type { ClosedPool } from '../mesh/trust/closed-pool.ts';
 import type { StartContext } from './start-context.ts';
 
@@ -13,7 +12,7 @@ export async function createGateway(
   { config, clock, loggerOf }: StartContext,
   pool: ClosedPool | undefined,
 ): Promise<GatewayClient | undefined> {
-  if (pool === undefined || !usesLinks(config)) return undefined;
+  if (pool === undefined) return undefined;
   const control = controlAddress(config.dataDir);
   // Only this user may enter the directory of the control socket.
   if (control.kind === 'socket') await prepareSocket(control);

@@ -1,6 +1,5 @@
 // Connects the adapter for Go syncers to the engine and to replication.
 
-import { hasChange } from '../../proto/compatibility.ts';
 import { GoAdapter } from '../mesh/go-syncer/adapter.ts';
 import { goClient } from '../mesh/go-syncer/rpc.ts';
 import type { Claim } from '../mesh/membership/claim.ts';
@@ -40,7 +39,7 @@ export function createGoAdapter(
     }
     return false;
   };
-  return new GoAdapter({
+  const adapter = new GoAdapter({
     cluster,
     registryKind,
     source: engine.exportSource,
@@ -50,7 +49,8 @@ export function createGoAdapter(
       goClient(address, transport.credentials(readAddress(address).host, tls, peer)),
     isOffered: () =>
       !isWorkstation(config) &&
-      hasChange(config.compatibility, 'go-syncer-exchange') &&
+      // A pause does not stop this exchange.
+      (site.reviewReason() === undefined || engine.status().reviewReason === undefined) &&
       security.mode !== 'waiting' &&
       security.pool?.roster.isClosed !== true,
     isLeader,
@@ -58,6 +58,8 @@ export function createGoAdapter(
     clock,
     logger: loggerOf('replication'),
   });
+  engine.onChange(() => adapter.checkOffer());
+  return adapter;
 }
 
 /** Returns replication with the streams of Go sites among its own, so that every view shows them as ordinary peers. */

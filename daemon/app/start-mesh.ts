@@ -20,7 +20,7 @@ import { createOwnMember } from '../mesh/own-member.ts';
 import { createPoolAdmin } from '../mesh/pool-admin.ts';
 import { createReplicaQueries } from '../mesh/replica-queries.ts';
 import { createReplication, type Replication } from '../mesh/replication/replication.ts';
-import { createTransport, pinnedRelays, usesLinks } from '../mesh/security-mode.ts';
+import { createTransport, pinnedRelays } from '../mesh/security-mode.ts';
 import type { Person } from '../model/person.ts';
 import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
@@ -194,7 +194,7 @@ function startLinks(
   gossip: LinksOptions['gossip'],
 ): Links | undefined {
   const closedPool = site.security.pool;
-  if (closedPool === undefined || !usesLinks(config)) return undefined;
+  if (closedPool === undefined) return undefined;
   return new Links({
     closedPool,
     gossip,

@@ -5,6 +5,7 @@ import { createAuth } from '../api/auth/auth.ts';
 import { watchStorage } from '../api/control/durability-check.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { takeOverGoSyncer } from '../config/go-syncer/record.ts';
+import { migrate, reviewReasonOf } from '../config/migration.ts';
 import { etcdAccess, registryAccess } from '../config/registry-access.ts';
 import { rulesOf } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
@@ -54,11 +55,12 @@ export async function openSite(context: StartContext) {
   onStop('data directory', () => lock.release());
   const restoredMs = handleRestore(dataDir, clock.nowMs());
   rememberOwnCa(config);
-  context.rules?.keepLevel();
+  const migration = migrate(config, context.retired ?? {});
+  context.rules?.save();
   if (context.rules?.isRebuilt === true) {
     loggerOf('store').warn(
-      { compatibility: config.compatibility },
-      `rules-in-force.json is missing or damaged: the rules of the settings apply, at level ${config.compatibility}`,
+      {},
+      'rules-in-force.json is missing or damaged: the rules of the settings apply',
     );
   }
   const goSyncer = isWorkstation(config) ? undefined : takeOverGoSyncer(config);
@@ -121,6 +123,7 @@ export async function openSite(context: StartContext) {
     claimStore,
     goSyncer,
     restored,
+    reviewReason: () => reviewReasonOf(migration, context.rules?.values ?? {}),
     gateway: isWorkstation(config) ? undefined : await createGateway(context, security.pool),
   };
 }
@@ -208,13 +211,23 @@ async function createCoordinator(
 /** Returns the driver and the engine, not started. */
 export function createSync(
   { config, clock, random, logger, loggerOf }: StartContext,
-  { cluster, firstName, security, directory, gateway, isMirror, restored, goSyncer }: Site,
+  {
+    cluster,
+    firstName,
+    security,
+    directory,
+    gateway,
+    isMirror,
+    restored,
+    goSyncer,
+    reviewReason,
+  }: Site,
   coordinator: Coordinator,
 ) {
-  const { registry, dataDir, compatibility } = config;
+  const { registry, dataDir } = config;
   const settings = { registry: registryAccess(registry, firstName), options: registry.options };
   const parts = { dataDir, clock, logger: loggerOf('registry') };
-  const created = createDriver(registry.kind, settings, { clock, random, logger, compatibility });
+  const created = createDriver(registry.kind, settings, { clock, random, logger });
   const sameRegistry = requireSameRegistry(
     adoptGoSyncerCopies(created, goSyncer, parts),
     registry,
@@ -229,6 +242,7 @@ export function createSync(
     rules: rulesOf(config),
     limits: config.guard,
     dialScope,
+    reviewReason,
     capacity: capacityOf(heapLimitBytes(), isMirror),
     objectives: config.objectives,
     isWorkstation: (name) => directory.workstations().has(name),

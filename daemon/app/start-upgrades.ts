@@ -37,7 +37,7 @@ export function createUpgrades(context: StartContext, parts: ControlParts) {
     },
     watchTrial: (backend: ControlBackend): void => {
       const stopping = new AbortController();
-      const health = async () => healthOf(await viewSiteState(backend, true));
+      const health = async () => healthOf(await viewSiteState(backend));
       upgrades.watchTrial(health, stopping.signal).catch((error: unknown) => {
         if (!stopping.signal.aborted) logger.error({ err: error }, 'the trial cannot be judged');
       });

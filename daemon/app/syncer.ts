@@ -11,7 +11,6 @@ import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
 import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
-import { exportedTools } from '../sync/views/tool-subjects.ts';
 import { shareWithFirst } from '../move/shared-decisions.ts';
 import { runningSyncer } from './running-syncer.ts';
 import { Shutdown } from './shutdown.ts';
@@ -38,7 +37,7 @@ export interface Syncer {
   /** Applies new rules at once. */
   setRules(rules: Rules, limits: GuardLimits): void;
   setMove(settings: Config['move']): void;
-  /** Copies that other rules, or another compatibility level, would remove. Empty before the start. */
+  /** Copies that other rules would remove. Empty before the start. */
   lossesUnder(rules: Rules): readonly RuleLoss[];
   /** Whether enough is known to tell. */
   knowsLosses(): boolean;
@@ -157,12 +156,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),
-    lossesUnder(rules) {
-      const { compatibility: level } = rules;
-      const other = level === config.compatibility ? undefined : deps.configAccess.atLevel(level);
-      const tools = other && { before: exportedTools(config), after: exportedTools(other) };
-      return engine === undefined ? [] : lossesUnder(engine, rules, tools);
-    },
+    lossesUnder: (rules) => (engine === undefined ? [] : lossesUnder(engine, rules)),
     knowsLosses: () => engine !== undefined && knowsLosses(engine, context.clock.nowMs()),
     isMassLoss: (losses, limits) => engine !== undefined && isMassLoss(engine, losses, limits),
   };

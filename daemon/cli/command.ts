@@ -50,6 +50,8 @@ export interface CommandSpec {
   /** Whole command lines, for `--help`. */
   readonly examples: readonly string[];
   readonly options?: readonly OptionSpec[];
+  /** Flags that no longer exist, in commander's syntax. They are ignored with a notice. */
+  readonly retiredFlags?: readonly string[];
   /** It prints a table, so it takes `--output wide`. */
   readonly list?: boolean;
   /** It needs no daemon, so it takes no `--socket`. */

@@ -154,11 +154,6 @@ export const commands: readonly CommandEntry[] = [
   ...group('cli.help.group-settings', [
     entry('config', '', async () => (await import('./commands/config.ts')).configCommand),
     entry(
-      'compatibility',
-      '[options] [level]',
-      async () => (await import('./commands/compatibility.ts')).compatibilityCommand,
-    ),
-    entry(
       'import',
       '[options] <file-or-url>',
       async () => (await import('./commands/import.ts')).importCommand,

@@ -164,6 +164,11 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
   const { run } = spec;
   if (run === undefined) return command;
   for (const option of optionsOf(spec)) addOption(command, option, parts.t);
+  for (const flags of retiredFlagsOf(spec)) {
+    const retired = new Option(flags).hideHelp();
+    const notice = parts.t('cli.say.retired-flag', { flag: `--${retired.name()}` });
+    command.addOption(retired).on(`option:${retired.name()}`, () => parts.io.error(`${notice}\n`));
+  }
   command.addHelpText('after', () => helpEnd(spec, parts.t));
   return command.action(async (...received: unknown[]) => {
     // Commander gives the arguments, then the options, then the command.
@@ -219,6 +224,11 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
     ...(spec.local === true || spec.ownDataDir === true ? [] : daemonOptions),
     ...(spec.allowsAt === true ? [atOption] : []),
   ];
+}
+
+function retiredFlagsOf({ options = [], retiredFlags = [] }: CommandSpec): readonly string[] {
+  const takesConfig = options.some(({ about }) => about === 'cli.option.config');
+  return takesConfig ? [...retiredFlags, '--compatibility <version>'] : retiredFlags;
 }
 
 function addOption(command: Command, spec: OptionSpec, t: Translate): void {

@@ -26,13 +26,12 @@ const shellLines = 2;
 const leastTableLines = 5;
 
 /** Prints the whole state where there is room for it, and otherwise what matters most. */
-export function printFittedState(session: Session, state: State, hint?: string): void {
-  const { io, wide, style } = session;
+export function printFittedState(session: Session, state: State): void {
+  const { io, wide } = session;
   const whole = session.linesOf(() => printState(session, state));
-  const room = io.rows - shellLines - Math.ceil(stringWidth(hint ?? '') / io.columns);
+  const room = io.rows - shellLines;
   const fits = !io.isTerminal || wide || whole.length <= room;
   for (const line of fits ? whole : summaryLines(session, state, room)) session.line(line);
-  if (hint !== undefined) session.line(style.paint(hint, 'quiet'));
 }
 
 function summaryLines(session: Session, state: State, room: number): readonly string[] {

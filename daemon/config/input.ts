@@ -1,6 +1,5 @@
 // What the configuration is loaded from.
 
-import type { Level } from '../../proto/compatibility.ts';
 import type { GoSyncerMachine } from './go-syncer/types.ts';
 import type { FoundNode, NodeFacts, NodeRecord } from './node-name.ts';
 import type { Sealing } from './sealing.ts';
@@ -13,8 +12,8 @@ export interface Machine {
   readonly stateRoot: string;
   /** What the data directory remembers about the name of its site; `undefined` if it is new. */
   readonly knownName?: (dataDir: string) => KnownName | undefined;
-  /** The compatibility level of the site in this data directory, if its settings name none. */
-  readonly levelOfData?: (dataDir: string, initial?: Level) => Level;
+  /** Whether the site in this data directory keeps the former default of `isolate` (migration.ts). */
+  readonly sharesNamespace?: (dataDir: string) => boolean;
   /** Stays when the host name changes. Missing if the system has none. */
   readonly id?: string;
   /** What the data directory remembers about its node; `undefined` if it has not run on this machine. */
@@ -38,6 +37,4 @@ export interface ConfigInput {
   readonly machine: Machine;
   /** Decrypts the secrets of the file, if there is a key. */
   readonly sealing?: Sealing | undefined;
-  /** Chooses the defaults, in place of the level in the settings: a change of that may still wait, or be overridden. */
-  readonly levelInForce?: Level;
 }

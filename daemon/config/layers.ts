@@ -10,6 +10,7 @@ import { originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
+import { retiredKeys, retiredVariables } from './retired.ts';
 import { colonProblem, readYamlText, slipProblem, syntaxProblem } from './yaml-document.ts';
 
 export interface RawValue {
@@ -79,6 +80,8 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
     // A Service named `syncer-cluster` sets SYNCER_CLUSTER_PORT=tcp://10.96.0.7:80.
     if (serviceLink.test(name) && /^(?:tcp|udp|sctp):/.test(text)) continue;
     if (key !== undefined) values.set(key.path, rawValue(text, source));
+    else if (retiredVariables.has(name))
+      values.set(retiredVariables.get(name) ?? name, rawValue(text, source));
     else if (!otherVariables.has(name) && !serviceLink.test(name)) {
       problems.push(unknownKey(name, source, nearestVariable(name)));
     }
@@ -118,7 +121,8 @@ export function readYaml(text: string, file: string): Layer {
             inner.length === 0 ? source : innermostLine([...names, name], inner);
           values.set(path, { value, source, sourceOf });
         }
-      } else if (replacement !== undefined) {
+      } else if (retiredKeys.has(path)) values.set(path, rawValue(value, source));
+      else if (replacement !== undefined) {
         const parameters = { key: path, source: sourceName(source), replacement };
         problems.push({ code: 'config.old-key', parameters });
       } else if (configGroups.has(path)) visit(pair.value, [...names, name]);

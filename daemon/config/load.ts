@@ -8,7 +8,6 @@ import { SyncerError } from '../../proto/errors.ts';
 import { withAddressSettings } from './address-settings.ts';
 import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
-import { addFormerDefaults, deriveLevel, withFormerOptions } from './compatibility.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
 import type { ConfigInput } from './input.ts';
@@ -25,6 +24,7 @@ import { capped, cappedNotices, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import { pathMeant } from '../../proto/text/typed-text.ts';
 import type { ConfigProblem, Message, ValueSource } from './problems.ts';
+import { keepNamespace, takeRetired, type RetiredValues } from './retired.ts';
 import { configSchema } from './schema.ts';
 import { isSealed } from './sealing.ts';
 import {
@@ -57,6 +57,7 @@ export interface LoadedConfig {
   readonly problems: readonly ConfigProblem[];
   /** What the data directory should remember once the daemon has started. */
   readonly nodeRecord?: NodeRecord;
+  readonly retired?: RetiredValues;
   /** Whether a closed pool decides the name of the site. It verifies signatures, so it is only asked on demand. */
   readonly isMember?: () => boolean;
 }
@@ -91,9 +92,8 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   problems.push(...combined.problems);
   problems.push(...replaceGoSyncer(goSyncer.finding, values, { ...input, layers, notices }));
   derive(values, wrong, { ...machine, node: nodeRecord.name, dataDir }, notices);
-  const levelOfSettings = deriveLevel(values, machine, dataDir);
-  const level = input.levelInForce ?? levelOfSettings;
-  addFormerDefaults(values, level);
+  const retired = takeRetired(layers, values, notices);
+  keepNamespace(values, () => machine.sharesNamespace?.(dataDir) === true, notices);
   problems.push(...combinationProblems(values));
   const driver = readDriverOptions(values);
   problems.push(...driver.problems);
@@ -103,7 +103,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   }
   noticeLoopback(values, notices);
   return {
-    config: problems.length === 0 ? withFormerOptions(assemble(values), level) : undefined,
+    config: problems.length === 0 ? assemble(values) : undefined,
     entries: configKeys.flatMap((key): readonly ConfigEntry[] => {
       const isOptions = key.path === optionsKey;
       if (isOptions && driver.entries !== undefined) return driver.entries;
@@ -113,6 +113,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     notices,
     problems: capped(problems),
     nodeRecord,
+    retired,
   };
 }
 
@@ -202,7 +203,7 @@ function goSyncerFileOf(input: ConfigInput): GoSyncerFile | undefined {
  * file inside it cannot.
  */
 function keptFileOf(input: ConfigInput): string | undefined {
-  const { keptSettings, levelOfData: _irrelevant, ...machine } = input.machine;
+  const { keptSettings, sharesNamespace: _irrelevant, ...machine } = input.machine;
   if (keptSettings === undefined) return undefined;
   // The search may read a large file, and has no effect on the data directory.
   const goSyncer = machine.goSyncer && {

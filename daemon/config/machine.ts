@@ -9,8 +9,8 @@ import { stateRoot } from '../../proto/control/state-root.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';
 import type { Machine } from './input.ts';
+import { sharesNamespace } from './migration.ts';
 import { findRenamedNode, knownNode } from './node-name.ts';
-import { levelOfData } from './rules-record.ts';
 import { knownName } from './site-name.ts';
 import { homeDirectory } from '../../proto/system/home-directory.ts';
 
@@ -31,7 +31,7 @@ export function thisMachine(
     knownNode: (dataDir, facts) => knownNode(entered(dataDir), facts),
     renamedNode: (facts, registry) => findRenamedNode(root, facts, registry),
     knownName: (dataDir) => knownName(entered(dataDir)),
-    levelOfData: (dataDir, initial) => levelOfData(entered(dataDir), initial),
+    sharesNamespace: (dataDir) => sharesNamespace(entered(dataDir)),
     home: homeDirectory(),
     keptSettings: (dataDir) => dataPath(entered(dataDir), 'settings.yaml'),
     goSyncer: goSyncerMachine(workingDirectory()),

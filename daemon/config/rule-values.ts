@@ -1,9 +1,8 @@
-// `compatibility`, `calls.serve` and the keys under `rules`, `guard` and `move`, as people write them. They take effect at
+// `calls.serve` and the keys under `rules`, `guard` and `move`, as people write them. They take effect at
 // once, and belong to the whole site.
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { defaultLevel, isLevel, levelKey, type Level } from '../../proto/compatibility.ts';
 import type { Rules } from '../model/rules.ts';
 import { configKeys } from './keys.ts';
 import type { ConfigEntry } from './load.ts';
@@ -11,7 +10,7 @@ import { configSchema, type Config } from './schema.ts';
 
 /** Plain data by key, such as `rules.export`. */
 export type RuleValues = Readonly<Record<string, unknown>>;
-export type RuleConfig = Pick<Config, 'compatibility' | 'rules' | 'guard' | 'move'> & {
+export type RuleConfig = Pick<Config, 'rules' | 'guard' | 'move'> & {
   readonly calls: Pick<Config['calls'], 'serve'>;
 };
 
@@ -19,7 +18,7 @@ export const exportKey = 'rules.export';
 export const serveKey = 'calls.serve';
 
 export function isOfRules(key: string): boolean {
-  return /^(?:compatibility|rules|guard|move|calls\.serve)(?:\.|$)|^calls\.?$/.test(key);
+  return /^(?:rules|guard|move|calls\.serve)(?:\.|$)|^calls\.?$/.test(key);
 }
 
 export const ruleKeys: readonly string[] = configKeys.map(({ path }) => path).filter(isOfRules);
@@ -31,7 +30,6 @@ export function ruleValuesOf(entries: readonly Pick<ConfigEntry, 'key' | 'value'
 }
 
 const ruleConfigSchema = z.object({
-  compatibility: configSchema.shape.compatibility,
   rules: configSchema.shape.rules,
   guard: configSchema.shape.guard,
   move: configSchema.shape.move,
@@ -48,27 +46,23 @@ export const defaultRuleValues = ruleValuesOf(
   configKeys.map((key) => ({ key: key.path, value: key.defaultValue })),
 );
 
-export function levelIn({ [levelKey]: level }: RuleValues): Level {
-  return isLevel(level) ? level : defaultLevel;
-}
-
 export function hasRules(values: RuleValues): boolean {
-  return differingKeys(values, defaultRuleValues).some((key) => key !== levelKey);
+  return differingKeys(values, defaultRuleValues).length > 0;
 }
 
 /** Returns `undefined` if the values are damaged, or need a newer version. */
 export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
   const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {}, move: {} };
-  for (const key of ruleKeys.filter((each) => each !== levelKey && values[each] !== undefined)) {
+  for (const key of ruleKeys.filter((each) => values[each] !== undefined)) {
     const [group = '', name = ''] = key.split('.');
     tree[group] = { ...tree[group], [name]: values[key] };
   }
-  return ruleConfigSchema.safeParse({ ...tree, compatibility: values[levelKey] }).data;
+  return ruleConfigSchema.safeParse(tree).data;
 }
 
-/** Returns the rules as the engine reads them: what they mean depends on the level. */
-export function rulesOf({ rules, compatibility, calls: { serve } }: RuleConfig): Rules {
-  return { ...rules, compatibility, ...(serve && { serve }) };
+/** Returns the rules as the engine reads them. */
+export function rulesOf({ rules, calls: { serve } }: RuleConfig): Rules {
+  return { ...rules, ...(serve && { serve }) };
 }
 
 /** Returns the settings of a syncer with the rules of its site in place of their own. */
@@ -89,8 +83,6 @@ export function pickValues(values: RuleValues, keys: readonly string[]): RuleVal
 
 /** Whether the change of a key may share or accept more. It cannot if it only adds rules that exclude. */
 export function mayWiden(before: unknown, after: unknown): boolean {
-  // The same rules select other instances at another level, whether it is higher or lower.
-  if (isLevel(before) && isLevel(after)) return before !== after;
   if (!Array.isArray(before) || !Array.isArray(after)) return false;
   const known = setOf(before);
   const rest = after.filter((rule) => known.has(textOf(rule)) || !excludes(rule));
@@ -136,13 +128,6 @@ export function mergedServe(base: unknown, edited: unknown, present: unknown) {
 
 /** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */
 export function stricterValues(present: RuleValues, other: RuleValues): RuleValues {
-  // The default level is that of any new machine, so it says nothing about the site.
-  const isDefaultLevel = !differingKeys(present, defaultRuleValues).includes(levelKey);
-  const level = (isDefaultLevel ? other : present)[levelKey] ?? present[levelKey];
-  return { ...stricterRules(present, other), ...(level !== undefined && { [levelKey]: level }) };
-}
-
-function stricterRules(present: RuleValues, other: RuleValues): RuleValues {
   if (!hasRules(present)) return other;
   const before = present[exportKey];
   const merged = mergedList([], other[exportKey], before);

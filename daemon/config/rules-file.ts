@@ -8,10 +8,8 @@ import { capped, type ConfigProblem, type ValueSource } from './problems.ts';
 import { rulesSchema } from './schema.ts';
 import { colonProblem, readYamlText, syntaxProblem } from './yaml-document.ts';
 
-export type WrittenRules = Omit<Rules, 'compatibility'>;
-
 export type LoadedRules =
-  | { readonly ok: true; readonly rules: WrittenRules }
+  | { readonly ok: true; readonly rules: Rules }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
 
 /** Reads `export`, `import` and `absence` at the top level or under `rules:`. Never throws. */

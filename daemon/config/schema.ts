@@ -2,7 +2,6 @@
 // typed `Config`, `--help`, the variables and the table in docs/reference/configuration.md all come from it.
 
 import * as z from 'zod';
-import { defaultLevel, levels } from '../../proto/compatibility.ts';
 import { maxPredecessors } from '../model/succession.ts';
 import { webhookFormats } from '../model/webhook-format.ts';
 import { driverNames } from '../registry/driver-names.ts';
@@ -88,11 +87,6 @@ const receiver = z.strictObject({
 });
 
 export const configSchema = z.strictObject({
-  compatibility: z
-    .enum(levels)
-    .prefault(defaultLevel)
-    .register(keyFacts, { remote: 'allowed', argument: 'version' }),
-  initialCompatibility: z.enum(levels).exactOptional().register(keyFacts, { remote: 'allowed' }),
   mode: z
     .enum(['single', 'cluster'])
     .prefault('single')
@@ -298,7 +292,6 @@ export const configSchema = z.strictObject({
     secret: text.exactOptional().register(keyFacts, { remote: 'allowed', secret: true }),
     language: z.enum(['en', 'zh-CN']).prefault('en').register(keyFacts, { remote: 'allowed' }),
     afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, { remote: 'allowed' }),
-    strict: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
   }),
   ui: z.strictObject({
     bind: listenAddress(30_180)

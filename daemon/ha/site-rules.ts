@@ -2,13 +2,12 @@
 // Beside it, each replica reports in which keys its own settings differ.
 
 import { randomUUID } from 'node:crypto';
-import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { levelKey, lowerLevel } from '../../proto/compatibility.ts';
 import { SyncerError } from '../../proto/errors.ts';
+import { keepLevel } from '../config/migration.ts';
 import {
+  differingKeys,
   hasRules,
-  levelIn,
   pickValues,
   stricterValues,
   type RuleValues,
@@ -126,7 +125,7 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     }
     this.#adopt();
     if (this.#joinedMs === undefined && !this.#isUnreadable) await rules.takeExport();
-    const [key, report] = [reportPrefix + node, rules.disagreeing.join()];
+    const [key, report] = [reportPrefix + node, rules.overridden.join()];
     const reported = overrides.shared.get(key);
     if (reported !== report) await overrides.replace(key, reported, report);
     this.#joinedMs ??= clock.monotonicMs();
@@ -188,28 +187,18 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     return site?.id === stored.id && site.revision > stored.revision ? site : undefined;
   }
 
-  /** Returns our rules. The level of an empty data directory says nothing about a site that has run before. */
-  #offered(stored: SiteRules | undefined, former: string | undefined): RuleValues {
-    const { rules, single } = this.#options;
-    if (rules.hasOwnLevel) return rules.values;
-    if (stored !== undefined) return { ...rules.values, [levelKey]: levelIn(stored.values) };
-    // Only 0.1.0 led replicas without sharing its rules.
-    const isUpgrade = former !== undefined && former !== single();
-    return isUpgrade ? { ...rules.values, [levelKey]: '0.1.0' } : rules.values;
-  }
-
   /** Returns the rules that the site should have: those in etcd, or ours. */
   #preferred(stored: SiteRules | undefined, former: string | undefined): SiteRules {
     const { node, rules, overrides } = this.#options;
     const known = rules.site;
-    const values = this.#offered(stored, former);
+    const { values } = rules;
     if (stored === undefined) {
       const isFromLeader = former === node;
       return known ?? { values, id: randomUUID(), revision: 1, isFromLeader, decided: [], node };
     }
     const revised = (ours: RuleValues): SiteRules => ({
       ...stored,
-      values: { ...ours, ...pickValues(stored.values, stored.decided) },
+      values: keepLevel({ ...ours, ...pickValues(stored.values, stored.decided) }, stored.values),
       revision: Math.max(stored.revision, known?.id === stored.id ? known.revision : 0) + 1,
       node,
     });
@@ -226,13 +215,8 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
     }
     // etcd was lost, and a new replica was the first in the new one.
     if (known !== undefined && stored.decided.length === 0) return known;
-    // With an initial level, the higher one is that of an empty data directory, and the lower one what the site has had.
-    const level = rules.initialLevel && lowerLevel(levelIn(stored.values), levelIn(values));
-    const site = revised({
-      ...stricterValues(stored.values, values),
-      ...(level && { [levelKey]: level }),
-    });
-    return isDeepStrictEqual(site.values, stored.values) ? stored : site;
+    const site = revised(stricterValues(stored.values, values));
+    return differingKeys(site.values, stored.values).length === 0 ? stored : site;
   }
 
   /** Notes that the rules of the former leader take precedence once it has become a replica of this version. */

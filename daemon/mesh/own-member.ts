@@ -4,11 +4,10 @@ import { randomBytes } from 'node:crypto';
 import type { Config } from '../config/schema.ts';
 import { hostPort } from '../support/address.ts';
 import type { Clock } from '../support/clock.ts';
-import { addressOrderAt } from '../support/host-addresses.ts';
 import type { Logger } from '../support/logger.ts';
 import { writeTags, type SyncerTags } from './directory/tags.ts';
 import { createGossipPool, gossipWorker } from './gossip/worker/worker-pool.ts';
-import { usesLinks, type PoolSetup } from './security-mode.ts';
+import { type PoolSetup } from './security-mode.ts';
 
 /** The `syncer.replication` version that we announce in the pool. */
 const replicationApi = 1;
@@ -32,7 +31,7 @@ export function createOwnMember(config: Config, security: PoolSetup, options: Ow
     tls: security.tls !== undefined || security.pool?.roster.isClosed === true,
     api: replicationApi,
     runId: randomBytes(6).toString('hex'),
-    hasLinks: security.pool !== undefined && usesLinks(config),
+    hasLinks: security.pool !== undefined,
     ...(advertise && { rpcAddress: hostPort(advertise.host, advertise.port) }),
   };
   const settings = {
@@ -40,7 +39,6 @@ export function createOwnMember(config: Config, security: PoolSetup, options: Ow
     bind: security.listen(config.gossip.bind),
     ...(config.gossip.advertise && { advertise: config.gossip.advertise }),
     joinAddresses: config.gossip.join,
-    addressOrder: addressOrderAt(config.compatibility),
     preferredHost,
     tags: writeTags(tags),
     profile: config.gossip.profile,

@@ -65,7 +65,7 @@ export interface PoolAdminOptions {
   readonly gossip: Pick<GossipPool, 'join' | 'setKeys'>;
   readonly calls: Pick<MemberCalls, 'forceLeave'>;
   readonly queries: ReplicaQueries;
-  /** Only in a closed pool, and not at every compatibility level. */
+  /** Only in a closed pool. */
   readonly links?: Pick<Links, 'rejoin'> | undefined;
   readonly rpcPort: number;
   readonly tokens: TokenList;

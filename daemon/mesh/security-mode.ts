@@ -1,7 +1,6 @@
 // Whether a syncer starts in a closed pool, in an open one, or alone. A membership in its data directory decides
 // that. Only without one do the settings count.
 
-import { hasChange } from '../../proto/compatibility.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
@@ -104,11 +103,6 @@ export async function choosePoolSetup(
   };
 }
 
-/** Whether a member of a closed pool takes part in links, and so in relaying, at either end or in between. */
-export function usesLinks({ compatibility, peers }: Config): boolean {
-  return hasChange(compatibility, 'members-relay') || peers.relay;
-}
-
 /** Returns the only sites to use as relays; none if any will do. */
 export function pinnedRelays({ peers }: Config): readonly string[] {
   return peers.relayThrough.length > 0 ? peers.relayThrough : peers.through;
@@ -185,7 +179,7 @@ export function createTransport(
     trust: trustIn(pool, parts.clock, (site, aheadMs) =>
       parts.directory.reportClock(site, aheadMs),
     ),
-    protocols: usesLinks(config) ? [linkProtocol, subscribeProtocol] : [],
+    protocols: [linkProtocol, subscribeProtocol],
     greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
   };
   const transport = new Transport({ ...parts, closed });

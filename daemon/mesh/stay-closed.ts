@@ -1,8 +1,8 @@
 // Whether a syncer without a membership has to wait for an invitation, instead of running in an open pool.
 
 import { isDeepStrictEqual } from 'node:util';
-import { hasChange } from '../../proto/compatibility.ts';
 import { isHeld } from '../config/data-dir-lock.ts';
+import { leftPoolForOwnCa } from '../config/migration.ts';
 import type { Config } from '../config/schema.ts';
 import { knownRegistry, memberName } from '../config/site-name.ts';
 import { hasDataFile, removeDataFile } from '../store/data-dir/files.ts';
@@ -15,9 +15,9 @@ export function hasOwnCa({ tls }: Config): boolean {
   return tls.ca !== undefined && tls.verify === 'both';
 }
 
-/** Before 0.4.0, a site left its closed pool by changing to its own CA. Such a site stays outside until its level is raised. */
+/** Whether a site has left its closed pool by changing to its own CA, and still has that. */
 export function keepsOwnCa(config: Config): boolean {
-  return !hasChange(config.compatibility, 'pool-before-own-ca') && hadOwnCaBefore040(config);
+  return hasOwnCa(config) && leftPoolForOwnCa(config.dataDir);
 }
 
 /** Whether the membership in the data directory is in force. */
@@ -25,19 +25,13 @@ export function usesPool(config: Config): boolean {
   return hasPool(config.dataDir) && !keepsOwnCa(config);
 }
 
-/** Call it before a start writes `level.json`, which only versions since 0.4.0 have. Throws `store.unwritable`. */
+/** Call it before `migrate`. Throws `store.unwritable`. */
 export function rememberOwnCa(config: Config): void {
   const { dataDir } = config;
-  const isDue = hadOwnCaBefore040(config);
+  const isDue = keepsOwnCa(config);
   if (isDue === hasDataFile(dataDir, 'own-ca')) return;
   if (isDue) new StoredFile(dataDir, 'own-ca').write('');
   else removeDataFile(dataDir, 'own-ca');
-}
-
-function hadOwnCaBefore040(config: Config): boolean {
-  if (!hasOwnCa(config)) return false;
-  const has = (name: Parameters<typeof hasDataFile>[1]) => hasDataFile(config.dataDir, name);
-  return has('own-ca') || (!has('level.json') && (has('rules-in-force.json') || has('state.db')));
 }
 
 /**

@@ -9,8 +9,6 @@ export interface RuleSubject {
   readonly cluster: string;
   readonly service: Service;
   readonly size: number;
-  /** Set if the change under review decides whether these instances can be exported at all, whatever the rules say. */
-  readonly only?: 'before' | 'after';
   /** May have to decode each instance. */
   instances(): Iterable<Instance>;
 }

@@ -1,7 +1,6 @@
 // What a site wants to share: which services, under which names, and what happens to a copy whose origin falls
 // silent. Plain data: `config/` reads it, `sync/` applies it.
 
-import { defaultLevel, type Level } from '../../proto/compatibility.ts';
 import type { MoveContext } from './succession.ts';
 
 /** A glob (`orders-*`, `*`) for one field. `?` is one character, `*` any number. Case matters. */
@@ -103,8 +102,6 @@ export interface Rules {
   readonly unreachable?: UnreachablePolicy;
   /** `calls.serve`. */
   readonly serve?: readonly string[];
-  /** Decides what the rules mean. */
-  readonly compatibility: Level;
   /** Added by the engine. */
   readonly moves?: MoveContext | undefined;
 }
@@ -113,7 +110,6 @@ export const defaultRules: Rules = {
   export: [],
   import: [],
   absence: { kind: 'grace', seconds: 600 },
-  compatibility: defaultLevel,
 };
 
 /** When removals without proof wait for a person. */

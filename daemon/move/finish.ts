@@ -13,7 +13,7 @@ import type {
 import type { ReadReport } from './report/ports.ts';
 import { folderName } from '../config/node-name.ts';
 import { ruleValuesOf } from '../config/rule-values.ts';
-import { readRulesRecord } from '../config/rules-record.ts';
+import { readRulesRecord } from '../config/migration.ts';
 import type { Person } from '../model/person.ts';
 import { because } from '../model/reason.ts';
 import { dataPath } from '../store/data-dir/table.ts';

@@ -12,7 +12,7 @@ type Given = ConfigInput['flags'];
 
 /** Whether a key describes the site, and not the machine, and so changes when a move is finished. */
 export function isSiteKey(key: string): boolean {
-  return /^(?:clusterName$|compatibility$|calls\.(?:serve|ports)$|(?:registry|rules|guard|move|goSyncer)\.)/.test(
+  return /^(?:clusterName$|calls\.(?:serve|ports)$|(?:registry|rules|guard|move|goSyncer)\.)/.test(
     key,
   );
 }

@@ -4,6 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { errorMessage } from '../../proto/error-message.ts';
+import { factsOf } from '../../proto/status/conditions.ts';
 import { followParentVariable } from '../../proto/system/follow-parent.ts';
 import type { Condition, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { daemonNodeFlags } from '../../proto/system/node-flags.ts';
@@ -98,13 +99,15 @@ export class SecondDaemon {
   async state(): Promise<State | undefined> {
     const { clock } = this.#context;
     try {
-      // The first daemon reports the same services and sites itself.
-      const state = await this.ask((client) => client.call('getState', { strict: false }));
+      const state = await this.ask((client) => client.call('getState', {}));
       this.#answeredMs = clock.monotonicMs();
       this.#isAnswering = true;
       this.#missedPolls = 0;
       this.#problem = undefined;
-      this.#worstCondition = state.summary?.conditions.find(({ severity }) => severity !== 'info');
+      // The first daemon reports the same services and sites itself.
+      this.#worstCondition = state.summary?.conditions.find(
+        (one) => one.severity !== 'info' && factsOf(one).needsPerson !== true,
+      );
       this.#waits.reset();
       return state;
     } catch (error) {

@@ -3,7 +3,6 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import { defaultLevel } from '../../proto/compatibility.ts';
 import type { ConfigInput } from '../config/input.ts';
 import { editedText } from '../config/live/edit.ts';
 import { ConfigFile } from '../config/live/file.ts';
@@ -44,8 +43,6 @@ export async function secondEdits(
   const advertised = config.gossip.advertise?.host;
   const settings = {
     clusterName: name,
-    // The data directory is new, and so does not tell the level. The rules must mean the same.
-    ...(config.compatibility !== defaultLevel && { compatibility: config.compatibility }),
     node: `${config.node.slice(0, 120)}-new`,
     'gossip.bind': hostPort(gossip.host, gossip.port),
     'rpc.bind': hostPort(rpc.host, rpc.port),

@@ -150,9 +150,10 @@ export async function shareWithFirst(
 }
 
 function isShared(key: string): boolean {
-  const { paused, pausedAll, quarantined, formerNames, successor, siteKey } = overrideKeys;
-  return [paused, pausedAll, quarantined, formerNames, successor, siteKey].some((prefix) =>
-    key.startsWith(prefix),
+  const { paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey } =
+    overrideKeys;
+  return [paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey].some(
+    (prefix) => key.startsWith(prefix),
   );
 }
 

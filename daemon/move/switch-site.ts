@@ -19,12 +19,8 @@ import { ConfigFile } from '../config/live/file.ts';
 import type { ConfigEdit } from '../config/live/types.ts';
 import { readConfigText } from '../config/machine.ts';
 import { differingKeys, isOfRules, ruleValuesOf } from '../config/rule-values.ts';
-import {
-  levelOfData,
-  readRulesRecord,
-  rebuiltRecord,
-  writeRulesRecord,
-} from '../config/rules-record.ts';
+import { newRulesRecord, readRulesRecord } from '../config/migration.ts';
+import { writeJson } from '../store/data-dir/json.ts';
 import { declarationOf, type DataFileName } from '../store/data-dir/table.ts';
 import { makeDirectory } from '../../proto/system/make-directory.ts';
 import { loadChecked } from '../app/load-checked.ts';
@@ -101,7 +97,7 @@ function recordNewRules(file: ConfigFile, text: string, dataDir: string): void {
   const loaded = file.load(text);
   if (loaded.config === undefined) return;
   const settings = ruleSettingsOf(loaded, file.path, text);
-  writeRulesRecord(dataDir, rebuiltRecord(dataDir, settings, levelOfData(dataDir)));
+  writeJson(dataDir, 'rules-in-force.json', newRulesRecord(settings, dataDir));
 }
 
 function moveSiteFiles(from: string, to: string, except?: DataFileName): void {

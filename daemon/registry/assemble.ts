@@ -100,7 +100,6 @@ export function assembleDriver<Raw, Data = undefined>(
       ownersWaitMs,
       readShare: maxReadShare,
       tools,
-      compatibility: environment.compatibility,
     },
     (context) => {
       parts = createParts({

@@ -1,6 +1,5 @@
 // The port between the syncer and one kind of registry. README.md lists what the engine relies on.
 
-import type { Level } from '../../proto/compatibility.ts';
 import type { ConsumerView, LookupScope, UnexportedService } from '../model/consumer-view.ts';
 import type { Reason } from '../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../model/service.ts';
@@ -17,8 +16,6 @@ export interface DriverEnvironment {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The compatibility level of the site. Without it, that of a site without the setting. */
-  readonly compatibility?: Level | undefined;
 }
 
 /** A service or instance by its ids in this registry. */

@@ -1,6 +1,5 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import type { Level } from '../../proto/compatibility.ts';
 import {
   addressOrderAt,
   isOwnAddress,

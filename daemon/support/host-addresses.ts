@@ -3,7 +3,6 @@
 
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os';
-import { hasChange, type Level } from '../../proto/compatibility.ts';
 import { isPrivateIPv4 } from '../../proto/system/private-address.ts';
 import { isLoopback, isWildcard, readAddress } from './address.ts';
 import { defaultRoute } from './default-route.ts';
@@ -12,13 +11,6 @@ export interface HostAddress {
   readonly address: string;
   /** Whether only the containers and virtual machines of this machine are expected to reach it. */
   readonly isHostOnly: boolean;
-}
-
-/** `listed` only prefers private IPv4 addresses and then IPv4, and otherwise keeps the order of the adapters. */
-export type AddressOrder = 'routed' | 'listed';
-
-export function addressOrderAt(level: Level): AddressOrder {
-  return hasChange(level, 'advertise-routed-address') ? 'routed' : 'listed';
 }
 
 type Adapters = ReturnType<typeof networkInterfaces>;
@@ -37,12 +29,9 @@ const hostOnlyMac = /^(0a:00:27|00:50:56:c0):/i;
 const vpnName = /^(utun|ipsec)\d|VPN|^Tailscale|^ZeroTier|Wintun|TAP-Windows/;
 
 /** Returns the addresses without loopback and link-local ones. `peers` are addresses of other machines, if known. */
-export async function hostAddresses(
-  peers: readonly string[],
-  order?: AddressOrder,
-): Promise<readonly HostAddress[]> {
+export async function hostAddresses(peers: readonly string[]): Promise<readonly HostAddress[]> {
   const route = await defaultRoute();
-  return rankAddresses(networkInterfaces(), route, peers, order);
+  return rankAddresses(networkInterfaces(), route, peers);
 }
 
 /** `route` is the result of `defaultRoute`. */
@@ -50,7 +39,6 @@ export function rankAddresses(
   adapters: Adapters,
   route: string | undefined,
   peers: readonly string[],
-  order: AddressOrder = 'routed',
 ): readonly HostAddress[] {
   const ranked = Object.entries(adapters).flatMap(([name, addresses = []]) => {
     // Outweighs the name: Hyper-V moves the address of the real adapter to "vEthernet (External)".
@@ -62,10 +50,14 @@ export function rankAddresses(
       const isHostOnly = looksHostOnly && !hasRoute && !hasPeer;
       const isVpn = vpnName.test(name) && !hasRoute;
       // Private before the default route, as in memberlist: on a server, that route often leads to the internet.
-      const merits =
-        order === 'listed'
-          ? [isIPv4(address), isPrivateIPv4(address)]
-          : [hasPeer, !isHostOnly, isIPv4(address), !isVpn, isPrivateIPv4(address), hasRoute];
+      const merits = [
+        hasPeer,
+        !isHostOnly,
+        isIPv4(address),
+        !isVpn,
+        isPrivateIPv4(address),
+        hasRoute,
+      ];
       const score = merits.reduce((sum, merit) => 2 * sum + Number(merit), 0);
       return { address, isHostOnly, score };
     });

@@ -1,7 +1,6 @@
 // Forgets what is only about instances and services that ended long ago, so that ever new names fill neither the memory
 // nor the disk.
 
-import { hasChange } from '../../proto/compatibility.ts';
 import type { Store } from '../store/ports.ts';
 import { Moment, type Clock } from '../support/clock.ts';
 import { forgetSharedTexts } from '../support/compact-strings.ts';
@@ -49,7 +48,6 @@ export function createAgeing({
     }
     if (monotonicMs < trustedFromMs) return;
     log.forgetOldRemovals(last.dateMs);
-    if (!hasChange(state.rules.source.compatibility, 'history-retention')) return;
     decisions.forgetOld(last.dateMs - auditKeptMs);
     store.trimAudit(last.dateMs - auditKeptMs);
   };

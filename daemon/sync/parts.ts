@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CallGateway } from '../model/calls.ts';
 import type { Objective } from '../model/objective.ts';
+import type { ReviewReason } from '../model/review.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { ownersWaitMs } from '../registry/default-options.ts';
 import type { RegistryDriver } from '../registry/driver.ts';
@@ -74,6 +75,7 @@ export interface SyncEngineOptions extends ProbeOptions {
   /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
   readonly canaryMs?: number;
   readonly isWorkstation?: (name: string) => boolean;
+  readonly reviewReason?: () => ReviewReason | undefined;
   /** How many records there is memory for (peers/capacity.ts). Default: any number. */
   readonly capacity?: number;
   /** Missing where calls through the pool are impossible: without a closed pool with links. */
@@ -172,10 +174,12 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
   const { cluster, driver, rules, limits, clock, random, logger } = options;
   const { store, overrides } = options.coordinator;
   const { gateway, callPorts: settings } = options;
+  const peers = new PeerRegistry(store, overrides, clock, observer);
+  if (options.reviewReason) peers.pauses.needsReview = options.reviewReason;
   const router: Router = new Router(driver.kind, gateway !== undefined, clock, () => state);
   const state: SyncState = new SyncState({
     cluster,
-    peers: new PeerRegistry(store, overrides, clock, observer),
+    peers,
     driver,
     clock,
     rules,

@@ -45,9 +45,7 @@ export interface Queries {
   status(): SyncStatus;
   services(): readonly ServiceRow[];
   /** The instances of every service, counted by site and status. */
-  presence(countsInvisible?: boolean): Presence;
-  /** How many services have instances here of which none is UP; `undefined` while the registry does not answer. */
-  servicesDown(): number | undefined;
+  presence(): Presence;
   /** The services that have had nothing up for some time and are not dismissed, the oldest first; `undefined` likewise. */
   outages(): readonly Outage[] | undefined;
   /**

@@ -49,8 +49,6 @@ spec:
         - name: syncer
           image: servicecenter-syncer:0.6.0
           env:
-            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
-            - { name: SYNCER_INITIAL_COMPATIBILITY, value: 0.4.0 }
             - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site

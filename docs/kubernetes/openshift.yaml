@@ -137,8 +137,6 @@ spec:
             - { name: SYNCER_SC_PLUGIN, value: 'kubernetes' }
             # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
             - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: imported' }
-            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
-            - { name: SYNCER_INITIAL_COMPATIBILITY, value: 0.4.0 }
             - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
             # The address that the Service gets. Then: kubectl exec syncer-0 -- syncer invite --addr 203.0.113.7:30191

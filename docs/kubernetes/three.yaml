@@ -166,8 +166,6 @@ spec:
             # Must be unique in the pool. If another site uses this file too, give this StatefulSet another name.
             - name: SYNCER_NODE
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
-            - { name: SYNCER_INITIAL_COMPATIBILITY, value: 0.4.0 }
             - { name: SYNCER_CLUSTER_NAME, value: 'beijing' } # HERE: another name at every site
             - { name: SYNCER_SC_ADDR, value: 'http://service-center:30100' } # HERE: the registry
             # The other two, and behind a comma any syncer of another site.

@@ -1,11 +1,9 @@
 // This machine's daemon, as the tray and the window see it: the system service if one is registered, and otherwise
-// our own. Every launch checks for the service first, so there is no second daemon beside it, unless ours is from 0.1.0.
+// our own. Every launch checks for the service first, so there is no second daemon beside it.
 
-import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
-import { hasChange, isLevel } from '../../proto/compatibility.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonHandlers, DaemonProcess } from '../../proto/ipc/contract.ts';
@@ -73,14 +71,9 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
     dataDirectory: places.dataDirectory,
     run: (args) => launcher.run(args),
   });
-  const findService = async (): Promise<SystemService | undefined> => {
-    const service = await parts.findService();
-    if (service === undefined || !existsSync(places.dataDirectory)) return service;
-    return (await precedesService(file)) ? undefined : service;
-  };
 
   const adoptService = async (): Promise<boolean> => {
-    const service = system === undefined ? await findService() : undefined;
+    const service = system === undefined ? await parts.findService() : undefined;
     if (service !== undefined && system === undefined) {
       const supervisor = superviseService({
         service,
@@ -148,15 +141,6 @@ export async function openLocalDaemon(parts: LocalDaemonOptions): Promise<LocalD
 
 export function isRunning({ state }: DaemonProcess): boolean {
   return state !== 'stopped' && state !== 'failed';
-}
-
-/** Whether our own daemon has a compatibility level at which the system service is ignored. */
-async function precedesService(file: Pick<DaemonHandlers, 'config'>): Promise<boolean> {
-  // Settings that cannot be read start no daemon either.
-  const shown = await file.config({}).catch(() => undefined);
-  const entry = shown?.entries.find(({ key }) => key === 'compatibility');
-  const level: unknown = JSON.parse(entry?.valueJson ?? 'null');
-  return isLevel(level) && !hasChange(level, 'desktop-uses-service');
 }
 
 function accountName(): string {

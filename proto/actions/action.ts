@@ -65,11 +65,8 @@ export type Effects = readonly (readonly [subject: string, amount: number])[];
 export interface Action<Plan, Result> {
   /** Its main request, which gives the role. */
   readonly method: ControlMethod;
-  /**
-   * What its command does at one site below level 0.5.0, if it would ask but has neither a terminal nor `--yes`. Absent: it
-   * only asks at several sites.
-   */
-  readonly unattended?: 'proceed' | 'skip' | 'fail' | undefined;
+  /** Whether its command asks at one site too, and not only at several. Unanswered, it fails. */
+  readonly asks?: boolean;
   /** Its sites have their turns one at a time, and the first failure ends it. */
   readonly isRollOut?: boolean;
   /** Stands in for a plan that nobody would read. */

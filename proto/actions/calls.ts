@@ -26,7 +26,7 @@ export const changeCalls = (change: End['change'], caller: string, consent?: Con
   const { action, site } = change;
   return defineAction({
     method: 'changeCalls',
-    unattended: 'skip',
+    asks: true,
     heading: (t) => ({
       title: t('ui.calls.change', { action, site }),
       verb: t('ui.calls.verb', { action }),

@@ -25,7 +25,7 @@ export function endMove({ end, except, force }: Ending) {
     end === 'finish' ? daemon.finishMove({ ...how, except }) : daemon.cancelMove(how);
   return defineAction({
     method: end === 'finish' ? 'finishMove' : 'cancelMove',
-    unattended: 'skip',
+    asks: true,
     heading: (t) => ({
       title: t('ui.move.plan'),
       verb: t(`ui.move.${end}.do`),

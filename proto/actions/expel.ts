@@ -15,7 +15,7 @@ type Plan = readonly (Pick<ServiceRow, 'key'> & { readonly copies: number })[];
 export const expel = (name: string, removeCopies: boolean) =>
   defineAction({
     method: 'expel',
-    unattended: 'proceed',
+    asks: true,
     unplanned: [],
     heading: (t) => ({
       title: t('ui.expel.title', { site: name }),

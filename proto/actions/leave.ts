@@ -7,7 +7,7 @@ import { defineAction, typedName, type Site } from './action.ts';
 export const leave = (forMs: number | undefined, isRemote: boolean) =>
   defineAction({
     method: 'leave',
-    unattended: isRemote ? 'fail' : undefined,
+    asks: isRemote,
     heading: (t) => ({
       title: t('ui.clusters.leave-title'),
       about: t('ui.clusters.leave-about'),

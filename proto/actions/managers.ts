@@ -19,7 +19,7 @@ export const allowManager = (grant: Grant & { role: string; key: string; showsKe
   const { member, role, key } = grant;
   return defineAction({
     method: 'allowManager',
-    unattended: 'fail',
+    asks: true,
     heading: (t) => ({
       title: t('action.allow-title', { member }),
       verb: t('ui.managers.allow'),
@@ -49,7 +49,7 @@ export const revokeManager = (grant: Grant) => {
   const { member, isSender } = grant;
   return defineAction({
     method: 'revokeManager',
-    unattended: isSender ? 'fail' : undefined,
+    asks: isSender,
     unplanned: { site: '', isManager: true },
     heading: (t) => ({
       title: t('action.revoke-title', { member }),

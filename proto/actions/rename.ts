@@ -6,7 +6,7 @@ import { throughRestart } from './wait.ts';
 export const rename = (name: string) =>
   defineAction({
     method: 'renameSite',
-    unattended: 'proceed',
+    asks: true,
     heading: (t) => ({ title: t('action.rename-title'), verb: t('ui.site.rename.do') }),
     plan: ({ daemon }: Site) => daemon.renameSite({ name, dryRun: true }),
     describe: ({ from, to }, t) => ({

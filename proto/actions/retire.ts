@@ -18,7 +18,7 @@ const figures = ({ copies, services }: CloseSiteResponse) => ({
 export const retire = (name: string) =>
   defineAction({
     method: 'closeSite',
-    unattended: 'skip',
+    asks: true,
     heading: (t) => ({
       title: t('ui.site.retire.title', { site: name }),
       about: t('ui.site.retire.about'),

@@ -34,7 +34,7 @@ export interface RulesPlan extends Consequences {
 
 const applying = {
   method: 'applyRules',
-  unattended: 'fail',
+  asks: true,
   effects: amountsOf,
   apply: ({ daemon }: Site, { version, rules }: RulesPlan) =>
     daemon.applyRules({ expectedVersion: version, rules }),

@@ -64,7 +64,7 @@ export function changeSettings(change: SettingsChange) {
   const { changes, format = (_key, json = '–') => json } = change;
   return defineAction({
     method: 'applyConfig',
-    unattended: 'fail',
+    asks: true,
     heading: (t) => ({
       title: change.label
         ? t('ui.many.setting.title', { label: change.label })

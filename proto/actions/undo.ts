@@ -3,7 +3,7 @@
 import type { RecordedChange } from '../gen/syncer/control/v1/changes.ts';
 import { deriveUndo } from '../rules/undo.ts';
 import { defineAction, type Site } from './action.ts';
-import { sendSettings } from './level.ts';
+import { sendSettings } from './send-settings.ts';
 import { amountsOf } from './settings-effects.ts';
 import { changeSettings } from './settings.ts';
 import { nodesOf, syncersOf } from './syncers.ts';
@@ -16,7 +16,7 @@ export const undoChange = (
 ) =>
   defineAction({
     method: 'applyConfig',
-    unattended: 'fail',
+    asks: true,
     heading: (t) => ({
       title: t('ui.change.undo-title'),
       about: t('ui.change.undo-about'),

@@ -42,7 +42,7 @@ export const upgrade = (release: Release) => {
   const { version } = release.program;
   return defineAction({
     method: 'startUpgrade',
-    unattended: 'fail',
+    asks: true,
     isRollOut: true,
     heading: (t) => ({
       title: t('action.upgrade.title', { version }),
@@ -177,7 +177,7 @@ async function switchAndConfirm(
 export const revokeUpgradeKey = (key: string) =>
   defineAction({
     method: 'revokeUpgradeKey',
-    unattended: 'fail',
+    asks: true,
     heading: (t) => ({ title: t('action.upgrade.revoke-title'), verb: t('ui.invite.revoke') }),
     plan: (site: Site) => syncersWhere(site, ({ keys }) => keys.includes(key)),
     describe: (syncers, t) => ({

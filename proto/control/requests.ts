@@ -170,7 +170,6 @@ export const requests = {
     ...managed('administrator'),
     routes: { changeCalls: body({ change: callsChange, expectedVersion: name }) },
   },
-  planCompatibility: { ...managed('viewer'), routes: { compatibility: body({ level: name }) } },
   listDifferences: {
     ...managed('viewer'),
     replicas: 'leader',

@@ -22,7 +22,6 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   plan: slow,
   previewRules: slow,
   applyRules: slow,
-  planCompatibility: slow,
   closeSite: slow,
   getMove: slow,
   startMove: moveTimeoutMs,

@@ -1,7 +1,6 @@
 // The line that sets up a new machine. It is run as root, and the invitation in it may come from a stolen site.
 
 import type { Site } from '../actions/action.ts';
-import { newestLevel } from '../compatibility.ts';
 import { wrongArgument } from '../errors.ts';
 import type { InviteResponse } from '../gen/syncer/control/v1/control.ts';
 import type { Program } from '../program/manifest.ts';
@@ -110,8 +109,6 @@ function flagsOf({ code, name, ...answers }: SetupAnswers): string {
     '--managed-by': answers.manager,
     '--upgrade-key': answers.upgradeKey,
     '--proxy': answers.proxy,
-    // Another syncer of a site gets the level of that site.
-    '--compatibility': name === undefined ? '' : newestLevel,
   };
   return Object.entries(flags)
     .flatMap(([flag, value = '']) =>

@@ -9,11 +9,6 @@ export type Severity = 'info' | 'warning' | 'error';
 interface Columns {
   /** Warnings and errors keep the verdict from being green, fail `status --check`, and are sent to webhooks. */
   readonly severity: Severity;
-  /**
-   * People see every condition. `strict` is for a warning of what 0.2.0 called healthy: scripts, metrics and webhooks get
-   * it only with `notify.strict`, and `status --check` then exits with 1.
-   */
-  readonly view: 'all' | 'strict';
   readonly effect: Effect | undefined;
   /** The state of the site that is its subject, or of all sites if it has no subject. Without one, they can be "In sync". */
   readonly siteState: SiteKind | undefined;
@@ -88,6 +83,8 @@ interface Presentation {
   readonly step?: 'registry' | 'pool' | 'copy' | 'replica';
   /** Each replica has its own, so a follower says whose it is. */
   readonly isOfMachine?: true;
+  /** A warning about the whole site that does not end by itself: `status --check` exits with 1, and only the leader judges it. */
+  readonly needsPerson?: true;
   /** Nobody has to act, so no webhook is sent. */
   readonly endsByItself?: true;
 }
@@ -99,7 +96,6 @@ export interface ConditionFacts extends Columns, Presentation {
 
 type Row<Code> = readonly [
   severity: Columns['severity'],
-  view: Columns['view'],
   effect: Columns['effect'],
   siteState: Columns['siteState'],
   incident: Columns['incident'],
@@ -115,8 +111,8 @@ export function area<Code extends string>(
   rows: { readonly [Each in Code]: Row<Each> },
 ): Readonly<Record<Code, ConditionFacts>> {
   const entries = Object.entries<Row<Code>>(rows).map(([code, row]) => {
-    const [severity, view, effect, siteState, incident, clause, actions, presentation] = row;
-    const columns: Columns = { severity, view, effect, siteState, incident, clause, actions };
+    const [severity, effect, siteState, incident, clause, actions, presentation] = row;
+    const columns: Columns = { severity, effect, siteState, incident, clause, actions };
     return [code, { area: name, ...columns, ...shared, ...presentation }];
   });
   return Object.fromEntries(entries) as Record<Code, ConditionFacts>;

@@ -25,7 +25,6 @@ function bySeverity(condition: Coded): ConditionFacts {
   return {
     area: undefined,
     severity,
-    view: 'all',
     effect: isNote ? undefined : 'degrades',
     siteState: isNote || condition.subject === '' ? undefined : severity,
     incident: undefined,

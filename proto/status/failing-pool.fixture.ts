@@ -142,7 +142,7 @@ export class FailingPool {
     });
     const pausing = others.filter((other) => this.#has('paused', other));
     const outward = Object.fromEntries(pausing.map((other) => [other, 'paused']));
-    const report = siteReport(stateOf({ peers, conditions, outward }), '0.5.0');
+    const report = siteReport(stateOf({ peers, conditions, outward }));
     return { ...report, dialsOut: !this.hubs.includes(site) };
   }
 }

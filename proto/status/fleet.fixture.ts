@@ -6,7 +6,7 @@ import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fix
 
 /** Returns a site that is in sync with `hub`, unless its situation says otherwise. */
 export function managedOf(name: string, situation: Situation = {}, version = '0.4.0'): ManagedSite {
-  const report = siteReport(stateOf({ peers: [peerOf('hub')], ...situation }), '0.4.0');
+  const report = siteReport(stateOf({ peers: [peerOf('hub')], ...situation }));
   return {
     name,
     role: 'administrator',

@@ -75,8 +75,6 @@ export interface FleetSite {
 }
 
 export interface OwnFacts {
-  /** The state does not have the compatibility level. */
-  readonly level?: string | undefined;
   /** Our daemon does not answer, so nothing is known. */
   readonly isOutdated?: boolean;
 }
@@ -85,9 +83,9 @@ export interface OwnFacts {
 export function fleetSites(
   managedSites: readonly ManagedSite[],
   state?: State,
-  { level = '', isOutdated = false }: OwnFacts = {},
+  { isOutdated = false }: OwnFacts = {},
 ): readonly FleetSite[] {
-  const own = state && ownSite(state, level);
+  const own = state && ownSite(state);
   const all = [...managedSites, ...(own ? [own] : [])].map((one) =>
     isOutdated ? asAway(one) : one,
   );
@@ -240,9 +238,9 @@ export function syncerVersions(state: State | undefined): ReadonlyMap<string, st
   );
 }
 
-function ownSite(state: State, level: string): ManagedSite | undefined {
+function ownSite(state: State): ManagedSite | undefined {
   if (state.identity === undefined || isWorkstation(state)) return undefined;
-  const report = siteReport(state, level);
+  const report = siteReport(state);
   return {
     name: state.identity.cluster,
     role: 'administrator',

@@ -11,7 +11,7 @@ const maxConditions = 20;
 const maxSyncers = 9;
 const maxPeers = 1_000;
 
-export function siteReport(state: State, level: string): SiteReport {
+export function siteReport(state: State): SiteReport {
   const { identity, registry } = state;
   const sites = siteStates(state);
   const { tone, headline, detail } = judgeStatus(state, sites);
@@ -30,7 +30,6 @@ export function siteReport(state: State, level: string): SiteReport {
     conditions: problems.filter((one) => kept.has(one)).map((one) => ({ ...one, incident: [] })),
     moreConditions: Math.max(0, problems.length - maxConditions),
     version: identity?.version ?? '',
-    level,
     registryKind: registry?.kind ?? '',
     registryAddress: registry?.address ?? '',
     registryState: registry?.state ?? '',

@@ -41,7 +41,7 @@ const commands: Readonly<
   'show-calls': () => ['calls'],
   'edit-rule': () => ['config', 'show'],
   'show-rules': () => ['config', 'show'],
-  'add-rule': () => ['status', '--strict'],
+  'add-rule': () => ['status'],
   decide: (site) => ['held', 'list', '--cluster', site],
   ask: (subject) => ['why', subject],
   'ask-there': (_site, asked) => ['why', asked],

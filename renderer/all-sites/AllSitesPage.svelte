@@ -2,7 +2,6 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { SvelteSet } from 'svelte/reactivity';
-  import { levelKey } from '../../proto/compatibility.ts';
   import { judgeFleet, type FleetSite } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
@@ -76,17 +75,6 @@
     ];
     return words.some((word) => word.toLowerCase().includes(text.toLowerCase()));
   }
-
-  $effect(() => {
-    if (!isKnown || !isListed) return;
-    daemon.config({}).then(
-      ({ entries }) =>
-        (fleet.level = JSON.parse(
-          entries.find(({ key }) => key === levelKey)?.valueJson ?? '""',
-        ) as string),
-      () => (fleet.level = undefined),
-    );
-  });
 </script>
 
 <svelte:window bind:innerWidth={windowWidth} />

@@ -101,7 +101,7 @@
         </td>
         <td class="ample"><span class="row"><SyncerDots syncers={syncersAt(site)} /></span></td>
         <td class="wide second">
-          <Version {version} {isBehind} {isOnTrial} level={managed?.report?.level} />
+          <Version {version} {isBehind} {isOnTrial} />
         </td>
         <td class="wide"><Seen at={seenOf(site)} /></td>
         <td class="roomy numeric">

@@ -25,8 +25,7 @@
   const { daemon } = getHost();
   const id = $props.id();
   /** No two sites can have the same value of these, or their change has a page with its own plan. */
-  const ofOneSite =
-    /^(?:clusterName|node|mode|compatibility|registry\.(?:kind|addresses))$|\.advertise$/;
+  const ofOneSite = /^(?:clusterName|node|mode|registry\.(?:kind|addresses))$|\.advertise$/;
   const config = new Resource(() => daemon.config({}));
   void config.refresh();
 

@@ -1,14 +1,13 @@
-<!-- The version of a site's syncer, and its compatibility level if it reports one. -->
+<!-- The version of a site's syncer. -->
 <script lang="ts">
   import { language } from '../lib/language.svelte.ts';
 
   interface Props {
     version: string;
-    level?: string | undefined;
     isBehind?: boolean | undefined;
     isOnTrial?: boolean | undefined;
   }
-  const { version, level = '', isBehind = false, isOnTrial = false }: Props = $props();
+  const { version, isBehind = false, isOnTrial = false }: Props = $props();
   const { t } = language;
 </script>
 
@@ -20,9 +19,6 @@
       {t('ui.fleet.behind')}
     </span>{/if}
 </span>
-{#if level !== ''}<div class="small quiet truncate">
-    {t('compatibility.choice', { level })}
-  </div>{/if}
 
 <style>
   .truncate {

@@ -8,7 +8,6 @@ import { target } from '../lib/target.ts';
 
 class Fleet {
   /** Of this machine, once a page has asked for it. */
-  level = $state<string>();
   /** Empty for somebody who manages no other site. */
   readonly sites: readonly FleetSite[] = $derived.by(
     keeping(() => {
@@ -16,7 +15,7 @@ class Fleet {
       // At a managed site, the state is not that of this machine.
       if (sites.length === 0 || target !== undefined) return fleetSites(sites);
       const isOutdated = daemonState.connection.state === 'lost';
-      return fleetSites(sites, daemonState.state, { level: this.level, isOutdated });
+      return fleetSites(sites, daemonState.state, { isOutdated });
     }),
   );
 

@@ -2,7 +2,6 @@
 <script lang="ts">
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Lock from '@lucide/svelte/icons/lock';
-  import { levelKey } from '../../proto/compatibility.ts';
   import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
   import {
     addressesKey,
@@ -18,7 +17,6 @@
   import { isDefault, kindOf, toText } from './keys.ts';
   import { isPreset } from '../../proto/setup/presets.ts';
   import { helpOf, labelOf } from './layout.ts';
-  import LevelControl from './LevelControl.svelte';
   import { otherPageOf } from './other-pages.ts';
   import { describeAnswer } from './problem.ts';
   import SettingRow from './SettingRow.svelte';
@@ -35,7 +33,6 @@
   const text = $derived(draft?.text ?? toText(field, entry.valueJson));
   const disabled = $derived(entry.locked || !access.may('applyConfig'));
   const otherPage = $derived(otherPageOf(entry, t));
-  const isLevel = $derived(entry.key === levelKey);
   const unused = $derived(
     entry.key === addressesKey ? unusedParameters(parseRegistryAddress(text)) : undefined,
   );
@@ -86,9 +83,7 @@
   sought={router.get('key') === entry.key}
 >
   {#snippet children(attributes)}
-    {#if isLevel}
-      <LevelControl {...attributes} {entry} />
-    {:else if otherPage === undefined}
+    {#if otherPage === undefined}
       <ValueControl
         {...attributes}
         {entry}
@@ -133,7 +128,7 @@
         <Lock size={12} />{t('ui.settings.locked', { source: entry.source })}
       </p>
     {/if}
-    {#if !disabled && !isLevel && otherPage === undefined && (draft !== undefined || !isDefault(entry))}
+    {#if !disabled && otherPage === undefined && (draft !== undefined || !isDefault(entry))}
       <div class="row">
         {#if draft !== undefined && !entry.live}
           <span class="tag">{t('ui.settings.needs-a-restart')}</span>

@@ -60,10 +60,9 @@ const layout = {
   managers: {},
   alerts: {
     webhooks: under('notify', 'urls', 'form', 'secret', 'receivers'),
-    messages: under('notify', 'language', 'afterSeconds', 'strict'),
+    messages: under('notify', 'language', 'afterSeconds'),
   },
   advanced: {
-    compatibility: ['compatibility', 'initialCompatibility'],
     log: under('log', 'level', 'format', 'file', 'fileMaxMb', 'filesKept'),
     other: ['metrics.bind', 'dataDir', ...under('goSyncer', 'dataDir', 'version')],
   },

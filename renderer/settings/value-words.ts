@@ -1,6 +1,5 @@
 // A value of the configuration in words, for the review of changes and for defaults.
 
-import { initialLevelKey, levelKey } from '../../proto/compatibility.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { readAbsence } from './absence.ts';
@@ -15,8 +14,6 @@ const namedElsewhere: Readonly<Record<string, string>> = {
 };
 
 export function choiceLabel(key: string, choice: string, translate: Translate): string {
-  if (key === levelKey || key === initialLevelKey)
-    return translate('compatibility.choice', { level: choice });
   const area = namedElsewhere[key];
   const message = area === undefined ? `config.choice.${key}.${choice}` : `${area}.${choice}`;
   return optionalText(message, translate) ?? choice;

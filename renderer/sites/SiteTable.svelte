@@ -72,7 +72,6 @@
         <td class="roomy second">
           <Version
             version={known?.version ?? versions.get(name) ?? ''}
-            level={known?.managed?.report?.level}
             isBehind={known?.isBehind}
             isOnTrial={known?.isOnTrial}
           />

@@ -53,7 +53,7 @@
     onkind={takeKind}
     onports={(found: Readonly<Record<string, string>>) => (draft.foundAddresses = found)}
   />
-  {#if draft.values.has('registry.options.isolate')}
+  {#if draft.registryKind === 'kubernetes' && draft.inForce('registry.kind') !== 'kubernetes'}
     <div class="note">
       <p>{t('ui.wizard.registry.isolated')}</p>
       <p class="small quiet">{t('ui.wizard.registry.isolated-detail')}</p>

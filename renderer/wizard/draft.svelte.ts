@@ -4,11 +4,9 @@
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
-import { newestLevel } from '../../proto/compatibility.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
-import { isNewSite, siteSettings } from '../../proto/setup/site-settings.ts';
 import { isPreset } from '../../proto/setup/presets.ts';
 import { problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
@@ -177,16 +175,7 @@ class Draft {
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
     const { joinAddresses: join, password } = this;
-    const hasPeers = (daemonState.state?.peers?.peers.length ?? 0) > 0;
-    const ofSite: readonly (readonly [string, unknown])[] = [
-      ...siteSettings({
-        isNew: isNewSite([...this.#entries.values()], hasPeers),
-        level: newestLevel,
-        kind: this.isWorkstation ? noRegistry : this.registryKind,
-        kindInForce: this.inForce('registry.kind'),
-      }),
-      ['clusterName', trimmed(this.site)],
-    ];
+    const ofSite: readonly (readonly [string, unknown])[] = [['clusterName', trimmed(this.site)]];
     const ofRegistry: readonly (readonly [string, unknown])[] = this.isWorkstation
       ? [['registry.kind', noRegistry]]
       : [

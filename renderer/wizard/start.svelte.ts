@@ -1,7 +1,6 @@
 // What Start does: writes the answers, starts the syncer with them, and joins with the invitation. Unlike a change
 // in Settings it is not watched and offers no Undo, because there is nothing to go back to.
 
-import { levelKey } from '../../proto/compatibility.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
 import type { Host } from '../lib/host.ts';
 import { processState } from '../lib/process-state.svelte.ts';
@@ -79,8 +78,6 @@ class Start {
     });
     if (changes.length === 0 && before !== undefined) return true;
     if (before !== undefined) this.outdated = [before.startedMs];
-    // A daemon restarts itself for another level.
-    if (before !== undefined && changes.some(({ key }) => key === levelKey)) return true;
     const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
     await (isOurs ? desktop : daemon).restart({});
     return true;

@@ -4,7 +4,6 @@
 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newestLevel } from '../../proto/compatibility.ts';
 import type { KindOfSite } from '../interop/kinds/kind-of-site.ts';
 import { serviceCenterSite } from '../interop/kinds/servicecenter-site.ts';
 import { startDaemon } from '../support/daemon.ts';

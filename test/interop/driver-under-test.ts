@@ -8,7 +8,6 @@ import { runInProcess } from '../../daemon/registry/plugin/in-process.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
-import type { Level } from '../../proto/compatibility.ts';
 import { sampleInstance } from '../contract/native-application.ts';
 import { observe, type ObservedDriver } from '../contract/observed-driver.ts';
 

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { isHeld } from '../../daemon/config/data-dir-lock.ts';
 import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
-import { setupLevel } from '../../proto/compatibility.ts';
 import { startApplications } from '../support/application.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';

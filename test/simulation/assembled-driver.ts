@@ -1,6 +1,5 @@
 // The real informer and writer over the simulated registry.
 
-import type { Level } from '../../proto/compatibility.ts';
 import type { Instance } from '../../daemon/model/service.ts';
 import { assembleDriver } from '../../daemon/registry/assemble.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';

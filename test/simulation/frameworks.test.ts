@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { encodeService } from '../../daemon/model/record-codec.ts';
 import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model/rules.ts';
 import type { Instance, Service } from '../../daemon/model/service.ts';
-import type { Level } from '../../proto/compatibility.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 const schemas = [{ id: 'orders', summary: 'abc', text: 'swagger: "2.0"' }];

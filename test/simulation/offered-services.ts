@@ -9,7 +9,6 @@ import type { Service } from '../../daemon/model/service.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
 import type { BuiltInFeatures, RegistryDriver } from '../../daemon/registry/driver.ts';
 import { interfaceOf } from '../../daemon/sync/rules/dubbo-names.ts';
-import { newestLevel } from '../../proto/compatibility.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 /** A service with one instance, at `10.0.0.<at>`. */

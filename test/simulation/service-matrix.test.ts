@@ -4,7 +4,6 @@ import { afterEach, expect, it } from 'vitest';
 import { missingHere } from '../../daemon/api/control/missing-here.ts';
 import { listServices } from '../../daemon/api/control/services/service-list.ts';
 import { serviceMatrix } from '../../daemon/api/control/services/service-matrix.ts';
-import { defaultLevel } from '../../proto/compatibility.ts';
 import { expandCells } from '../../proto/control/compact-matrix.ts';
 import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
 import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';

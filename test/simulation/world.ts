@@ -8,7 +8,6 @@ import { ModelProcess } from '../../daemon/support/model-process.fixture.ts';
 import { randomInt, seededRandom, type Random } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine } from '../../daemon/sync/engine.ts';
-import { newestLevel } from '../../proto/compatibility.ts';
 import { Application, type ApplicationOptions } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { differencesIn, originOf, removalViolation } from './invariants.ts';

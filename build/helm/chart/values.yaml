@@ -7,16 +7,9 @@ replicas: 1
 # names of their pods, as in three.yaml.
 siteInNodeNames: true
 
-# The version whose behaviour the site has, also if it already runs. So this default is the same in every release.
-# "syncer compatibility" shows what another one would change.
-compatibility: 0.3.0
-# With compatibility: '', the level of an empty volume. A site that already runs keeps its level.
-initialCompatibility: ''
-
 # What "syncer setup" does, at the first start with an empty volume and never again.
 setup:
-  # A Secret whose key "invitation" has a code from "syncer invite". With it, a new site gets level 0.4.0 in place of
-  # the default of "compatibility". So keep this value, although you may delete the Secret once the site has joined.
+  # A Secret whose key "invitation" has a code from "syncer invite". You may delete the Secret once the site has joined.
   secret: ''
   # A member of that pool that may manage this site, and its role: viewer, operator or admin.
   managedBy: ''

@@ -51,12 +51,12 @@ export async function authorizeRequest(
 export async function findScopes(
   provider: Provider,
   redirectUri: string,
-  { claim, isLiteral = false }: Policy,
+  { claim }: Policy,
 ): Promise<readonly string[]> {
   const offered = provider.config.serverMetadata().scopes_supported ?? defaultScopes;
   const wanted = new Set([
     ...defaultScopes,
-    ...(withoutGroups.test(claim) && !isLiteral ? [] : ['groups']),
+    ...(withoutGroups.test(claim) ? [] : ['groups']),
     claim,
   ]);
   const scopes = [...wanted].filter((scope) => offered.includes(scope));

@@ -1,5 +1,4 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { Level } from '../../../proto/compatibility.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import { loadConfig } from '../../config/load.ts';
 import { systemClock } from '../../support/clock.ts';

@@ -1,24 +1,22 @@
 // Builds sign-in from the configuration.
 
 import { hostname } from 'node:os';
-import { hasChange } from '../../../proto/compatibility.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import type { Config } from '../../config/schema.ts';
 import { createSignIn, type SignIn } from './sign-in.ts';
 import { hostPort, isLoopback, isWildcard } from '../../support/address.ts';
 import type { Clock } from '../../support/clock.ts';
 
-type Settings = Pick<Config, 'ui' | 'compatibility'>;
+type Settings = Pick<Config, 'ui'>;
 
 /** Returns `undefined` if no provider is configured. */
-export function signInOf({ ui, compatibility }: Settings, clock: Clock): SignIn | undefined {
+export function signInOf({ ui }: Settings, clock: Clock): SignIn | undefined {
   const { issuer, clientId, secret, secretFile, ca } = ui.signIn;
   if (issuer === undefined || clientId === undefined) return undefined;
   const { claim, scopes, domains, trustEmail, administrators, operators, viewers } = ui.signIn;
   const allowed = { administrator: administrators, operator: operators, viewer: viewers };
   const provider = { issuer, clientId, secret, secretFile, ca };
-  const isLiteral = !hasChange(compatibility, 'sign-in-matching');
-  const policy = { claim, domains, trustEmail, allowed, isLiteral };
+  const policy = { claim, domains, trustEmail, allowed };
   return createSignIn({ ...provider, ...policy, scopes }, clock);
 }
 

@@ -15,8 +15,6 @@ export interface Policy {
   readonly domains?: readonly string[];
   /** An address counts as verified unless the provider says that it is not. */
   readonly trustEmail?: boolean;
-  /** Values match letter for letter, each dot of the claim is a step, and the access token has no say. */
-  readonly isLiteral?: boolean;
 }
 
 export interface Admitted {
@@ -106,8 +104,8 @@ function refusedWildcard({ issuer, allowed, domains = [] }: Policy): SyncerError
     : undefined;
 }
 
-function matches({ claim, issuer, isLiteral }: Policy, wanted: string, value: string): boolean {
-  if (wanted === value || isLiteral === true) return wanted === value;
+function matches({ claim, issuer }: Policy, wanted: string, value: string): boolean {
+  if (wanted === value) return true;
   // Keycloak sends paths. A bare name is a top-level group, never a subgroup of that name.
   if (issuer.includes('/realms/') && value === `/${wanted}`) return true;
   const ignoresCase =
@@ -199,13 +197,8 @@ function valuesOf(policy: Policy, sources: readonly Claims[]): readonly string[]
 }
 
 /** Returns the claim that gives the role, from the first source that has it. */
-export function claimOf({ claim, isLiteral }: Policy, sources: readonly Claims[]): unknown {
-  if (isLiteral !== true) return firstOf(claim, sources);
-  return sources
-    .map((source) =>
-      Object.hasOwn(source, claim) ? source[claim] : claim.split('.').reduce<unknown>(at, source),
-    )
-    .find((value) => value !== undefined);
+export function claimOf({ claim }: Policy, sources: readonly Claims[]): unknown {
+  return firstOf(claim, sources);
 }
 
 /** Returns a claim, by its name or its path (`realm_access.roles`), from the first source that has it. */

@@ -60,8 +60,7 @@ const pendingShape = z.object({
 
 export function createSignIn(settings: SignInSettings, clock: Clock): SignIn {
   const { issuer, clientId, claim, scopes = [], domains = [], trustEmail = false } = settings;
-  const literal = settings.isLiteral === true ? ['literal'] : [];
-  const policy = [issuer, clientId, claim, domains, trustEmail, ...literal];
+  const policy = [issuer, clientId, claim, domains, trustEmail];
   const policyId = hash('sha256', JSON.stringify(policy));
   const withProvider = <T>(use: (provider: Provider) => T | Promise<T>): Promise<T> =>
     discover(settings, clock)
@@ -138,15 +137,8 @@ async function claimSources(
   const sources = [identity];
   if (!lacksClaims(settings, sources)) return sources;
   if (config.serverMetadata().userinfo_endpoint !== undefined) {
-    try {
-      sources.push(await oidc.fetchUserInfo(config, accessToken, String(identity.sub)));
-    } catch (error) {
-      // It could only have marked a trusted address as unverified, and this machine may never have needed to reach it.
-      const isOptional = settings.isLiteral === true && claimOf(settings, sources) !== undefined;
-      if (!isOptional) throw error;
-    }
+    sources.push(await oidc.fetchUserInfo(config, accessToken, String(identity.sub)));
   }
-  if (settings.isLiteral === true) return sources;
   // Keycloak puts roles only into the access token. Like the ID token, it came straight from the token endpoint, so its
   // signature adds nothing. It may be meant for another service, though, as Entra ID's is.
   const access = z.looseObject({}).safeParse(decoded(accessToken.split('.')[1] ?? '')).data ?? {};

@@ -149,7 +149,6 @@ export function fixtureBackend(
         values: [{ key: 'node', value: 'bj-1', source: '--node', locked: true, live: false }],
       }),
       rulesText: () => 'rules:\n',
-      atLevel: () => undefined,
       withEdits: () => undefined,
       observe: () => undefined,
       dismissTrial: () => undefined,
@@ -209,7 +208,6 @@ export function fixtureBackend(
     }),
     certificates: () => [],
     failingWebhooks: () => [],
-    isStrict: false,
     lastKindOf: () => '',
     exportStatuses: () => [
       {

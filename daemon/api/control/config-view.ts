@@ -1,6 +1,5 @@
 // Converts the configuration and its errors to messages, and the edits of a client back.
 
-import { isLevel, levelKey } from '../../../proto/compatibility.ts';
 import type {
   ApplyConfigResponse,
   Argument,
@@ -17,7 +16,6 @@ import { locales, type MessageParameters } from '../../../proto/text/translate.t
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
 import { configErrorOf, errorOf } from '../../config/live/errors.ts';
 import type { ConfigProblem as FoundProblem } from '../../config/problems.ts';
-import { formerOptions } from '../../config/compatibility.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';
 import type {
@@ -81,13 +79,11 @@ export function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
   const whole = values.find(({ key }) => key === optionsKey);
   if (typeof whole?.value !== 'object' || whole.value === null) return [];
   const given = new Map<string, unknown>(Object.entries(whole.value));
-  const level = values.find(({ key }) => key === levelKey)?.value;
-  const former = isLevel(level) ? formerOptions(kind, level) : {};
   return Object.entries(builtInOptions(kind)).map(([name, option]) => {
     const entry = {
       ...whole,
       key: `${optionsKey}.${name}`,
-      value: given.get(name) ?? former[name] ?? option.default,
+      value: given.get(name) ?? option.default,
       source: given.has(name) || whole.locked ? whole.source : 'default',
       about: Object.fromEntries(locales.map((each) => [each, inLanguage(option.about, each)])),
     };

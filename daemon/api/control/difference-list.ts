@@ -24,7 +24,6 @@ import type { ControlBackend } from './ports.ts';
 import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
-import { type View, type ViewSetting, viewFor } from './former-view.ts';
 
 /** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
 const kinds = [
@@ -59,8 +58,7 @@ type Listed = Omit<Difference, 'kind' | 'row'> & {
 /** Returns the comparison. Throws for an unknown site or kind. */
 export function compareSites(
   sources: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> &
-    Partial<Pick<ControlBackend, 'poolView'>> &
-    ViewSetting,
+    Partial<Pick<ControlBackend, 'poolView'>>,
   { cluster, except, limit }: DifferencesRequest,
 ): DifferencesResponse {
   const wrong = except.find((kind) => !ranks.has(kind));
@@ -69,9 +67,7 @@ export function compareSites(
     throw wrongArgument('except', wrong, expected);
   }
   const { engine, sites, clock, poolView } = sources;
-  const view = viewFor(sources);
-  // A site that is asked for by name is found in either view.
-  const status = cluster === '' ? view.status(sites.status()) : sites.status();
+  const status = sites.status();
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
   const { unexported = [] } = status;
   const isOwnAsked = cluster === '' || (cluster === status.cluster && unexported.length > 0);
@@ -102,7 +98,7 @@ export function compareSites(
     for (const found of engine.differences(cluster === '' ? undefined : cluster)) {
       if (!isWanted(found)) continue;
       const { originCluster } = found.row;
-      if (isCounted(found, view)) {
+      if (isCounted(found)) {
         counts.set(originCluster, (counts.get(originCluster) ?? 0) + 1);
       }
       if (found.kind === 'unreachable') {
@@ -221,7 +217,7 @@ function viewDifference({ kind, row, reason, sinceMs }: Listed): DifferenceMessa
   };
 }
 
-function isCounted({ kind, row }: Difference, { countsInvisible }: View): boolean {
+function isCounted({ kind, row }: Difference): boolean {
   if (kind !== 'invisible') return !uncounted.includes(kind);
-  return countsInvisible && row.view?.differences.some((one) => one.isHiddenAtOrigin) !== true;
+  return row.view?.differences.some((one) => one.isHiddenAtOrigin) !== true;
 }

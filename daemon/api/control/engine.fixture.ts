@@ -77,7 +77,6 @@ export function engineOf(
           }).map(([site, count]) => originCounts(site, count)),
         })),
     }),
-    servicesDown: () => 0,
     outages: () => [],
     dismissServices: (names = []) => names,
     knownServices: () =>

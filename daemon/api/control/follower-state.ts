@@ -10,7 +10,6 @@ import { condition } from '../../monitor/health/condition.ts';
 import { siteCalls } from './calls/state.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewState } from './state-view.ts';
-import { type View, viewFor } from './former-view.ts';
 
 /** By then a frozen leader has usually been replaced. */
 const leaderTimeoutMs = 3_000;
@@ -18,29 +17,25 @@ const isOfMachine = having('isOfMachine', true);
 const isOfConfig = having('area', 'config', 'rules');
 
 /** Returns the same state of the site at every replica. A follower whose leader does not answer says so. */
-export async function viewSiteState(
-  backend: ControlBackend,
-  strict = backend.isStrict,
-): Promise<State> {
-  const state = await withLeader(backend, strict);
+export async function viewSiteState(backend: ControlBackend): Promise<State> {
+  const state = await withLeader(backend);
   if (state.peers?.calls === undefined || backend.replicaCalls === undefined) return state;
   return { ...state, peers: { ...state.peers, calls: await siteCalls(backend) } };
 }
 
-async function withLeader(backend: ControlBackend, strict: boolean): Promise<State> {
+async function withLeader(backend: ControlBackend): Promise<State> {
   const { replicaCalls } = backend;
-  const own = viewState(backend, strict);
+  const own = viewState(backend);
   const leader = replicaCalls?.otherLeader();
   if (replicaCalls === undefined || leader === undefined) return own;
-  const view = viewFor(backend, strict);
-  return replicaCalls.call(leader, 'getState', { strict }, leaderTimeoutMs).then(
-    (leading) => mergeStates(own, leading, view),
+  return replicaCalls.call(leader, 'getState', { strict: true }, leaderTimeoutMs).then(
+    (leading) => mergeStates(own, leading),
     (error: unknown) =>
-      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported', view),
+      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),
   );
 }
 
-function withoutLeader(own: State, subject: string, isOlder: boolean, view: View): State {
+function withoutLeader(own: State, subject: string, isOlder: boolean): State {
   const { summary } = own;
   if (summary === undefined) return own;
   const { clause, ...note } = condition('follower-view', {
@@ -59,14 +54,14 @@ function withoutLeader(own: State, subject: string, isOlder: boolean, view: View
     sentence: summary.sentence.concat(clause ?? []),
     conditions: withNote('warning').sort(worstFirst),
   };
-  return { ...own, summary: view.summaryAtFollower({ ...summary, ...warned }, noted) };
+  return { ...own, summary: { ...summary, ...warned } };
 }
 
-function mergeStates(own: State, leading: State, view: View): State {
+function mergeStates(own: State, leading: State): State {
   const { identity, members, pool } = own;
   // The address of the registry may differ between the machines.
   const registry = leading.registry?.state === 'answering' ? own.registry : leading.registry;
-  const summary = view.summaryAtFollower(mergeSummaries(own, leading), own.summary);
+  const summary = mergeSummaries(own, leading);
   return { ...leading, identity, members, pool, registry, summary };
 }
 
@@ -76,7 +71,7 @@ function mergeSummaries(own: State, leading: State): Summary | undefined {
   // The buttons of a condition about the configuration act on the file of this machine.
   const theirs = leading.summary.conditions.filter((one) => !isOfConfig(one));
   const ours = own.summary.conditions
-    .filter(having('view', 'all'))
+    .filter((one) => factsOf(one).needsPerson !== true)
     .filter(
       (one) =>
         isOfMachine(one) ||

@@ -15,9 +15,8 @@ import { compareStrings } from '../../support/compare-strings.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { askCallers, callersAmong, type CallerSources } from './callers.ts';
 import type { SiteViews } from './site-views.ts';
-import { type View, type ViewSetting, viewFor } from './former-view.ts';
 
-export interface ImpactSources extends CallerSources, ViewSetting {
+export interface ImpactSources extends CallerSources {
   readonly engine: Pick<SyncEngine, 'status' | 'instances' | 'services'>;
   readonly sites: Pick<SiteViews, 'routes'>;
 }
@@ -44,7 +43,7 @@ interface Supply {
 /** Throws if the site is unknown. */
 export async function assessImpact(
   sources: ImpactSources,
-  { cluster, limit, strict }: ImpactRequest,
+  { cluster, limit }: ImpactRequest,
   signal: AbortSignal,
 ): Promise<Impact> {
   const status = sources.engine.status();
@@ -52,8 +51,7 @@ export async function assessImpact(
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const view = viewFor(sources, strict);
-  const supplies = collectSupplies(sources, status, cluster, view);
+  const supplies = collectSupplies(sources, status, cluster);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -67,7 +65,7 @@ export async function assessImpact(
     ...service,
     callers: callers.get(supply),
   }));
-  if (view.listsCalledFirst) services.sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
+  services.sort((a, b) => Number(isCalled(b)) - Number(isCalled(a)));
   const count = (outcome: string): number =>
     affected.filter(({ service }) => service.outcome === outcome).length;
   return {
@@ -83,12 +81,7 @@ export async function assessImpact(
 }
 
 /** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
-function collectSupplies(
-  sources: ImpactSources,
-  status: SyncStatus,
-  failing: string,
-  { listsLost }: View,
-): Supply[] {
+function collectSupplies(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
   const ofOwnMove = status.move === undefined ? [] : [status.move.from, status.move.to];
   const { through, only } = reachedThrough(sources.sites.routes(), failing, ofOwnMove);
   const unreliable = new Set([
@@ -97,9 +90,9 @@ function collectSupplies(
       .filter((peer) => peer.link !== 'connected' || peer.originHealth !== 'healthy' || peer.paused)
       .map(({ cluster }) => cluster),
   ]);
-  const isCutOff =
-    listsLost &&
-    status.peers.some(({ cluster, link }) => cluster === failing && link !== 'connected');
+  const isCutOff = status.peers.some(
+    ({ cluster, link }) => cluster === failing && link !== 'connected',
+  );
   const supplies = new Map<string, Supply>();
   for (const row of sources.engine.instances({})) {
     const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);

@@ -1,11 +1,10 @@
-// Answers `plan`, `previewRules` and `planCompatibility`, the requests whose cost a viewer chooses: rules are parsed in a worker thread,
+// Answers `plan` and `previewRules`, the requests whose cost a viewer chooses: rules are parsed in a worker thread,
 // and the plan is computed in slices.
 
 import { setImmediate } from 'node:timers/promises';
 import { createContext, runInContext, type Context } from 'node:vm';
 import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import type { CompatibilityPlan } from '../../../proto/gen/syncer/control/v1/compatibility.ts';
 import type {
   ConfigProblem,
   PlanResponse,
@@ -13,7 +12,7 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { PreviewRulesRequest } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { editedRules } from '../../../proto/rules/rules-text.ts';
-import type { LoadedRules, WrittenRules } from '../../config/rules-file.ts';
+import type { LoadedRules } from '../../config/rules-file.ts';
 import { loadRulesInWorker } from '../../config/rules-in-worker.ts';
 import type { RuleInventory } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
@@ -24,7 +23,6 @@ import type { SyncEngine } from '../../sync/types.ts';
 import { reviewRules } from '../../sync/views/rule-review.ts';
 import { idleRules, knownNames } from '../../sync/views/rule-uses.ts';
 import { configErrorOf } from '../../config/live/errors.ts';
-import { planLevel, type LevelFacts } from './compatibility-plan.ts';
 import { viewProblem } from './config-view.ts';
 import { viewPlan } from './row-view.ts';
 import type { InTurn } from './serve.ts';
@@ -44,7 +42,6 @@ export interface Planner {
   /** Without a text, it plans under the rules in force. */
   plan(text: string | undefined, turn: Turn): Promise<PlanResponse>;
   preview(request: PreviewRulesRequest, turn: Turn): Promise<PreviewRulesResponse>;
-  level(facts: () => Promise<LevelFacts>, turn: Turn): Promise<CompatibilityPlan>;
   /** Returns what is wrong with rules that were typed on the page. */
   check(text: string, turn: Turn): Promise<ConfigProblem[]>;
 }
@@ -76,8 +73,7 @@ export function createPlanner({
     return typed.loaded;
   };
 
-  function* planSteps(written: WrittenRules | undefined) {
-    const given = written && atLevelInForce(written, engine.ruleInventory());
+  function* planSteps(given: Rules | undefined) {
     const plan = yield* engine.planInSteps(given);
     const inventory = engine.ruleInventory();
     const rules = given ?? inventory.rules;
@@ -105,7 +101,7 @@ export function createPlanner({
     const inventory = await turn.inTurn(() => engine.ruleInventory());
     const names = await turn.inTurn(() => knownNames(inventory));
     if (!loaded.ok) return { problems: problemsOf(loaded), effects: undefined, names };
-    const given = atLevelInForce(loaded.rules, inventory);
+    const given = loaded.rules;
     if (sharing === undefined) {
       return {
         problems: [],
@@ -132,13 +128,8 @@ export function createPlanner({
   return {
     plan: (text, turn) => queued(() => plan(text, turn)),
     preview: (request, turn) => queued(() => preview(request, turn)),
-    level: (facts, turn) => queued(async () => compute(planLevel(await facts()), false, turn)),
     check: (text, turn) => queued(async () => problemsOf(await loadTyped(text, turn))),
   };
-}
-
-function atLevelInForce(written: WrittenRules, { rules }: RuleInventory): Rules {
-  return { ...written, compatibility: rules.compatibility };
 }
 
 function problemsOf(loaded: LoadedRules): ConfigProblem[] {

@@ -40,7 +40,6 @@ import type {
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { DemoAccess } from './demo.ts';
-import type { Level } from '../../../proto/compatibility.ts';
 import type { Fleet } from './fleet/fleet.ts';
 import type { Installers } from '../../upgrade/installers.ts';
 import type { Upgrades } from '../../upgrade/upgrades.ts';
@@ -108,9 +107,6 @@ export interface Storage {
 
 export interface ControlBackend {
   readonly identity: DaemonIdentity;
-  /** `notify.strict`: what requests get that do not say. */
-  readonly isStrict: boolean;
-  readonly compatibility?: Level;
   readonly engine: SyncEngine;
   readonly sites: SiteViews;
   /** Missing without a closed pool with links. */

@@ -6,14 +6,9 @@ import { serviceTitle } from '../../model/service.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { judgeAbsences } from '../../sync/plan/guard.ts';
 import type { ReplicaEngine } from '../../sync/engine.ts';
-import { noLongerNative, type ExportedTools } from '../../sync/views/tool-subjects.ts';
 
 /** Returns the copies that `rules` would remove and the present rules would not, the most first. */
-export function lossesUnder(
-  engine: Pick<SyncEngine, 'plan' | 'ruleInventory'>,
-  rules: Rules,
-  tools?: ExportedTools,
-): readonly RuleLoss[] {
+export function lossesUnder(engine: Pick<SyncEngine, 'plan'>, rules: Rules): readonly RuleLoss[] {
   const going = new Set(engine.plan().items.map(({ action, instanceId }) => action + instanceId));
   const losses = new Map<string, RuleLoss>();
   const add = (service: string, site: string, count: number): void => {
@@ -26,11 +21,6 @@ export function lossesUnder(
     add(serviceTitle(service), cluster, 1);
   }
   for (const { service, count } of withdrawn) add(serviceTitle(service), '', count);
-  for (const { service, count } of tools
-    ? noLongerNative(engine.ruleInventory(), rules, tools)
-    : []) {
-    add(serviceTitle(service), '', count);
-  }
   return [...losses.values()].sort((a, b) => b.count - a.count);
 }
 

@@ -29,15 +29,12 @@ import { callFacts, viewCalls } from './calls/state.ts';
 import { viewTolerance } from './cluster-view.ts';
 import { stillReceiving } from './export-pause.ts';
 import type { ControlBackend, ExportStatus } from './ports.ts';
-import { viewFor } from './former-view.ts';
 import { dialFailureOf } from '../../mesh/directory/routes.ts';
-import { hasChange } from '../../../proto/compatibility.ts';
 
 /** Returns the whole present state. */
-export function viewState(backend: ControlBackend, strict?: boolean): State {
-  const view = viewFor(backend, strict);
+export function viewState(backend: ControlBackend): State {
   const nowMs = backend.clock.nowMs();
-  const sync = view.status(backend.sites.status());
+  const sync = backend.sites.status();
   const routes = backend.sites.routes();
   const replicas = backend.replicas?.view();
   const calls = callFacts(backend);
@@ -61,10 +58,10 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
       backend,
       sync,
       nowMs,
-      gatherConditions(backend, view, { sync, nowMs, routes, calls }),
+      gatherConditions(backend, { sync, nowMs, routes, calls }),
     ),
     registry: viewRegistry(sync),
-    figures: view.figures(viewFigures(backend, sync), sync, backend.engine),
+    figures: viewFigures(backend, sync),
     peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
     links: { links: viewStreams(backend, sync) },
     members: viewMembers(backend, routes),
@@ -76,18 +73,16 @@ export function viewState(backend: ControlBackend, strict?: boolean): State {
 /** Returns all problems, the worst first. */
 export function gatherConditions(
   backend: ControlBackend,
-  view = viewFor(backend),
   {
-    sync = view.status(backend.sites.status()),
+    sync = backend.sites.status(),
     nowMs = backend.clock.nowMs(),
     routes = backend.sites.routes(),
     calls = callFacts(backend),
   } = {},
 ): readonly Condition[] {
-  const conditions = assess({
+  return assess({
     nowMs,
     node: backend.identity.node,
-    level: backend.compatibility,
     outages: backend.engine.outages(),
     sync,
     ...sitesNotTaking(backend.exportStatuses()),
@@ -112,7 +107,6 @@ export function gatherConditions(
     config: backend.config.status(),
     upgrade: backend.upgrades,
   });
-  return view.conditions(conditions, sync);
 }
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
@@ -159,9 +153,7 @@ function viewSummary(
 /** Returns who leads, as far as this replica knows, or `undefined` for a single syncer. */
 function leadOf(backend: ControlBackend): LeadView | undefined {
   const view = backend.replicas?.view();
-  const warns = hasChange(backend.compatibility, 'unstable-leader');
-  const frequentChanges = warns ? view?.frequentChanges : undefined;
-  return view && { ...view, frequentChanges, cluster: backend.identity.cluster };
+  return view && { ...view, cluster: backend.identity.cluster };
 }
 
 function viewRegistry(sync: SyncStatus): Registry {

@@ -36,7 +36,7 @@ const sections = [
 /** Yields states until `signal` aborts. Unchanged sections are `undefined`. */
 export async function* watchState(
   backend: ControlBackend,
-  { minIntervalMs, strict }: WatchStateRequest,
+  { minIntervalMs }: WatchStateRequest,
   signal: AbortSignal,
   inTurn: InTurn,
 ): AsyncGenerator<State> {
@@ -48,7 +48,7 @@ export async function* watchState(
     while (!signal.aborted) {
       const nowMs = backend.clock.monotonicMs();
       const areTimesDue = nowMs - roundTimesSentMs >= roundTimesMs;
-      const state = await inTurn(() => viewSiteState(backend, strict));
+      const state = await inTurn(() => viewSiteState(backend));
       const changed = await inTurn(() => changedSections(state, sent, areTimesDue));
       if (changed?.registry !== undefined) roundTimesSentMs = nowMs;
       if (changed !== undefined) yield changed;

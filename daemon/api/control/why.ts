@@ -26,10 +26,10 @@ import { askCallers } from './callers.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
 import { sitesNotTaking } from './state-view.ts';
-import { formerView, type ViewSetting, viewFor } from './former-view.ts';
+import { withHeardPeers } from './heard-peers.ts';
 
 /** The parts of the backend that the answer needs. */
-export interface WhySources extends ViewSetting {
+export interface WhySources {
   readonly engine: FactSource &
     Pick<Queries, 'trace' | 'rewrittenAt' | 'services' | 'frameworkFacts'> &
     Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
@@ -96,7 +96,7 @@ export async function why(
   const general = answerWhy(facts, tried?.answer);
   const blocked = isReachable(general.code) ? blockedFramework(frameworks) : undefined;
   const { sentence, action, ...answer } = blocked ?? general;
-  const code = viewFor(sources).whyCode(answer.code);
+  const code = answer.code;
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
   const target = action.target === '' ? 'none' : action.target;
   return {
@@ -157,7 +157,7 @@ function questionOf(engine: WhySources['engine'], subject: string): Question {
 }
 
 function sitesOf({ sites, clock }: WhySources): readonly Site[] {
-  const [status, routes] = [formerView.status(sites.status()), sites.routes()];
+  const [status, routes] = [withHeardPeers(sites.status()), sites.routes()];
   const apart = new Map(sites.privateCopies(status, routes).map((one) => [one.cluster, one]));
   return status.peers.map((peer) => ({
     ...peer,

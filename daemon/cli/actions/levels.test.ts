@@ -1,7 +1,6 @@
 // What a script gets from each action: the exit code, the JSON, and whether anything was done.
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import { levels } from '../../../proto/compatibility.ts';
 import { cliFixture } from '../run-cli.fixture.ts';
 
 const { backend, run } = cliFixture();

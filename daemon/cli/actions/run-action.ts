@@ -8,7 +8,6 @@ import {
   planAt,
   type Planned,
 } from '../../../proto/actions/run.ts';
-import { hasChange, isLevel } from '../../../proto/compatibility.ts';
 import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -41,23 +40,18 @@ export async function runAction(
 ): Promise<number> {
   const { action } = command;
   const { t, json, target } = session;
-  const { daemon } = await session.connect();
+  await session.connect();
   const managed = target && (await fetchManagedSites(session.at(undefined)));
   const site = await siteFor(session, managed ?? []);
   const isDryRun = options.dryRun === true;
-  const isStrict =
-    action.unattended !== undefined && (await hasStrictLevel(session, daemon.compatibility));
-  const unattended = isStrict ? 'fail' : action.unattended;
-  const goesAhead =
-    options.yes === true ||
-    unattended === undefined ||
-    (unattended === 'proceed' && !canAsk(session));
+  const goesAhead = options.yes === true || action.asks !== true;
   if (goesAhead && !isDryRun && action.unplanned !== undefined)
     return carryOut(session, command, site, action.unplanned);
 
   for (let planned = await planAt(action, site, t); ;) {
     const { plan, summary } = planned;
-    const isHarmless = summary.kind === 'harmless' && !(isStrict && summary.warnings?.length);
+    const isHarmless =
+      summary.kind === 'harmless' && !(action.asks === true && summary.warnings?.length);
     const asks = !goesAhead && !isHarmless;
     if (isDryRun || !isFeasible(planned)) {
       const exitCode = printPlan(session, command, planned, isDryRun);
@@ -71,20 +65,12 @@ export async function runAction(
       if (command.unconfirmed !== undefined) throw command.unconfirmed;
       if (json) session.printJson(command.planJson(plan, false));
       else session.paragraph(t('action.needs-yes'));
-      return unattended === 'fail' ? exitCodes.failure : exitCodes.ok;
+      return exitCodes.failure;
     }
     const grown = await grownPlan(action, site, plan, t);
     if (grown === undefined) return carryOut(session, command, site, plan);
     planned = grown;
   }
-}
-
-/** From level 0.5.0 on, at the site or at its manager, a plan with a warning asks, and nothing that asks goes ahead unanswered. */
-async function hasStrictLevel(session: Session, level: string | undefined): Promise<boolean> {
-  const manager = session.target && (await session.at(undefined).connect()).daemon;
-  return [level, manager?.compatibility].some(
-    (one) => isLevel(one) && hasChange(one, 'unattended-fails'),
-  );
 }
 
 /** Returns the site of a session. Only a manager reaches all its syncers. */

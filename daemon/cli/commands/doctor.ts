@@ -8,7 +8,6 @@ import type { DiagnosticResult } from '../../../proto/gen/syncer/control/v1/cont
 import { toArray } from '../../../proto/system/to-array.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
-import { fetchLevelHint, levelHint } from '../level-hint.ts';
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 import { configFileOf } from '../../config/load.ts';
@@ -44,8 +43,6 @@ export const doctorCommand: CommandSpec = {
     if (session.json) session.printJson({ results });
     else {
       for (const result of results) printResult(session, result);
-      const hint = await (client ? fetchLevelHint(session, client) : localHint(session, options));
-      if (hint !== undefined) session.line(session.style.paint(hint, 'quiet'));
       session.line(summary(session, results));
     }
     return results.some(({ status }) => status === 'fail') ? exitCodes.failure : exitCodes.ok;
@@ -78,11 +75,6 @@ export async function localResults(
   const keys = set.map(({ key }) => key);
   const context = createCheckContext(config, session.io.clock, undefined, keys, file);
   return runChecks(context, checks, session.io.interrupt);
-}
-
-function localHint(session: Session, options: OptionValues): string | undefined {
-  const { entries } = loadFrom(orOfService(options, session.io), session.io);
-  return levelHint(session, (name) => entries.find(({ key }) => key === name)?.value);
 }
 
 function printResult(session: Session, { id, status, text, remedy }: DiagnosticResult): void {

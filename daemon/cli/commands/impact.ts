@@ -26,8 +26,7 @@ export const impactCommand: CommandSpec = {
   exits: ['notFound', 'failure', 'temporary'],
   async run(session, [cluster = ''], options) {
     const client = await session.connect();
-    const strict = session.json || options.check === true ? undefined : true;
-    const impact = await client.call('getImpact', { cluster, limit: 0, strict });
+    const impact = await client.call('getImpact', { cluster, limit: 0, strict: true });
     if (session.json) session.printJson(impact);
     else printImpact(session, impact);
     if (options.check !== true) return exitCodes.ok;

@@ -6,7 +6,6 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { factsOf } from '../../../proto/status/conditions.ts';
 import type { CommandSpec } from '../command.ts';
-import { fetchLevelHint } from '../level-hint.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
 import { printFittedState } from '../status-summary.ts';
@@ -33,22 +32,20 @@ export const statusCommand: CommandSpec = {
   options: [
     { flags: '-w, --watch', about: 'cli.option.watch' },
     { flags: '--check', about: 'cli.option.status-check' },
-    { flags: '--strict', about: 'cli.option.status-strict' },
   ],
+  retiredFlags: ['--strict'],
   list: true,
   exits: ['failure', 'temporary'],
   async run(session, _args, options) {
-    const isForScript = session.json || options.check === true;
-    const strict = options.strict === true || !isForScript ? true : undefined;
     if (options.watch === true) {
-      await watch(session, strict);
+      await watch(session);
       return exitCodes.ok;
     }
     const client = await session.connect();
-    const state = await client.call('getState', { strict });
+    const state = await client.call('getState', { strict: true });
     if (session.json) session.printJson(state);
     else if (options.check === true) printSentence(session, state);
-    else printFittedState(session, state, await fetchLevelHint(session, client));
+    else printFittedState(session, state);
     return options.check === true ? checkCode(state) : exitCodes.ok;
   },
 };
@@ -57,8 +54,8 @@ export const statusCommand: CommandSpec = {
 function checkCode({ summary }: State): number {
   const conditions = summary?.conditions ?? [];
   const needsPerson = conditions.some((one) => {
-    const { effect, view } = factsOf(one);
-    return one.severity === 'error' || effect === 'holds' || view === 'strict';
+    const facts = factsOf(one);
+    return one.severity === 'error' || facts.effect === 'holds' || facts.needsPerson === true;
   });
   if (needsPerson) return exitCodes.failure;
   const isUnsettled =
@@ -66,7 +63,7 @@ function checkCode({ summary }: State): number {
   return isUnsettled ? exitCodes.temporary : exitCodes.ok;
 }
 
-async function watch(session: Session, strict: true | undefined): Promise<void> {
+async function watch(session: Session): Promise<void> {
   const { io, json } = session;
   let client = await session.connect();
   const screen = io.isTerminal && !json ? openScreen(io) : undefined;
@@ -83,7 +80,7 @@ async function watch(session: Session, strict: true | undefined): Promise<void> 
       try {
         for await (const update of client.stream(
           'watchState',
-          { minIntervalMs, strict },
+          { minIntervalMs, strict: true },
           io.interrupt,
         )) {
           const now = merged === undefined ? update : merge(merged, update);

@@ -138,7 +138,7 @@ function setAt(
   return actionCommand({
     action: {
       ...action,
-      unattended: session.isElsewhere ? 'fail' : 'proceed',
+      asks: true,
       describe: (plan: SettingsPlan, t) =>
         verdictOf(plan).problems.length > 0
           ? { lines: [], kind: 'refused' }
@@ -278,7 +278,7 @@ export const applyCommand: CommandSpec = {
       return exitCodes.config;
     };
     return actionCommand({
-      action: { ...changeSettings({ changes: [], send }), unattended: 'proceed' },
+      action: { ...changeSettings({ changes: [], send }), asks: true },
       planJson: ({ machines: [{ config }], losses }, ok) => ({
         ok,
         version: config.version,

@@ -1,6 +1,6 @@
 // How a command brings a change of the settings into force. The daemon may not be allowed to write its own file.
 
-import type { SendSettings } from '../../../proto/actions/level.ts';
+import type { SendSettings } from '../../../proto/actions/send-settings.ts';
 import { thisAccount } from '../../../proto/control/caller.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';

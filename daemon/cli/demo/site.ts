@@ -1,7 +1,6 @@
 // One site of the demo: a lab registry and a syncer, both in this process and on loopback.
 
 import { writeFile } from 'node:fs/promises';
-import { newestLevel } from '../../../proto/compatibility.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../../proto/control/client.ts';
 import type { DemoAccess } from '../../api/control/demo.ts';
@@ -44,7 +43,7 @@ export interface DemoSite {
 
 const anyPort = '127.0.0.1:0';
 /** The addresses of the sample instances are made up, so nothing may dial them. */
-const settings = `compatibility: ${newestLevel}\nreach:\n  try: [off]\nlog:\n  file: false\n`;
+const settings = 'reach:\n  try: [off]\nlog:\n  file: false\n';
 
 /** Starts the registry. The syncer is started later, when it is a member of the pool. */
 export async function openDemoSite(options: DemoSiteOptions): Promise<DemoSite> {

@@ -122,7 +122,6 @@ function printFleet(session: Session, sites: readonly FleetSite[]): void {
           ? t(isOnTrial ? 'cli.fleet.on-trial' : 'cli.fleet.behind', { version })
           : version || '–',
     },
-    { title: t('cli.fleet.level'), cell: reported((one) => one.level) },
     { title: t('cli.column.role'), wide: true, cell: ({ managed }) => managed?.role ?? '–' },
     { title: t('cli.fleet.seen'), cell: ({ managed }) => (managed ? seen(managed) : '–') },
   ]);

@@ -1,6 +1,5 @@
 // Writes the configuration of one site, with comments in the reader's language. Pure.
 
-import { generatedLevel } from '../../../proto/compatibility.ts';
 import type { MessageKey, Translate } from '../../../proto/text/translate.ts';
 import type { Rule } from '../../model/rules.ts';
 import { kinds } from '../../registry/catalog/kinds.ts';
@@ -30,8 +29,6 @@ export function configText(site: Site, setup: Setup, language: Language): string
     ...say('cli.import.comment.head'),
     ...[...new Set(todos)].flatMap((text) => comment(text)),
     '',
-    ...say('cli.import.comment.compatibility'),
-    `compatibility: ${generatedLevel}`,
     `clusterName: ${flow(site.name)}`,
     '',
     'registry:',

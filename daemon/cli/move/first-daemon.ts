@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { levelKey, generatedLevel } from '../../../proto/compatibility.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { identifyRegistry, readRegistry } from '../../monitor/diagnostics/identify-registry.ts';
@@ -44,8 +43,6 @@ export async function planFirstDaemon(
   const { config, text } = checkedSettings(
     input,
     file.edited(before, [
-      // Settings that somebody has prepared keep their meaning.
-      ...(isUsed || before !== '' ? [] : [{ key: levelKey, value: generatedLevel }]),
       ...(isUsed
         ? []
         : [

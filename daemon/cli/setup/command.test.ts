@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { setupLevel } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { systemdHost } from '../../../proto/service/host.fixture.ts';
 import type { Environment } from '../../../proto/service/paths.ts';

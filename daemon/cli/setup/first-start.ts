@@ -1,12 +1,11 @@
 // `syncer daemon` with SYNCER_INVITATION: a container sets itself up, if it starts with an empty data directory.
 // `setup.pending` marks that directory until this is done, so a restart continues it, but never repeats it.
 
-import { setupLevel } from '../../../proto/compatibility.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { describeError, SyncerError } from '../../../proto/errors.ts';
 import type { Environment } from '../../../proto/service/paths.ts';
 import type { LoadedConfig } from '../../config/load.ts';
-import { isUnused } from '../../config/rules-record.ts';
+import { isUnused } from '../../store/data-dir/files.ts';
 import type { Config } from '../../config/schema.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import { hasDataFile, removeDataFile } from '../../store/data-dir/files.ts';
@@ -57,9 +56,6 @@ export function beginFirstStart(
   let current: Logger | undefined;
   return {
     environment: {
-      ...(config.initialCompatibility === undefined && {
-        SYNCER_INITIAL_COMPATIBILITY: setupLevel,
-      }),
       // Otherwise its ports would be open to everybody until it has joined.
       ...(!isOnLoopback && { SYNCER_POOL_CLOSED: 'true' }),
       ...environment,

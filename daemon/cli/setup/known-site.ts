@@ -1,6 +1,5 @@
 // What a machine is already, so that `syncer setup` never turns one site into another.
 
-import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { isPreset } from '../../../proto/setup/presets.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
@@ -15,7 +14,7 @@ import type { SiteFile } from './site-file.ts';
 
 /** Another value of these is another registry on the same server, or another kind of site. */
 const fixedKeys = [
-  ...[levelKey, 'mode', 'registry.tenants'],
+  ...['mode', 'registry.tenants'],
   ...['namespace', 'datacenter', 'context'].map((name) => `${optionsKey}.${name}`),
 ];
 

@@ -119,7 +119,7 @@ async function tryInvitation(
   }
 }
 
-/** A replica gets name, level and registry from its site. It keeps a login, because a manager's invitation has none. */
+/** A replica gets name and registry from its site. It keeps a login, because a manager's invitation has none. */
 function replicaEdits({ settings }: Situation, known: KnownSite, { site }: Invitation) {
   const name = known.name ?? settings.get('clusterName') ?? site;
   const isOther = name !== site || (known.name === undefined && known.kind !== undefined);

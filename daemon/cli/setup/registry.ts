@@ -1,7 +1,5 @@
 // Recognises the registry of a site, and tries its login.
 
-import { setupLevel } from '../../../proto/compatibility.ts';
-import { isNewSite, siteSettings } from '../../../proto/setup/site-settings.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
 import {
   accountKey,
@@ -56,14 +54,7 @@ export async function recogniseRegistry(situation: Situation): Promise<readonly 
     const others = editsOf(settings).filter(({ key }) => key !== addressesKey && key !== kindKey);
     const found = await identifyRegistry({ addresses, kind: given, edits: others }, 'syncer setup');
     ({ kind } = found);
-    const isNew = isNewSite(file.entries, file.wasInPool);
-    // A site that has run keeps the options that it has had.
-    const edits = [
-      ...editsOf(
-        siteSettings({ isNew, level: setupLevel, kind, kindInForce: file.wasInPool ? kind : '' }),
-      ),
-      ...found.edits.map(withSchemes),
-    ];
+    const edits = found.edits.map(withSchemes);
     await file.differs(withoutLocked(file, edits));
     // With its kind and its port, nothing has to be recognised, and the registry may come later.
     const mayBeDown = given !== '' && (addresses === '' || /:\d|^https:/.test(addresses));

@@ -3,7 +3,6 @@
 import { chmodSync, existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { levelKey } from '../../../proto/compatibility.ts';
 import { isPreset } from '../../../proto/setup/presets.ts';
 import { withoutSettings } from '../../move/second-settings.ts';
 import { applyEdits } from '../../config/live/edit.ts';
@@ -85,10 +84,8 @@ export async function openSiteFile(
         changes: changesOf(edits),
       });
       refuse(errorsFrom(session, problems));
-      const level = entries.find(({ key }) => key === levelKey)?.value;
-      const restartsItself = edits.some(({ key, value }) => key === levelKey && value !== level);
-      if (!restartsItself && restartKeys.length === 0) return;
-      if (!restartsItself) await daemon.call('restart', {});
+      if (restartKeys.length === 0) return;
+      await daemon.call('restart', {});
       daemon.expectRestart();
     },
   };

@@ -286,12 +286,6 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
       if (section?.key !== key) section = { key, text: rulesSection(file.read() ?? '', values) };
       return section.text;
     },
-    atLevel(levelInForce) {
-      const text = file.read();
-      const after = new ConfigFile({ ...input, levelInForce }, options.load).load(text);
-      const inForce = rules.configAfter(rules.changeOf(settingsOf(after, text)));
-      return after.config && { ...withRules(after.config, inForce), compatibility: levelInForce };
-    },
     canReload() {
       if (options.knowsLosses?.() !== false) return true;
       const after = file.load(file.read());

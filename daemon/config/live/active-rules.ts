@@ -3,7 +3,6 @@
 
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { defaultLevel, levelKey, type Level } from '../../../proto/compatibility.ts';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type {
   ConfirmationReason,
@@ -11,6 +10,8 @@ import type {
   RulesRecord,
   SiteRules,
 } from '../../store/data-dir/rules-schema.ts';
+import { isUnused } from '../../store/data-dir/files.ts';
+import { writeJson } from '../../store/data-dir/json.ts';
 import { outlineOf } from '../file-outline.ts';
 import type { ConfigInput } from '../input.ts';
 import type { ConfigEntry, LoadedConfig } from '../load.ts';
@@ -29,13 +30,7 @@ import {
   type RuleConfig,
   type RuleValues,
 } from '../rule-values.ts';
-import {
-  isUnused,
-  levelOfData,
-  readRulesRecord,
-  rebuiltRecord,
-  writeRulesRecord,
-} from '../rules-record.ts';
+import { keepLevels, newRulesRecord, readRulesRecord } from '../migration.ts';
 import type { Config } from '../schema.ts';
 import type { RulesStatus, RuleStep } from './types.ts';
 import { ConfigFile } from './file.ts';
@@ -64,16 +59,11 @@ export interface ActiveRulesOptions {
   readonly settings: RuleSettings;
   /** Without it, nothing is remembered. */
   readonly dataDir?: string;
-  /** The setting `initialCompatibility`. */
-  readonly initialLevel?: Level | undefined;
   /** Called if the data directory cannot be written. */
   readonly unstored?: (error: unknown) => void;
 }
 
 export class ActiveRules {
-  readonly initialLevel: Level | undefined;
-  /** False if the data directory was empty at the start, and the settings named no level. */
-  readonly hasOwnLevel: boolean;
   /** Whether a site has run in the data directory, but has left no usable record of its rules. */
   readonly isRebuilt: boolean;
   readonly #options: ActiveRulesOptions;
@@ -87,21 +77,15 @@ export class ActiveRules {
   #exportTaken: RuleStep | undefined;
   #onExportTaken: ((step: RuleStep) => void) | undefined;
 
-  /** Throws `data-dir.level-unknown`. */
   constructor(options: ActiveRulesOptions) {
-    const { dataDir, settings, initialLevel } = options;
+    const { dataDir, settings } = options;
     const found = dataDir === undefined ? undefined : readRulesRecord(dataDir);
     const config = found && configOf(found);
     const isNew = dataDir === undefined || isUnused(dataDir);
-    const level = dataDir === undefined ? defaultLevel : levelOfData(dataDir, initialLevel);
     this.#options = options;
     this.#latest = settings;
-    this.initialLevel = initialLevel;
-    this.hasOwnLevel = !isNew || settings.namesLevel === true;
     this.isRebuilt = !isNew && config === undefined;
-    if (isNew) this.#record = { values: settings.values, settings, levelOfData: level };
-    else if (found && config) this.#record = { ...found, levelOfData: level };
-    else this.#record = rebuiltRecord(dataDir, settings, level);
+    this.#record = found && config ? found : newRulesRecord(settings, dataDir);
     this.#config = config ?? configOf(this.#record) ?? defaultRuleConfig;
   }
 
@@ -131,11 +115,6 @@ export class ActiveRules {
     return differingKeys(this.#record.settings.values, this.values);
   }
 
-  /** Those of them that are worth reporting: settings that name no level accept that of the site. */
-  get disagreeing(): readonly string[] {
-    return this.overridden.filter((key) => key !== levelKey || this.#latest.namesLevel === true);
-  }
-
   status(): RulesStatus & { readonly waiting: number } {
     const { site } = this.#record;
     const pending = this.#isPending(this.#latest) ? this.#record.pending : undefined;
@@ -144,7 +123,7 @@ export class ActiveRules {
       ...(this.#sharing?.status() ?? { otherFiles: [], oldReplicas: [], isUnreadable: false }),
       waiting: pending?.copies ?? 0,
       doubt: pending?.doubt,
-      overridden: this.disagreeing,
+      overridden: this.overridden,
       changedAt: site?.node ?? '',
       withheld: withheld.length === 0 ? undefined : { node, count: withheld.length },
     };
@@ -158,9 +137,9 @@ export class ActiveRules {
     this.#sharing = sharing;
   }
 
-  /** Call it once this daemon holds the data directory, before it writes what would hide which version had used it. */
-  keepLevel(): void {
-    if (this.#record.levelOfData !== defaultLevel) this.#write();
+  /** Call it once this daemon holds the data directory. Otherwise a failed start would leave it without a record. */
+  save(): void {
+    this.#write();
   }
 
   /** Call it once this daemon has started. */
@@ -236,14 +215,13 @@ export class ActiveRules {
 
   /**
    * Applies export rules that were changed while no daemon ran, without asking what they remove: what they hide must
-   * not reach a site that connects before that is known. The level comes with them, because it decides what they mean.
-   * `calls.serve` is as urgent.
+   * not reach a site that connects before that is known. `calls.serve` is as urgent.
    */
   async takeExport(): Promise<void> {
     if (!this.isUnjudged) return;
     const settings = this.#latest;
     const { values } = this.changeOf(settings);
-    const urgent = exportKey in values ? [exportKey, levelKey, serveKey] : [serveKey];
+    const urgent = exportKey in values ? [exportKey, serveKey] : [serveKey];
     const keys = urgent.filter((key) => key in values);
     if (keys.length === 0) return;
     const [before, taken] = [this.values, pickValues(values, keys)];
@@ -264,13 +242,14 @@ export class ActiveRules {
     const { pending, ...record } = this.#record;
     // What waits is judged again if the change may have settled it.
     const isSettled =
-      pending?.doubt === 'conflict' || isDeepStrictEqual(pending?.values, site.values);
+      pending?.doubt === 'conflict' ||
+      (pending?.values !== undefined && differingKeys(pending.values, site.values).length === 0);
     return this.#store({ ...record, values: site.values, site, ...(!isSettled && { pending }) });
   }
 
   #isPending({ values }: RuleSettings): boolean {
     const { pending } = this.#record;
-    return pending !== undefined && isDeepStrictEqual(pending.values ?? values, values);
+    return pending !== undefined && differingKeys(pending.values ?? values, values).length === 0;
   }
 
   #doubtOf(settings: RuleSettings, key: string): ConfirmationReason | undefined {
@@ -324,7 +303,7 @@ export class ActiveRules {
   #store(record: RulesRecord): boolean {
     const config = configOf(record);
     if (config === undefined) return false;
-    this.#record = record;
+    this.#record = keepLevels(record, this.#record);
     if (this.#isStarted) this.#write();
     if (!isDeepStrictEqual(config, this.#config)) {
       this.#config = config;
@@ -336,7 +315,7 @@ export class ActiveRules {
   #write(): void {
     const { dataDir, unstored } = this.#options;
     try {
-      if (dataDir !== undefined) writeRulesRecord(dataDir, this.#record);
+      if (dataDir !== undefined) writeJson(dataDir, 'rules-in-force.json', this.#record);
     } catch (error) {
       // The change itself is in the configuration file or in etcd, and the next start finds it there.
       unstored?.(error);
@@ -355,10 +334,10 @@ export async function openRules(
   start: RulesStart,
   unstored: (error: unknown) => void,
 ): Promise<ActiveRules> {
-  const { node, dataDir, mode, initialCompatibility: initialLevel } = start.config;
+  const { node, dataDir, mode } = start.config;
   const file = new ConfigFile(start.input);
   const settings = ruleSettingsOf(start.loaded, file.path, file.read() ?? '');
-  const rules = new ActiveRules({ node, dataDir, settings, initialLevel, unstored });
+  const rules = new ActiveRules({ node, dataDir, settings, unstored });
   if (mode === 'single') await rules.takeExport();
   return rules;
 }
@@ -369,10 +348,8 @@ export function ruleSettingsOf(
   file: string,
   text: string,
 ): RuleSettings {
-  const levelSource = entries.find(({ key }) => key === levelKey)?.source.kind ?? 'default';
   return {
     values: ruleValuesOf(entries),
-    namesLevel: levelSource !== 'default' && levelSource !== 'derived',
     file,
     modifiedMs: text === '' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0),
     outline: outlineOf(text),

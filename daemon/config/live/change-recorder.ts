@@ -153,7 +153,6 @@ export class ChangeRecorder implements ConfigObserver {
   }
 }
 
-/** Not for a level alone: it also changes what drivers do, which the plan of rules does not know. */
 function needsPlan({ before, after }: RuleStep): boolean {
   return differingKeys(before, after).some((key) => key.startsWith('rules.'));
 }

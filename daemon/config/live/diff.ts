@@ -1,7 +1,6 @@
 // Which keys differ between two configurations, and which of them take effect without a restart.
 
 import { isDeepStrictEqual } from 'node:util';
-import { levelKey } from '../../../proto/compatibility.ts';
 import type { Layer } from '../layers.ts';
 import type { ConfigEntry, LoadedConfig } from '../load.ts';
 import { redacted } from '../../../proto/text/redact.ts';
@@ -12,15 +11,10 @@ export function isLive(key: string): boolean {
   return key === 'log.level' || isOfRules(key);
 }
 
-/** The level is a live key, but the daemon restarts itself for it. */
-export function needsTrial(key: string): boolean {
-  return key === levelKey || !isLive(key);
-}
-
-/** Whether a key decides how the site is reached. The level decides about links, and a site without a registry is no relay. */
+/** Whether a key decides how the site is reached. A site without a registry is no relay. */
 export function affectsReach(key: string): boolean {
   const isOfGroup = /^(?:gossip|rpc|tls|pool|peers)\./.test(key) && key !== 'peers.relayCalls';
-  return isOfGroup || [levelKey, 'mode', 'node', 'clusterName', 'registry.kind'].includes(key);
+  return isOfGroup || ['mode', 'node', 'clusterName', 'registry.kind'].includes(key);
 }
 
 export function isLocked({ kind }: ConfigEntry['source']): boolean {

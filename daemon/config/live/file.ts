@@ -7,7 +7,7 @@ import type { ConfigInput } from '../input.ts';
 import { configFileOf, loadConfig, type LoadedConfig } from '../load.ts';
 import { redacted } from '../../../proto/text/redact.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
-import { readRulesRecord } from '../rules-record.ts';
+import { readRulesRecord } from '../migration.ts';
 import { optionBefore } from '../typed-value.ts';
 import type { ConfigEdit } from './types.ts';
 import { driverNames } from '../../registry/driver-names.ts';

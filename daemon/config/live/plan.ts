@@ -1,12 +1,11 @@
 // What a change of the configuration would do. Nothing is written here: access.ts commits the plan.
 
-import { levelKey } from '../../../proto/compatibility.ts';
 import { isManager } from '../../model/person.ts';
 import type { LoadedConfig } from '../load.ts';
 import { sourceName } from '../problems.ts';
 import { defaultRuleValues, ruleKeys, type RuleConfig } from '../rule-values.ts';
 import { ruleSettingsOf, type ActiveRules } from './active-rules.ts';
-import { changedKeys, isLocked, needsTrial, restartKeysOf } from './diff.ts';
+import { changedKeys, isLocked, isLive, restartKeysOf } from './diff.ts';
 import { configErrorOf, lockedKeyError, memberNameErrors, noFile } from './errors.ts';
 import type { ConfigFile } from './file.ts';
 import { remoteProblems } from './remote-change.ts';
@@ -59,7 +58,9 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
       : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   const ruleChange = rules.changeOf(settings, editedKeys);
   const triedKeysFrom = (former: string | undefined): readonly string[] =>
-    isManager(requester?.by) ? changedKeys(file.load(former), after).filter(needsTrial) : [];
+    isManager(requester?.by)
+      ? changedKeys(file.load(former), after).filter((key) => !isLive(key))
+      : [];
 
   const judge = (): ConfigValidation => {
     const renames = request.changesMembership === true ? [] : memberNameErrors(after, edits);
@@ -70,7 +71,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
     const mayRemove =
       after.config !== undefined &&
-      Object.keys(ruleChange.values).some((key) => key === levelKey || key.startsWith('rules.'));
+      Object.keys(ruleChange.values).some((key) => key.startsWith('rules.'));
     return {
       problems: [...locked, ...problems],
       restartKeys: restartKeysOf(input.atStart, after),

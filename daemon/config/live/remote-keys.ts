@@ -38,7 +38,6 @@ const options: Readonly<Record<string, RemoteAccess>> = {
   consulAnnotations: 'allowed',
   copyType: 'allowed',
   datacenter: 'allowed',
-  dubboDefaults: 'allowed',
   dubboRoot: 'allowed',
   endpoints: 'allowed',
   etcd: 'allowed',

@@ -1,7 +1,6 @@
 // Undoes changed settings after a bad restart. The former settings stay in the data directory until the syncer has
 // started with the new ones and a check has passed. The table of cases is in ../README.md.
 
-import { levelKey } from '../../../proto/compatibility.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import { because, writeReason, type Reason } from '../../model/reason.ts';
 import { removeDataFile } from '../../store/data-dir/files.ts';
@@ -12,7 +11,7 @@ import { isBlank } from '../file-outline.ts';
 import { readYaml } from '../layers.ts';
 import type { LoadedConfig } from '../load.ts';
 import { textOfProblem, type ConfigProblem } from '../problems.ts';
-import { affectsReach, needsTrial, writtenChanges } from './diff.ts';
+import { affectsReach, isLive, writtenChanges } from './diff.ts';
 import { editedText } from './edit.ts';
 import type { ConfigFile } from './file.ts';
 
@@ -30,7 +29,7 @@ const checkMs = 500;
 const undoRetryMs = 10_000;
 const groupOf = (key: string): string => key.replace(/\..*/, '');
 /** The syncer writes these groups itself, in a switch, a rename or a move. So they do not reveal a person. */
-const ownGroups = new Set(['mode', 'clusterName', levelKey, 'registry', 'calls', 'goSyncer']);
+const ownGroups = new Set(['mode', 'clusterName', 'registry', 'calls', 'goSyncer']);
 
 export class Trial {
   /** `trial.json` for the changes of managers, `switch.json` for the switch to cluster mode. */
@@ -203,7 +202,11 @@ export class Trial {
     const text = this.#file.read() ?? '';
     const present = readYaml(text, '');
     const [since] = tried
-      .map((one) => writtenChanges(readYaml(one, ''), present).filter(needsTrial).map(groupOf))
+      .map((one) =>
+        writtenChanges(readYaml(one, ''), present)
+          .filter((key) => !isLive(key))
+          .map(groupOf),
+      )
       .sort((one, other) => one.length - other.length);
     const isByPerson = this.#name === 'trial.json' && since?.some((one) => !ownGroups.has(one));
     if (since === undefined || isByPerson === true) return undefined;
@@ -211,7 +214,7 @@ export class Trial {
     const changed = writtenChanges(old, present);
     // By groups, so that an old password never returns beside a new address.
     const edits = changed
-      .filter((key) => needsTrial(key) && !since.includes(groupOf(key)))
+      .filter((key) => !isLive(key) && !since.includes(groupOf(key)))
       .map((key) => ({ key, value: old.values.get(key)?.value }));
     if (edits.length === 0) return undefined;
     if (edits.length < changed.length) return editedText(text, edits);

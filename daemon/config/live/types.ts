@@ -1,6 +1,5 @@
 // The configuration of a running daemon, as the control API reads and changes it.
 
-import type { Level } from '../../../proto/compatibility.ts';
 import type { ErrorCode } from '../../../proto/errors.ts';
 import type { MessageKey, MessageParameters } from '../../../proto/text/translate.ts';
 import type { ConfigProblem } from '../problems.ts';
@@ -172,8 +171,6 @@ export interface ConfigAccess {
   view(): ConfigView;
   /** The section `rules:` with the values of `view` and the comments of the file. */
   rulesText(): string;
-  /** The configuration as it would be after a change to this level; `undefined` if the file has problems. */
-  atLevel(level: Level): Config | undefined;
   /** What a start would load after these edits, secrets included; `undefined` if it has problems. `validate` those of a manager first. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
   validate(

@@ -47,7 +47,7 @@ export function settingChanges(
 ): readonly ValueChange[] {
   return Object.keys({ ...before.values, ...after.values }).flatMap((key) => {
     const [old, now] = [before.values[key] ?? unset, after.values[key] ?? unset];
-    // A default follows the version, the level and other keys.
+    // A default follows the version and other keys.
     if (!old.isSet && !now.isSet) return [];
     if (old.json === now.json && old.digest === now.digest) return [];
     const secret = (old.digest ?? now.digest) !== undefined;

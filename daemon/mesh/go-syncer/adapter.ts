@@ -29,7 +29,7 @@ export interface GoAdapterOptions extends Omit<ResponderOptions, 'sites' | 'inhe
   readonly storedExport: StoredExport | undefined;
   sinkFor(site: string): ImportSink;
   connect(site: string, address: string, tls: boolean): GoClient;
-  /** False in a closed pool, and at a compatibility level without the exchange. */
+  /** False in a closed pool, and while the rules wait for a review after an upgrade. */
   isOffered(): boolean;
   isLeader(): boolean;
   readonly logger: Logger;
@@ -48,6 +48,9 @@ export class GoAdapter {
   #inherited: InheritedIds | undefined;
   /** The members with our site name, in any state: a Go syncer may ask each of them. */
   #ownSyncers = 1;
+
+  /** The sites of the last `follow`, if the exchange was not offered then. */
+  #withheld: readonly PeerSite[] = [];
 
   constructor(options: GoAdapterOptions) {
     this.#options = options;
@@ -69,6 +72,7 @@ export class GoAdapter {
   /** Takes all sites of Go syncers. A site that is no longer among them has a syncer of ours now. */
   follow(sites: readonly PeerSite[]): void {
     const isOffered = this.#options.isOffered();
+    this.#withheld = isOffered ? [] : sites;
     const offered = isOffered ? sites : [];
     for (const siteName of this.#importers.keys()) {
       if (offered.some((site) => site.cluster === siteName)) continue;
@@ -86,6 +90,11 @@ export class GoAdapter {
     }
     if (this.#live.length === 0) this.#rest();
     else if (hasNewcomer) (this.#running ??= this.#run()).announcer.soon();
+  }
+
+  /** Begins the exchange if it is offered by now. */
+  checkOffer(): void {
+    if (this.#withheld.length > 0 && this.#options.isOffered()) this.follow(this.#withheld);
   }
 
   readonly reply = async (caller: Caller): Promise<Reply> => {

@@ -2,8 +2,6 @@
 // thread, so that a busy main thread does not make this member look dead. Tests may run it in the
 // same thread.
 
-import type { AddressOrder } from '../../support/host-addresses.ts';
-
 /** The states of serf (serf.md §8). */
 export type MemberStatus = 'none' | 'alive' | 'leaving' | 'left' | 'failed';
 
@@ -41,8 +39,6 @@ export interface PoolSettings {
   readonly advertise?: { readonly host: string; readonly port: number };
   /** Addresses of other members. An adapter in the subnet of one of them is advertised first. */
   readonly joinAddresses?: readonly string[];
-  /** How the best address of this machine is chosen. */
-  readonly addressOrder?: AddressOrder;
   /** For a wildcard, this address is advertised whenever the machine has it. */
   readonly preferredHost?: string | undefined;
   readonly tags: Readonly<Record<string, string>>;

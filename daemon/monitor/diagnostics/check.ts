@@ -10,7 +10,6 @@ import type { RegistryAccess } from '../../registry/access.ts';
 import type { BadServer, UnknownReason } from '../../registry/driver.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { Clock } from '../../support/clock.ts';
-import type { AddressOrder } from '../../support/host-addresses.ts';
 import type { SyncerError } from '../../../proto/errors.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
@@ -80,7 +79,6 @@ export interface CheckContext {
   readonly advertise: HostPort | undefined;
   /** As configured: `host` or `host:port`. */
   readonly joinAddresses: readonly string[];
-  readonly addressOrder?: AddressOrder;
   readonly registryKind: string;
   /** URLs of the registry, in the order that they are tried. */
   readonly registryAddresses: readonly string[];

@@ -12,7 +12,6 @@ import { requireSameRegistry } from '../../registry/same-registry.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import type { Clock } from '../../support/clock.ts';
 import { serversBehind } from '../../support/dns-watch.ts';
-import { addressOrderAt } from '../../support/host-addresses.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { systemRandom } from '../../support/random.ts';
 import { etcdAccess, registryAccess } from '../../config/registry-access.ts';
@@ -54,7 +53,6 @@ export function createCheckContext(
     },
     advertise: config.gossip.advertise,
     joinAddresses: config.gossip.join,
-    addressOrder: addressOrderAt(config.compatibility),
     registryKind: config.registry.kind,
     registryAddresses: config.registry.addresses,
     registryTls: () => registryAccess(config.registry, config.clusterName).tls,
@@ -86,7 +84,7 @@ const answering: ReadonlySet<string> = new Set(['waiting-for-owners', 'suspiciou
 
 /** Starts a driver, and stops it as soon as it knows the condition of its registry. */
 export async function probeRegistryOnce(
-  { registry, clusterName: site, dataDir, compatibility }: Config,
+  { registry, clusterName: site, dataDir }: Config,
   clock: Clock,
   signal: AbortSignal,
   changed: RegistryObserver['changed'] = () => undefined,
@@ -94,7 +92,7 @@ export async function probeRegistryOnce(
   const bare = createDriver(
     registry.kind,
     { registry: registryAccess(registry, site), options: registry.options },
-    { clock, random: systemRandom, logger: silentLogger, compatibility },
+    { clock, random: systemRandom, logger: silentLogger },
   );
   const { driver } = requireSameRegistry(bare, registry, {
     dataDir,
@@ -128,7 +126,7 @@ async function countServers(addresses: readonly string[]): Promise<number> {
 }
 
 async function checkServers(
-  { registry, clusterName, compatibility }: Config,
+  { registry, clusterName }: Config,
   clock: Clock,
 ): Promise<readonly BadServer[]> {
   const { credentials, ...anonymous } = registryAccess(registry, clusterName);
@@ -140,7 +138,7 @@ async function checkServers(
       registry: { ...anonymous, ...(logsIn && credentials && { credentials }) },
       options: registry.options,
     },
-    { clock, random: systemRandom, logger: silentLogger, compatibility },
+    { clock, random: systemRandom, logger: silentLogger },
   );
   try {
     const bad = (await driver.builtIn?.checkServers?.()) ?? [];

@@ -2,7 +2,6 @@
 // state of joining. Missing measurements count neither as good nor as bad.
 
 import type { Condition as ConditionMessage } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { hasChange } from '../../../proto/compatibility.ts';
 import { textOfProblem } from '../../config/problems.ts';
 import { unreadExports } from './export-conditions.ts';
 import type { HealthInput } from './input.ts';
@@ -93,7 +92,7 @@ export function assess(input: HealthInput): readonly Condition[] {
       (input.view?.sharedRegistries ?? []).length > 0 || replication !== undefined,
     ),
     ...storageConditions(input.storage ?? {}, input.sync.storeProblem, input.nowMs),
-    ...mappingConditions(input.storage ?? {}, hasChange(input.level, 'single-etcd-warns')),
+    ...mappingConditions(input.storage ?? {}),
     ...certificateConditions(input.certificates, input.nowMs),
     ...(input.config === undefined ? [] : configConditions(input.config)),
     ...upgradeConditions(input),

@@ -22,7 +22,7 @@ export function callConditions(input: HealthInput): readonly Condition[] {
   const found = [
     ...calls.called.flatMap((site) => ofCalled(site, calls, input)),
     ...calls.requests.flatMap(ofCaller),
-    ...(calls.imported ? [...ofAddress(calls.imported), ...fewPorts(calls.imported, input)] : []),
+    ...(calls.imported ? [...ofAddress(calls.imported), ...fewPorts(calls.imported)] : []),
   ];
   // They share one clause, which the sentence needs only once.
   const spoken = found.find(({ clause }) => clause !== undefined);
@@ -45,14 +45,14 @@ function ofAddress(imported: ImportedCalls): readonly Condition[] {
   return found;
 }
 
-function fewPorts(
-  { freePorts: count, restingPorts: resting, sites }: ImportedCalls,
-  { calls }: HealthInput,
-): readonly Condition[] {
+function fewPorts({
+  freePorts: count,
+  restingPorts: resting,
+  sites,
+}: ImportedCalls): readonly Condition[] {
   const total = sites.reduce((sum, { ports }) => sum + ports, count + resting);
   if (count >= total * fewPortsShare || sites.some(({ withoutPort }) => withoutPort > 0)) return [];
-  const found = condition('calls-few-ports', { subject: '', values: { count, total, resting } });
-  return [calls?.warnsOfPorts === true ? found : { ...found, severity: 'info', clause: undefined }];
+  return [condition('calls-few-ports', { subject: '', values: { count, total, resting } })];
 }
 
 function ofCalled(

@@ -7,8 +7,6 @@ import type { CalledSite, ImportedCalls } from '../../sync/types.ts';
 export interface CallFacts {
   /** False without a closed pool with links. */
   readonly isAvailable: boolean;
-  /** By the level. Without it, a shortage of ports is a note. */
-  readonly warnsOfPorts?: boolean;
   readonly imported: ImportedCalls | undefined;
   readonly called: readonly (CalledSite & { readonly path: CallPath })[];
   readonly requests: readonly CallRequest[];

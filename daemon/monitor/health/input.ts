@@ -1,6 +1,5 @@
 // What the health of a site is assessed from.
 
-import type { Level } from '../../../proto/compatibility.ts';
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { UpgradeState } from '../../../proto/gen/syncer/control/v1/upgrade.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
@@ -30,7 +29,6 @@ export interface HealthInput {
   readonly nowMs: number;
   /** Our own node name. */
   readonly node: string;
-  readonly level?: Level | undefined;
   readonly sync: SyncStatus;
   /** The oldest first. */
   readonly outages?: readonly Outage[] | undefined;

@@ -52,15 +52,11 @@ export function storageConditions(
   return found;
 }
 
-/** `mayWarn` is false at the levels of versions that ignored the etcd of a single syncer. */
-export function mappingConditions(
-  { mapping }: StorageState,
-  mayWarn: boolean,
-): readonly Condition[] {
+export function mappingConditions({ mapping }: StorageState): readonly Condition[] {
   if (mapping?.problem === undefined) return [];
   const { sinceMs, ...values } = mapping.problem;
   const subject = mapping.addresses.join(', ');
   const found = condition('mapping-not-in-etcd', { subject, sinceMs, values });
   // Replicas of this site run beside a single syncer during each switch of the mode.
-  return [mayWarn && values.reason !== 'replicas' ? found : { ...found, severity: 'info' }];
+  return [values.reason !== 'replicas' ? found : { ...found, severity: 'info' }];
 }

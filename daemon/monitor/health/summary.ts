@@ -88,7 +88,7 @@ export function sentence(
   nowMs: number,
 ): readonly Text[] {
   // These warnings have clauses, but do not change how far the running sites are in sync.
-  const ofSync = conditions.filter(having('view', 'all'));
+  const ofSync = conditions.filter((one) => factsOf(one).needsPerson !== true);
   const overall = assessOverall(sync, ofSync, nowMs);
   const spoken = conditions
     // "Catching up" has the figures of the backlog itself.

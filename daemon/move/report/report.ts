@@ -17,7 +17,7 @@ import type { InTurn } from '../../api/control/serve.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-index.ts';
 import { resolveHosts, withResolvedHosts } from './host-names.ts';
-import { formerView } from '../../api/control/former-view.ts';
+import { withHeardPeers } from '../../api/control/heard-peers.ts';
 
 export type ReportSources = Pick<ControlBackend, 'importStatuses' | 'moveFacts'> & {
   readonly engine: Pick<ControlBackend['engine'], 'siteServices' | 'copiedServices'>;
@@ -31,7 +31,7 @@ const callersTimeoutMs = 50_000;
 const shortTimeoutMs = 5_000;
 
 export function listMoves(sources: ReportSources): Pick<ListMovesResponse, 'moves' | 'sites'> {
-  const status = formerView.status(sources.sites.status());
+  const status = withHeardPeers(sources.sites.status());
   const moves = (status.moves ?? []).map(({ from, to, sinceMs }) => ({ from, to, sinceMs }));
   return { moves, sites: sitesOf(sources, status) };
 }
@@ -45,7 +45,7 @@ export async function moveReport(
   const wrong = request.states.find((state) => !moveStates.includes(state));
   if (wrong !== undefined) throw wrongArgument('state', wrong, moveStates.join(', '));
   const { engine } = sources;
-  const before = formerView.status(sources.sites.status());
+  const before = withHeardPeers(sources.sites.status());
   const { from, to } = chosenPair(before, request);
   const factsOf = async (site: string, other: string): Promise<MoveFacts | undefined> => {
     const asked = { other, wantsPlaces: site === from, site: before.cluster };
@@ -64,7 +64,7 @@ export async function moveReport(
   ]);
   return inTurn(() => {
     // A site may have fallen silent while it was asked.
-    const status = formerView.status(sources.sites.status());
+    const status = withHeardPeers(sources.sites.status());
     const sites = sitesOf(sources, status);
     const sideOf = (site: string, facts: MoveFacts | undefined): ReportSide => {
       const own = site === status.cluster;

@@ -1,7 +1,6 @@
 // Frameworks repeat hosts and ports in metadata, where consumers read them. These must follow a rule that changes the
 // endpoints. Pure.
 
-import { hasChange, newestLevel } from '../../../proto/compatibility.ts';
 import type { StringMap } from '../../model/service.ts';
 import { hostPort, readAddress } from '../../support/address.ts';
 import { announcedPorts, dubboRewrittenPortsKey } from './dubbo/metadata.ts';
@@ -38,12 +37,6 @@ const asTaggedAddresses: Rewriter = (text, { rewrite, changesEndpoints }) => {
   return JSON.stringify(Object.fromEntries(rewritten));
 };
 
-/** Only a site with `further-addresses` exports these. At every level, they must not lead callers past a rule. */
-const furtherAddresses = Object.entries({
-  'eureka-secure-health-check': asUrl,
-  [taggedAddressesKey]: asTaggedAddresses,
-});
-
 const rewriters = Object.entries({
   // Spring Boot Admin, and the two starters for gRPC.
   'management.port': asPort,
@@ -54,17 +47,14 @@ const rewriters = Object.entries({
   'eureka-home-page': asUrl,
   'eureka-status-page': asUrl,
   'eureka-health-check': asUrl,
-}).concat(furtherAddresses);
+  'eureka-secure-health-check': asUrl,
+  [taggedAddressesKey]: asTaggedAddresses,
+});
 
 /** Returns the same object if it has no address that changes. */
-export function rewriteMetadata(
-  properties: StringMap,
-  change: AddressChange,
-  level = newestLevel,
-): StringMap {
-  const rewritesAll = hasChange(level, 'further-addresses');
+export function rewriteMetadata(properties: StringMap, change: AddressChange): StringMap {
   const changed: Record<string, string> = {};
-  for (const [key, rewriter] of rewritesAll ? rewriters : furtherAddresses) {
+  for (const [key, rewriter] of rewriters) {
     const before = properties[key];
     const after = before === undefined ? undefined : rewriter(before, change);
     if (after !== undefined && after !== before) changed[key] = after;
@@ -72,6 +62,6 @@ export function rewriteMetadata(
   // Dubbo's own keys stay. A consumer that reached the provider's metadata service would learn the old ports from it,
   // and one that does not falls back to the interface level, which works.
   const ports = announcedPorts(properties).filter((port) => asPort(port, change) !== port);
-  if (rewritesAll && ports.length > 0) changed[dubboRewrittenPortsKey] = ports.join(',');
+  if (ports.length > 0) changed[dubboRewrittenPortsKey] = ports.join(',');
   return Object.keys(changed).length === 0 ? properties : { ...properties, ...changed };
 }

@@ -96,7 +96,7 @@ export class Informer<Data = undefined> {
     this.#contradictions = new Contradictions(clock, () => this.#store.reporter.interrupted());
     this.#confirmations = new ConfirmationReads(this.source, this.#contradictions, clock);
     const address = (): string => this.source.status().address;
-    this.#traits = deriveTraits(this.source, options.compatibility);
+    this.#traits = deriveTraits(this.source);
     this.#store = new Store({ clock, logger, ownersWaitMs, address }, this.#traits, cache);
   }
 

@@ -1,7 +1,6 @@
 // Runs a driver until the end of a test, and records what it reports.
 
 import { onTestFinished } from 'vitest';
-import type { Level } from '../../../proto/compatibility.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
@@ -12,12 +11,10 @@ export function startRecorded(
   kind: Parameters<typeof runInProcess>[0],
   options: Readonly<Record<string, unknown>>,
   past?: Parameters<RegistryDriver['start']>[1],
-  compatibility?: Level,
 ) {
   const around = { clock: systemClock, random: seededRandom(1), logger: silentLogger };
   const driver = runInProcess(kind)(options, {
     ...around,
-    ...(compatibility && { compatibility }),
   });
   onTestFinished(() => driver.stop());
   const changes: RegistryChange[] = [];

@@ -264,7 +264,7 @@ export class Removals<Data> {
 
   /** Nobody waits for an owner that has registered again. Without a tombstone, other sites would list its address twice. */
   #removeReturned({ serversDiffer }: Evidence): void {
-    if (this.#traits.countsReturns !== true || serversDiffer || !this.hasMissing) return;
+    if (serversDiffer || !this.hasMissing) return;
     const { cache, realServices } = this.#tracker;
     const absent = [...cache.missing.values()].filter(
       (each) => this.#instances.of(each)?.where === 'absent',

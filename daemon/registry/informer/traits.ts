@@ -1,6 +1,5 @@
-// Which of the informer's rules apply to a source: those that it declares, and those that follow from its database and the level.
+// Which of the informer's rules apply to a source: those that it declares, and those that follow from its database.
 
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import type { Source, SourceTraits } from './source.ts';
 
 export interface InformerTraits extends SourceTraits {
@@ -13,15 +12,12 @@ export interface InformerTraits extends SourceTraits {
    * Otherwise it is reported right after the confirmation read, and counts as no loss. One that we deleted needs neither.
    */
   readonly judgesCopies?: boolean;
-  /** A new instance at the address of a missing one ends the wait for that. */
-  readonly countsReturns?: boolean;
 }
 
-export function deriveTraits(
-  { traits: declared, database }: Pick<Source, 'traits' | 'database'>,
-  level: Level | undefined,
-): InformerTraits {
-  const traits = { ...declared, countsReturns: hasChange(level, 'return-at-address') };
+export function deriveTraits({
+  traits = {},
+  database,
+}: Pick<Source, 'traits' | 'database'>): InformerTraits {
   if (database === undefined) return traits;
   return { ...traits, perTenant: database.perTenant, exactLeases: true, judgesCopies: true };
 }

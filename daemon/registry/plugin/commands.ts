@@ -1,6 +1,5 @@
 // Messages from the syncer to a driver's thread.
 
-import type { Level } from '../../../proto/compatibility.ts';
 import type { RegistryAccess } from '../access.ts';
 import type { RegistryMemory } from '../driver.ts';
 import type { CallName } from './validation.ts';
@@ -10,7 +9,6 @@ export interface WorkerSettings {
   readonly url: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly registry: RegistryAccess;
-  readonly compatibility?: Level | undefined;
   /** For `loadClock`. */
   readonly clockModule?: string | undefined;
 }

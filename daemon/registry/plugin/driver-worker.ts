@@ -53,7 +53,6 @@ async function createDriver(): Promise<PluginDriver> {
     random: systemRandom,
     logger: createLogger(),
     registry: settings.registry,
-    compatibility: settings.compatibility,
     errorText: errorTextOf(description),
   });
 }

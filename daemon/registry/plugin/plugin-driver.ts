@@ -56,7 +56,7 @@ export function createPluginDriver(
 ): RegistryDriver {
   const { location, description, options, registry = noRegistry } = given;
   const { kind } = description;
-  const { clock, compatibility } = environment;
+  const { clock } = environment;
   const limits = { ...defaultLimits, ...given.limits };
   const logger = environment.logger.child({ part: kind });
   const guard = createRemovalGuard();
@@ -121,7 +121,6 @@ export function createPluginDriver(
       url: location.url,
       options,
       registry,
-      compatibility,
       clockModule: clock.module,
     };
     const spawned = new DriverThread(settings, {

@@ -242,8 +242,8 @@ export class CallGrants implements CallExchange {
 const hashes = new WeakMap<CompiledRules, number>();
 
 function hashOf(rules: CompiledRules): number {
-  const { export: exporting, serve, compatibility } = rules.source;
-  const hash = hashes.get(rules) ?? hash52(JSON.stringify([exporting, serve, compatibility]));
+  const { export: exporting, serve } = rules.source;
+  const hash = hashes.get(rules) ?? hash52(JSON.stringify([exporting, serve]));
   hashes.set(rules, hash);
   return hash;
 }

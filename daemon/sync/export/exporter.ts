@@ -331,7 +331,7 @@ export class Exporter {
     if (!choiceFor(verdict, instance, local.service).included) {
       return this.#log.remove(key, 'tombstone', nowMs);
     }
-    const outgoing = rewriteEndpoints(instance, verdict.endpoints, verdict.level);
+    const outgoing = rewriteEndpoints(instance, verdict.endpoints);
     const payload = this.#encode(local, key, encodeInstance, outgoing);
     if (payload === undefined) return false;
     const { fromMs, toMs } = since ?? { fromMs: nowMs, toMs: nowMs };

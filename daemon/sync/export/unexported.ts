@@ -2,7 +2,6 @@
 // a rule withholds them anyway, and other sites learn their names only as far as the rules would offer them.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Level } from '../../../proto/compatibility.ts';
 import {
   unexportedListOf,
   type UnexportedList,
@@ -38,9 +37,7 @@ export class Unexported {
   update(places: UnexportedPlaces, rules: CompiledRules): boolean {
     if (this.#from?.rules === rules && isDeepStrictEqual(this.#from.places, places)) return false;
     this.#from = { places, rules };
-    const limiting = rules.source.export
-      .filter(isLimiting)
-      .map((rule) => mayApply(rule, rules.source.compatibility));
+    const limiting = rules.source.export.filter(isLimiting).map(mayApply);
     // Whoever includes a service by its name asks for its export.
     const included = new Set(
       rules.source.export.flatMap(({ action, match }) =>
@@ -133,13 +130,10 @@ function isLimiting({ action, to, except, rename }: Rule): boolean {
 }
 
 /** Returns a test for whether a rule may apply to a service, but has a condition that only a record could answer. */
-function mayApply(
-  { match: { service, app, ...others } }: Rule,
-  level: Level,
-): (key: ServiceKey) => boolean {
+function mayApply({ match: { service, app, ...others } }: Rule): (key: ServiceKey) => boolean {
   const hasOthers = Object.keys(others).length > 0;
-  const fitsName = compileMatch(service === undefined ? {} : { service }, level);
-  const fitsApp = compileMatch(app === undefined ? {} : { app }, level);
+  const fitsName = compileMatch(service === undefined ? {} : { service });
+  const fitsApp = compileMatch(app === undefined ? {} : { app });
   return (key) => {
     if (!fitsName(key, '')) return false;
     return key.app === '' ? hasOthers || app !== undefined : hasOthers && fitsApp(key, '');

@@ -2,7 +2,6 @@
 // asks, once for each record, and in portions if there are many.
 
 import { isDeepStrictEqual } from 'node:util';
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import {
   affectsCalls,
@@ -29,7 +28,6 @@ import { lowersCase } from '../plan/lookup-names.ts';
 import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans, PlanSummary } from '../plan/plans.ts';
-import { lostSpelling } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import { routeDifferences } from '../rules/routed-copy.ts';
 import type { ViewExample } from '../types.ts';
@@ -251,9 +249,8 @@ export class ConsumerViews {
       ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
       // Access lists concern consumers of every kind.
       ...uncopiedDifferences(contribution.exported.properties, true),
-      ...(driver.ignoresCase === true || lowersCase(driver.kind) ? [] : lostSpelling(contribution)),
     ];
-    const all = [...differences, ...lost].map((each) => atLevel(each, contribution.verdict.level));
+    const all = [...differences, ...lost];
     const view = { name, differences: all.sort(bySeverity) };
     const generation = this.#generations.get(contribution) ?? { last: undefined };
     this.#generations.set(contribution, generation);
@@ -263,19 +260,6 @@ export class ConsumerViews {
     source.viewed = generation.last;
     return generation.last.view;
   }
-}
-
-const ofFurtherAddresses: ReadonlySet<string> = new Set([
-  'reason.view-named-ports',
-  'reason.view-dubbo-ports',
-  'reason.view-tagged-dropped',
-]);
-
-/** Below their level, differences are named, but cause no warning and no exit code. */
-function atLevel(difference: ViewDifference, level: Level): ViewDifference {
-  return ofFurtherAddresses.has(difference.reason.key) && !hasChange(level, 'further-addresses')
-    ? { ...difference, kind: 'incomplete' }
-    : difference;
 }
 
 /** A fault of the driver with one copy must not end the status, or the heartbeats that carry the counts. */

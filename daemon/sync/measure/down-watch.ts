@@ -1,7 +1,6 @@
 // Notices services with nothing up here: none of their instances is UP, or they have lost them all. All versions count as
 // one service. It is reported until it is up again, a person dismisses it, or it counts as ended.
 
-import { hasChange } from '../../../proto/compatibility.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { titleOf, type Outage } from '../../model/outage.ts';
 import type { Person } from '../../model/person.ts';
@@ -251,15 +250,12 @@ export class DownWatch {
   #forgetEnded(): void {
     const { state, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
-    const keptMs = hasChange(state.rules.source.compatibility, 'ended-services')
-      ? endedAfterMs
-      : Infinity;
     // What was loaded is not due at once, which gives a wrong wall clock time to be set.
     const empty = [...this.#down].filter(
       ([, { instances, dueMs }]) => instances === 0 && nowMs >= dueMs,
     );
     for (const [rank, [id, { since }]] of newestFirst(empty, ([, down]) => down).entries()) {
-      if (since.agoMs >= (rank < maxEmpty ? keptMs : rememberMs)) this.#down.delete(id);
+      if (since.agoMs >= (rank < maxEmpty ? endedAfterMs : rememberMs)) this.#down.delete(id);
     }
   }
 

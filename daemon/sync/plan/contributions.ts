@@ -1,6 +1,5 @@
 // Which services of peers go to which local service, under one set of import rules.
 
-import { hasChange } from '../../../proto/compatibility.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import type { PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
@@ -27,11 +26,7 @@ export class Contributions {
     const before = this.#bySource.get(source);
     const exported = source.record?.service;
     const affected = before === undefined ? [] : this.keysAround(before);
-    const { moves, compatibility } = this.rules.source;
-    // At every level where applications have moved to, because they bring their spelling along.
-    const needsSpelling =
-      this.#spellings !== undefined &&
-      (moves?.formerNames !== undefined || hasChange(compatibility, 'capital-names'));
+    const needsSpelling = this.#spellings !== undefined;
     const spelling = before?.spelling ?? (needsSpelling ? ownSpelling(source) : undefined);
     if (before?.exported === exported && before?.spelling === spelling) return affected;
     if (exported === undefined) {

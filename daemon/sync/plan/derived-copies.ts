@@ -176,7 +176,7 @@ export class DerivedCopies {
     const built = copyOf(contribution, original, options, this.#minLeaseSeconds);
     const status = options.quarantined
       ? outOfServiceAt(this.#kind)
-      : copiedStatus(built.status, peer.registryKind, this.#kind, verdict.level);
+      : copiedStatus(built.status, this.#kind);
     const copy = status === built.status ? built : { ...built, status };
     if (adopted === undefined) return this.#normalise(copy);
     // An announced absence needs the longer lease.
@@ -235,7 +235,6 @@ export function copyOf(
     ...options,
     cluster: peer.cluster,
     endpoints: route === undefined ? verdict.endpoints : [],
-    level: verdict.level,
     leaseSeconds: Math.max(minLeaseSeconds, leaseSecondsFor(verdict.absence)),
   });
   if (aliasOf === undefined) return copy;

@@ -1,6 +1,5 @@
 // Gathers what is known about an unwanted copy; guard.ts weighs it.
 
-import { hasChange } from '../../../proto/compatibility.ts';
 import { hasPublicKey } from '../../model/frameworks.ts';
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
@@ -78,7 +77,6 @@ export function findRemovalCause(
     absence,
     policy: policy.kind,
   });
-  if (!hasChange(desiredState.rules.source.compatibility, 'return-at-address')) return cause;
   // A rule may give many instances the address of one gateway.
   const isRewritten = (contribution?.verdict.endpoints.length ?? 0) > 0;
   return cause.kind === 'absence' && !isRewritten && hasReturned(copy, local, desired)
@@ -166,7 +164,7 @@ function replacementOf(
   desiredState: DesiredState,
 ): Replacement {
   const { keyText, service, source } = contribution;
-  // The id of a copy with a public key depends on the level, and on other sites (kept-ids.ts).
+  // The id of a copy with a public key depends on other sites (kept-ids.ts).
   const original = hasPublicKey(instance) ? source.instances.get(stamp.originInstance) : undefined;
   const copyId =
     original === undefined

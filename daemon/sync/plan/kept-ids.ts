@@ -1,6 +1,5 @@
 // Which copies have the id of their original: those whose public key a provider looks up by it (model/frameworks.ts).
 
-import { hasChange } from '../../../proto/compatibility.ts';
 import { frameworkOf, hasPublicKey } from '../../model/frameworks.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import type { LocalService } from '../local/local-view.ts';
@@ -11,12 +10,8 @@ import type { Contribution } from './desired.ts';
 const uuid = /^[\da-f-]{32,36}$/;
 const withKey = new WeakMap<PeerInstance, boolean>();
 
-export function needsOwnId(
-  { exported, verdict, aliasOf }: Contribution,
-  source: PeerInstance,
-): boolean {
+export function needsOwnId({ exported, aliasOf }: Contribution, source: PeerInstance): boolean {
   if (frameworkOf(exported)?.keyProperty === undefined || aliasOf !== undefined) return false;
-  if (!hasChange(verdict.level, 'public-key-ids')) return false;
   try {
     const needs =
       withKey.get(source) ?? (uuid.test(source.instanceId) && hasPublicKey(originalOf(source)));

@@ -77,9 +77,7 @@ function separatingRule(
     service: service.name,
   };
   const deciding = rules.import[position] ?? { match: {}, action: 'include' };
-  const rule = narrowed(deciding, target, (each) =>
-    matchedName(each, service, rules.compatibility),
-  );
+  const rule = narrowed(deciding, target, (each) => matchedName(each, service));
   // Dubbo's consumers ask for the interface, whatever name a rule gives.
   if (isDubbo(service)) return { match: rule.match, action: 'exclude' };
   const words = scopes.map((scope) => service[scope]).join('-');

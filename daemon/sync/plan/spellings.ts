@@ -166,17 +166,6 @@ export function capitalsOf(
     : undefined;
 }
 
-/** Returns the difference of a service that gets no alias in capitals at this level. */
-export function lostSpelling({
-  source,
-  spelling,
-  service: { name },
-}: Contribution): readonly ViewDifference[] {
-  const capitals = spelling === undefined ? ownSpelling(source) : undefined;
-  if (capitals?.toLowerCase() !== name) return [];
-  return [{ kind: 'renamed', reason: because('view-capitals', { name, capitals }) }];
-}
-
 function ignoresCase({ peer }: Contribution): boolean {
   return peer.health.registryNames?.ignoresCase === true && !peer.isClosed;
 }

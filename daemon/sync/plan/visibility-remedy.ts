@@ -76,7 +76,7 @@ export function describeInvisible(
       (depth > 0 && some.every((each) => obstacles.get(each)?.rename === rename))
     ) {
       const rule = narrowed(deciding, { cluster: first.peer.cluster, ...target }, (each) =>
-        matchedName(each, first.exported, rules.compatibility),
+        matchedName(each, first.exported),
       );
       lines.push(ruleLine({ ...rule, rename: { ...rule.rename, ...rename } }));
       return;

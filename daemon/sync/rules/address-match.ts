@@ -2,7 +2,6 @@
 // includes needs all to match, and a rule that excludes needs only one.
 
 import { isIP } from 'node:net';
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import { inNetworks, readNetwork } from '../../model/network.ts';
 import type { Rule } from '../../model/rules.ts';
 import { readAddress } from '../../support/address.ts';
@@ -11,9 +10,7 @@ import { compilePattern } from './patterns.ts';
 export function compileAddress(
   address: string,
   action: Rule['action'],
-  level: Level,
 ): (endpoints: readonly string[]) => boolean {
-  if (!hasChange(level, 'address-all-endpoints')) return compileAnyEndpoint(address, action);
   const isAt = compileHost(address);
   if (action === 'exclude') return (endpoints) => endpoints.flatMap(hostsOf).some(isAt);
   return (endpoints) =>
@@ -22,27 +19,6 @@ export function compileAddress(
       const [written, resolved] = hostsOf(endpoint);
       // Clients may disagree about an unusual spelling, such as `010.2.0.6`.
       return isAt(resolved) && (isIP(written) === 6 || isAt(written));
-    });
-}
-
-/** At level 0.1.0, one endpoint is enough. It needs a scheme, and its host is compared as it is written. */
-function compileAnyEndpoint(
-  address: string,
-  action: Rule['action'],
-): (endpoints: readonly string[]) => boolean {
-  const fits = compilePattern(address);
-  const isAt =
-    readNetwork(address) === undefined
-      ? (host: string) => fits(host) !== undefined
-      : inNetworks([address]);
-  return (endpoints) =>
-    endpoints.some((endpoint) => {
-      const { scheme, host } = readAddress(endpoint);
-      if (scheme === '') return isAt('');
-      if (action === 'include') return isAt(host);
-      // No level lets another spelling of an IP address, such as `0xa.2.0.6`, evade a rule that excludes it.
-      const [, resolved] = hostsOf(endpoint);
-      return isAt(host) || (isIP(resolved) !== 0 && isAt(resolved));
     });
 }
 

@@ -181,7 +181,6 @@ class Draft implements CallEdits {
   }
 
   #nameIn(target: ServiceMatch, service?: Service) {
-    return (rule: Rule) =>
-      matchedName(rule, service ?? { name: target.service ?? '' }, this.after.compatibility);
+    return (rule: Rule) => matchedName(rule, service ?? { name: target.service ?? '' });
   }
 }

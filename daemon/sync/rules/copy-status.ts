@@ -1,7 +1,6 @@
 // The status of a copy that is not to be called. At a ServiceCenter that is DOWN, because some frameworks cannot read the
 // other words, or call such instances (model/frameworks.ts). Pure.
 
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import { serviceCenterKind } from '../../model/frameworks.ts';
 import type { InstanceStatus } from '../../model/service.ts';
 
@@ -11,15 +10,7 @@ export function outOfServiceAt(kind: string): InstanceStatus {
 }
 
 /** Returns the status for the copy of an instance. `from` and `to` are kinds of registries. */
-export function copiedStatus(
-  status: InstanceStatus,
-  from: string | undefined,
-  to: string,
-  level: Level,
-): InstanceStatus {
-  if (to !== serviceCenterKind || (status !== 'OUTOFSERVICE' && status !== 'STARTING'))
-    return status;
-  // Other registries do not have this word. A driver has chosen it, as for maintenance at a Consul.
-  const isChosen = status === 'OUTOFSERVICE' && from !== undefined && from !== to;
-  return isChosen || hasChange(level, 'down-at-servicecenter') ? 'DOWN' : status;
+export function copiedStatus(status: InstanceStatus, to: string): InstanceStatus {
+  const isUnread = status === 'OUTOFSERVICE' || status === 'STARTING';
+  return to === serviceCenterKind && isUnread ? 'DOWN' : status;
 }

@@ -1,7 +1,6 @@
 // Turns an instance of a peer into a copy for the local registry, and compares copies. Pure.
 
 import { hash } from 'node:crypto';
-import type { Level } from '../../../proto/compatibility.ts';
 import { hasPublicKey } from '../../model/frameworks.ts';
 import { encodeService } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
@@ -61,8 +60,6 @@ export function copyIdOf({ instanceId, properties }: Instance, stamp: InstanceSt
 export interface CopyOptions {
   readonly cluster: string;
   readonly endpoints: readonly EndpointRewrite[];
-  /** That of the rule with these `endpoints`; by default the newest. */
-  readonly level?: Level;
   readonly leaseSeconds: number;
   readonly quarantined: boolean;
   /** The writer's epoch. */
@@ -75,7 +72,7 @@ export interface CopyOptions {
 
 /** Returns the copy of `original`, stamped, with our lease. */
 export function buildCopy(original: Instance, options: CopyOptions): Instance {
-  const rewritten = rewriteEndpoints(original, options.endpoints, options.level);
+  const rewritten = rewriteEndpoints(original, options.endpoints);
   return {
     ...rewritten,
     serviceId: options.localServiceId,

@@ -1,7 +1,6 @@
 // The names of a Dubbo service, whichever registry it comes from. A Nacos calls it `providers:interface:version:group`.
 // The driver of ZooKeeper calls it `interface` or `interface-group`, and keeps the parts in a property. Pure.
 
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import type { Service } from '../../model/service.ts';
 import { dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 
@@ -41,12 +40,7 @@ export function namesOf(service: Named): readonly string[] {
  * Returns the names that `match.service` of a rule is compared with. Another site can claim any interface in a property,
  * so a rule includes a service by its interface only if the name shows that interface, too.
  */
-export function namesInRules(
-  service: Named,
-  action: 'include' | 'exclude',
-  level: Level,
-): readonly string[] {
-  if (!hasChange(level, 'dubbo-interface-rules')) return [service.name];
+export function namesInRules(service: Named, action: 'include' | 'exclude'): readonly string[] {
   const names = namesOf(service);
   const [name = '', other] = names;
   if (other === undefined || action === 'exclude') return names;

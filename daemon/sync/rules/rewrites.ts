@@ -1,7 +1,6 @@
 // Applies the `endpoints` of a rule: other addresses for other networks, such as behind a NAT or a gateway. Pure.
 
 import { isIPv6 } from 'node:net';
-import type { Level } from '../../../proto/compatibility.ts';
 import { inNetworks, isNetworkText, readNetwork } from '../../model/network.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
@@ -17,7 +16,6 @@ type Rewrite = (address: AddressParts) => string | undefined;
 export function rewriteEndpoints(
   instance: Instance,
   rewrites: readonly EndpointRewrite[],
-  level?: Level,
 ): Instance {
   if (rewrites.length === 0) return instance;
   const apply = (endpoint: string): string => {
@@ -41,7 +39,7 @@ export function rewriteEndpoints(
       return `${scheme}${bracketed(host)}${port === '' ? '' : `:${port}`}${rest}`;
     },
   };
-  const properties = rewriteMetadata(instance.properties, change, level);
+  const properties = rewriteMetadata(instance.properties, change);
   return { ...instance, endpoints, properties };
 }
 

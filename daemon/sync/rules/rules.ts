@@ -1,7 +1,6 @@
 // Compiles the rules: which services cross, under which names and endpoints, and what happens to their copies when the
 // origin is silent. Pure.
 
-import { hasChange, type Level } from '../../../proto/compatibility.ts';
 import {
   fillName,
   parseNameTemplate,
@@ -55,7 +54,6 @@ export function compileRules(rules: Rules): CompiledRules {
     ruleName: '',
     rename: undefined,
     endpoints: [],
-    level: rules.compatibility,
     absence: rules.absence,
     unreachable: rules.unreachable ?? 'show',
     reserve: undefined,
@@ -171,27 +169,25 @@ function compileRule(
   index: number,
   rules: Rules,
 ): CompiledRule {
-  const level = rules.compatibility;
   const successions = rules.moves?.successions;
   const inherited = side === 'import' ? inheritedNames(rule, rules.moves) : undefined;
   const bySite = <Given, Result>(judge: (service: Given, site: string) => Result) =>
     inherited === undefined
       ? judge
       : (service: Given, site: string) => judge(service, inherited.get(site) ?? site);
-  const rename = compileRename(rule, level);
+  const rename = compileRename(rule);
   return {
     service: rule.match.service,
-    matches: bySite(compileMatch(rule.match, level, rule.action)),
+    matches: bySite(compileMatch(rule.match, rule.action)),
     matchesSite: (site) =>
       compilePattern(rule.match.cluster ?? '*')(inherited?.get(site) ?? site) !== undefined,
-    mayName: bySite(compileNewNames(rule, level)),
-    fits: compileChoice(rule, level),
+    mayName: bySite(compileNewNames(rule)),
+    fits: compileChoice(rule),
     verdict: {
       included: rule.action === 'include',
       ruleName: rule.name ?? `rules.${side}[${index}]`,
       rename: rename && bySite(rename),
       endpoints: rule.endpoints ?? [],
-      level,
       absence: rule.absence ?? rules.absence,
       unreachable: rule.unreachable ?? rules.unreachable ?? 'show',
       reserve: rule.reserve,
@@ -246,33 +242,26 @@ function templatesOf({ rename = {} }: Rule) {
 }
 
 /** Returns a match for the names that a rule gives. */
-function compileNewNames(rule: Rule, level: Level): CompiledRule['matches'] {
+function compileNewNames(rule: Rule): CompiledRule['matches'] {
   const names: Partial<Record<PartName, string>> = {};
   for (const { name, template } of templatesOf(rule)) names[name] = fillName(template, () => '*');
-  return compileMatch({ ...rule.match, ...names }, level);
+  return compileMatch({ ...rule.match, ...names });
 }
 
 /** Returns the name of a service by which a rule matches it: its own, or the interface of a Dubbo service. */
-export function matchedName(
-  { match, action }: Rule,
-  service: Named,
-  level: Level,
-): string | undefined {
+export function matchedName({ match, action }: Rule, service: Named): string | undefined {
   const fits = compilePattern(match.service ?? '*');
-  return namesInRules(service, action, level).find((name) => fits(name) !== undefined);
+  return namesInRules(service, action).find((name) => fits(name) !== undefined);
 }
 
-function compileRename(rule: Rule, level: Level): ServiceNamer | undefined {
+function compileRename(rule: Rule): ServiceNamer | undefined {
   const { match, rename } = rule;
   if (rename === undefined) return undefined;
   const templates = templatesOf(rule);
   // The app of a Dubbo service is the application of its providers, and a name made from that is no registry group.
-  const namesGroup =
-    hasChange(level, 'rename-dubbo-group') &&
-    rename.app !== undefined &&
-    !rename.app.includes('{app');
+  const namesGroup = rename.app !== undefined && !rename.app.includes('{app');
   return (service, site) => {
-    const matched = matchedName(rule, service, level);
+    const matched = matchedName(rule, service);
     const read = ({ field, star }: Placeholder): string => {
       const own = field === 'cluster' ? site : service[partOf[field]];
       const value = field === 'service' ? (matched ?? own) : own;
@@ -296,7 +285,6 @@ function compileRename(rule: Rule, level: Level): ServiceNamer | undefined {
 /** Returns the test for the service of a match. Its conditions on single instances are ignored. */
 export function compileMatch(
   match: ServiceMatch,
-  level: Level,
   action: Rule['action'] = 'include',
 ): CompiledRule['matches'] {
   const tests = partNames.flatMap((name) => {
@@ -308,7 +296,7 @@ export function compileMatch(
     // Services other than Dubbo's cost little, because there may be 10,000 rules.
     return [
       (service: Tagged) =>
-        isDubbo(service) ? namesInRules(service, action, level).some(isFit) : isFit(service.name),
+        isDubbo(service) ? namesInRules(service, action).some(isFit) : isFit(service.name),
     ];
   });
   for (const [name, pattern] of Object.entries(match.tag ?? {})) {
@@ -322,15 +310,12 @@ export function compileMatch(
     (fitsSite === undefined || fitsSite(site) !== undefined);
 }
 
-function compileChoice(
-  { match: { property, address }, action }: Rule,
-  level: Level,
-): CompiledRule['fits'] {
+function compileChoice({ match: { property, address }, action }: Rule): CompiledRule['fits'] {
   if (property === undefined && address === undefined) return undefined;
   const properties = Object.entries(property ?? {}).map(
     ([name, pattern]) => [name, compilePattern(pattern)] as const,
   );
-  const isAt = address === undefined ? () => true : compileAddress(address, action, level);
+  const isAt = address === undefined ? () => true : compileAddress(address, action);
   return (instance, service) =>
     properties.every(([name, fits]) => {
       const value = instance.properties[name] ?? service.properties?.[name] ?? '';

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { newestLevel } from '../../../proto/compatibility.ts';
 import type { Sharing } from '../../../proto/gen/syncer/control/v1/rules.ts';
 import { editedRules } from '../../../proto/rules/rules-text.ts';
 import { loadRules } from '../../config/rules-file.ts';

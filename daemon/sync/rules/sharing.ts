@@ -34,7 +34,6 @@ export function sharingEdits(
     throw wrongArgument('direction', direction, 'export, import');
   }
   const compiled = compileRules(rules);
-  const level = rules.compatibility;
   const siteName = direction === 'export' ? '' : site;
   const wanted = defined({
     service: sharing.name,
@@ -42,7 +41,7 @@ export function sharingEdits(
     environment: sharing.environment,
     version: sharing.version,
   });
-  const isWanted = compileMatch(wanted, level);
+  const isWanted = compileMatch(wanted);
   const present = subjects.filter(
     (subject) =>
       subject.cluster === siteName &&
@@ -95,7 +94,7 @@ export function sharingEdits(
     }
     const found = present.find(({ service }) => service.name === target.service);
     const nameIn: NameIn = (rule) =>
-      matchedName(rule, found?.service ?? { name: target.service ?? '' }, level);
+      matchedName(rule, found?.service ?? { name: target.service ?? '' });
     // From the last rule to the first, so that positions stay valid.
     for (const { rule, index, earlier } of candidatesFor(list, target, nameIn).toReversed()) {
       // A rule about a version that does not exist yet is a decision of its own, which sharing does not override.
@@ -123,9 +122,7 @@ export function sharingEdits(
 function foreignTarget(wanted: Target, { cluster, service }: RuleSubject, rules: Rules): Target {
   // Parts that were left open still have to be named if renaming tells services apart by them.
   const isRenaming = rules.import.some(
-    (rule) =>
-      rule.rename !== undefined &&
-      compileMatch(rule.match, rules.compatibility, rule.action)(service, cluster),
+    (rule) => rule.rename !== undefined && compileMatch(rule.match, rule.action)(service, cluster),
   );
   return {
     cluster,

@@ -1,6 +1,5 @@
 // What the rules decide about a service.
 
-import type { Level } from '../../../proto/compatibility.ts';
 import type { AbsencePolicy, EndpointRewrite, Rule, UnreachablePolicy } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 
@@ -14,8 +13,6 @@ export interface RuleVerdict {
   /** `undefined` if the service keeps its name. */
   readonly rename: ServiceNamer | undefined;
   readonly endpoints: readonly EndpointRewrite[];
-  /** The compatibility level of the rules. */
-  readonly level: Level;
   readonly absence: AbsencePolicy;
   readonly unreachable: UnreachablePolicy;
   /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */

@@ -1,5 +1,6 @@
 // The status of the engine and of its peers.
 
+import type { ReviewReason } from '../../model/review.ts';
 import type {
   InvisibleServices,
   UnexportedList,
@@ -132,6 +133,8 @@ export interface SyncStatus {
   readonly condition: RegistryCondition;
   readonly conditionSinceMs: number;
   readonly pausedAll: boolean;
+  /** Set if that pause follows an upgrade. */
+  readonly reviewReason?: ReviewReason | undefined;
   /** As for a peer. */
   readonly exportPaused?: true | undefined;
   readonly pausedSinceMs?: number | undefined;

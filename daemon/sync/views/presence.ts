@@ -77,19 +77,6 @@ export function computePresence(
   return { site: state.cluster, peers: namesOf(peers), current, limited, holding, services };
 }
 
-/** Returns how many services have instances here of which none is UP. A service that is well costs one look. */
-export function countServicesDown({ view, isAnswering }: SyncState): number | undefined {
-  if (!isAnswering) return undefined;
-  const down = new Set<string>();
-  for (const local of view.services()) {
-    if (local.natives.size + local.copies.size === 0 || hasInstanceUp(local)) continue;
-    if (![...view.versionsOf(local.keyText)].some(hasInstanceUp)) {
-      down.add(withoutVersion(local.keyText));
-    }
-  }
-  return down.size;
-}
-
 function hasInstanceUp({ natives, copies }: LocalService): boolean {
   for (const { status } of natives.values()) if (status === 'UP') return true;
   for (const { instance } of copies.values()) if (instance.status === 'UP') return true;

@@ -38,7 +38,7 @@ import { explain } from './explain.ts';
 import { frameworkFacts } from './framework-facts.ts';
 import { createCallQueries, type CallSources } from './imported-calls.ts';
 import { countCopies, planCountsOf } from './peer-copies.ts';
-import { countServicesDown, computePresence } from './presence.ts';
+import { computePresence } from './presence.ts';
 import { previewPlan } from './preview.ts';
 import { gatherExplainFacts } from './provenance.ts';
 import { quarantineEffect } from './quarantine.ts';
@@ -100,9 +100,7 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state)],
-    presence: (countsInvisible) =>
-      computePresence(rows, countsInvisible === true ? deps.visibility : undefined),
-    servicesDown: () => countServicesDown(state),
+    presence: () => computePresence(rows, deps.visibility),
     outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),
     siteServices: (site) => siteServices(state, site),

@@ -1,6 +1,5 @@
 // Lists all services and instances, native ones and copies, as rows with their state and its reason.
 
-import { hasChange } from '../../../proto/compatibility.ts';
 import type { ComparedView } from '../../model/consumer-view.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import type { AbsencePolicy } from '../../model/rules.ts';
@@ -207,9 +206,7 @@ export class WantedRow implements InstanceRow {
     const { quarantined, source, contribution } = this.#wanted;
     if (quarantined) return true;
     const { status } = payloadOf(source, this.originServiceId);
-    return status === 'OUTOFSERVICE'
-      ? !hasChange(contribution.verdict.level, 'down-at-servicecenter')
-      : status === 'UP' && isRouted(this.instance);
+    return status === 'UP' && isRouted(this.instance);
   }
   get stateReason(): Reason | undefined {
     const { hash, route, kept, marked } = this.#wanted;

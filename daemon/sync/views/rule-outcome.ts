@@ -36,8 +36,8 @@ export function* ruleOutcome(inventory: RuleInventory, rules: Rules): Steps<Rule
     addresses: effect.addresses.slice(0, maxKept),
   }));
   // What other sites have does not matter for export rules.
-  const importing = ({ import: list, absence, unreachable, compatibility }: Rules): string =>
-    JSON.stringify([list, absence, unreachable, compatibility]);
+  const importing = ({ import: list, absence, unreachable }: Rules): string =>
+    JSON.stringify([list, absence, unreachable]);
   const changesImport = importing(rules) !== importing(inventory.rules);
   const unknown = unknownSites.filter((site) => changesImport || site === inventory.cluster);
   return {

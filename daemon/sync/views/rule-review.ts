@@ -53,7 +53,6 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
       unreachable,
     ]),
   );
-  const isOtherLevel = rules.compatibility !== inventory.rules.compatibility;
   const own: Judged[] = [];
   const foreign: Judged[] = [];
   for (const subject of inventory.subjects) {
@@ -63,10 +62,7 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
       verdictOn(present, service, cluster),
       verdictOn(other, service, cluster),
     ];
-    const differs =
-      contentOf(before) !== contentOf(after) ||
-      subject.only !== undefined ||
-      (isOtherLevel && (after.choose ?? after.rename) !== undefined);
+    const differs = contentOf(before) !== contentOf(after);
     (cluster === '' ? own : foreign).push({ subject, before, after, differs });
   }
   const changed = foreign.filter(({ differs }) => differs).map(({ subject }) => subject);
@@ -166,7 +162,7 @@ function* compareOffers(
   for (const judged of services) {
     for (const when of ['before', 'after'] as const) {
       const verdict = judged[when];
-      if (!goes(verdict) || (judged.subject.only ?? when) !== when) continue;
+      if (!goes(verdict)) continue;
       const { service: original } = judged.subject;
       const service = verdict.rename?.(original, '') ?? original;
       const key = serviceKeyText(service);

@@ -173,7 +173,7 @@ function widerRules(
   const excludes = rule.action === 'exclude';
   const audience = excludes ? [] : offeredToOf(rule);
   if (audience === undefined) return [];
-  const matches = compileMatch(rule.match, source.compatibility, rule.action);
+  const matches = compileMatch(rule.match, rule.action);
   return [...offers].flatMap(([earlier, services]) => {
     const other = source.export[earlier];
     if (other === undefined || earlier >= index) return [];
@@ -195,7 +195,7 @@ function earlierRule(
   index: number,
   subjects: readonly RuleSubject[],
 ): number | undefined {
-  const matches = compileMatch(rule.match, rules.source.compatibility, rule.action);
+  const matches = compileMatch(rule.match, rule.action);
   for (const { service, cluster } of subjects) {
     if (!matches(service, cluster)) continue;
     const { position = index } = verdictOn(rules, service, cluster);

@@ -73,6 +73,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     condition: state.condition,
     conditionSinceMs: state.conditionSinceMs,
     pausedAll: peers.pauses.all !== undefined,
+    reviewReason: peers.pauses.reviewReason,
     exportPaused: peers.pauses.all?.stopsExport,
     pausedSinceMs: peers.pauses.all?.sinceMs,
     pausedUntilMs: peers.pauses.all?.untilMs,

@@ -6,7 +6,6 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { driver as eureka } from '../../../daemon/registry/drivers/eureka/index.ts';
 import { PollChoice } from '../../../daemon/registry/drivers/eureka/poll-choice.ts';
 import { eachLimited } from '../../../daemon/registry/each-limited.ts';
-import { newestLevel, type Level } from '../../../proto/compatibility.ts';
 import { freePort } from '../../support/free-port.ts';
 import { sampleInstance, sampleService, value } from '../../contract/native-application.ts';
 import type { ObservedDriver } from '../../contract/observed-driver.ts';

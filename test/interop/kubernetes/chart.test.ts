@@ -10,7 +10,6 @@ import schema from '../../../build/helm/chart/values.schema.json' with { type: '
 import { application, metricsAddress } from '../../../build/package/headless/image.ts';
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };
-import { levels, setupLevel } from '../../../proto/compatibility.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { seededRandom } from '../../../daemon/support/random.ts';
-import { newestLevel } from '../../../proto/compatibility.ts';
 import {
   createConsumersLog,
   tableOf,

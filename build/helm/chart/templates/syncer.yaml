@@ -5,15 +5,9 @@
 {{- $volumes := .Values.volumes }}
 {{- /* An upgrade with --reuse-values may lack it. */}}
 {{- $setup := .Values.setup | default dict }}
-{{- $level := .Values.compatibility }}
-{{- $initialLevel := .Values.initialCompatibility }}
 {{- with $setup.secret }}
 {{- /* Optional and a file, so that the Secret may come later, be corrected, and be deleted. */}}
 {{- $volumes = append $volumes (dict "name" "setup" "secret" (dict "secretName" . "optional" true)) }}
-{{- if eq (toString $level) "0.3.0" }}
-{{- $level = "" }}
-{{- $initialLevel = $initialLevel | default "0.4.0" }}
-{{- end }}
 {{- end }}
 {{- with .Values.config }}
 {{- /* Most settings take effect at a restart, which a new checksum causes. */}}
@@ -87,14 +81,6 @@ spec:
             {{- if $usesApi }}
             # Options of the driver. With isolate, copies cannot block deployments or add variables to pods.
             - { name: SYNCER_REGISTRY_DEFAULTS, value: 'isolate: true, namespace: {{ .Values.kubernetes.namespace }}' }
-            {{- end }}
-            {{- with $level }}
-            # Also changes the level of a running site: "syncer compatibility" shows what that would do.
-            - { name: SYNCER_COMPATIBILITY, value: {{ . }} }
-            {{- end }}
-            {{- with $initialLevel }}
-            # For an empty volume only. A running site keeps its level, until "syncer compatibility" changes it.
-            - { name: SYNCER_INITIAL_COMPATIBILITY, value: {{ . }} }
             {{- end }}
             {{- if $setup.secret }}
             - { name: SYNCER_INVITATION, value: '@/etc/syncer/setup/invitation' }

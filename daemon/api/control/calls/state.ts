@@ -1,6 +1,5 @@
 // The state of calls through the pool: of this syncer, and with the connections of all replicas.
 
-import { hasChange } from '../../../../proto/compatibility.ts';
 import type {
   CallCounts,
   Calls,
@@ -14,14 +13,7 @@ import type { ControlBackend } from '../ports.ts';
 
 export type CallsBackend = Pick<
   ControlBackend,
-  | 'identity'
-  | 'compatibility'
-  | 'engine'
-  | 'sites'
-  | 'gateway'
-  | 'servesCalls'
-  | 'replicas'
-  | 'replicaCalls'
+  'identity' | 'engine' | 'sites' | 'gateway' | 'servesCalls' | 'replicas' | 'replicaCalls'
 >;
 
 const maxNames = 100;
@@ -30,10 +22,7 @@ const replicaTimeoutMs = 1_000;
 
 /** Returns `undefined` if this site has no part in calls, and nobody asks it for any. */
 export function callFacts(
-  backend: Pick<
-    ControlBackend,
-    'compatibility' | 'engine' | 'sites' | 'gateway' | 'servesCalls' | 'replicas'
-  >,
+  backend: Pick<ControlBackend, 'engine' | 'sites' | 'gateway' | 'servesCalls' | 'replicas'>,
 ): CallFacts | undefined {
   const { engine, gateway } = backend;
   const imported = engine.importedCalls();
@@ -45,7 +34,6 @@ export function callFacts(
   }));
   return {
     isAvailable: gateway !== undefined,
-    warnsOfPorts: hasChange(backend.compatibility, 'few-call-ports'),
     imported,
     called,
     requests,

@@ -35,7 +35,6 @@ export function daemonHandlers(
   backend: Pick<
     ControlBackend,
     | 'identity'
-    | 'compatibility'
     | 'engine'
     | 'storage'
     | 'audit'
@@ -61,7 +60,6 @@ export function daemonHandlers(
       startedMs: backend.identity.startedMs,
       dataDirectory: backend.identity.dataDirectory,
       user: accountName(),
-      compatibility: backend.compatibility,
     })),
     getConfig: serve.unary((_request, _signal, by) => {
       const state = viewConfig(config.view());

@@ -1,4 +1,4 @@
-// Requests that read, try out and change the rules, and plan the compatibility level that decides what they mean.
+// Requests that read, try out and change the rules.
 
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type {
@@ -21,7 +21,6 @@ import type {
 } from '../../../config/live/types.ts';
 import { because } from '../../../model/reason.ts';
 import { planCalls, type PlanBackend } from '../calls/plan.ts';
-import { levelFacts } from '../compatibility-facts.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
 import { createPlanner } from '../planner.ts';
 import type { ControlBackend } from '../ports.ts';
@@ -69,9 +68,6 @@ export function rulesHandlers(
     })),
     previewRules: serve.unary((request, signal, _by, inTurn) =>
       planner.preview(request, { signal, inTurn }),
-    ),
-    planCompatibility: serve.unary(({ level }, signal, _by, inTurn) =>
-      planner.level(() => levelFacts(backend, level), { signal, inTurn }),
     ),
     applyRules: serve.unary(async (request, signal, by, inTurn) =>
       apply(request, by, await planner.check(request.rules, { signal, inTurn })),

@@ -11,7 +11,6 @@ import { compareSites } from '../difference-list.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { assessImpact } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
-import { hasChange } from '../../../../proto/compatibility.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
 import { viewExplanation, viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
@@ -23,13 +22,12 @@ import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
 import { why } from '../why.ts';
 import { requireRegistry, requireText } from './arguments.ts';
-import { viewFor } from '../former-view.ts';
 
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
   const sharedChecks: SharedRuns = new Map();
   return {
-    getState: serve.unary(({ strict }) => viewSiteState(backend, strict)),
+    getState: serve.unary(() => viewSiteState(backend)),
     watchState: serve.stream((request, signal, inTurn) =>
       watchState(backend, request, signal, inTurn),
     ),
@@ -43,10 +41,9 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) => {
-      const { listsLost, countsInvisible } = viewFor(backend, request.strict);
-      const outages = listsLost ? (engine.outages() ?? []) : [];
-      const presence = withLostServices(engine.presence(countsInvisible), outages);
-      const apart = countsInvisible ? backend.sites.privateCopies() : [];
+      const outages = engine.outages() ?? [];
+      const presence = withLostServices(engine.presence(), outages);
+      const apart = backend.sites.privateCopies();
       const privateNetworks = new Map(apart.map(({ cluster, networks }) => [cluster, networks]));
       const matrix = serviceMatrix(
         { ...presence, privateNetworks },
@@ -110,7 +107,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     listActivity: serve.unary((request) => listActivity(backend, request)),
     listIncidents: serve.unary((request) => listIncidents(backend, request)),
     streamLogs: serve.stream((request, signal) => {
-      const { previous = hasChange(backend.compatibility, 'previous-logs') } = request;
+      const { previous = true } = request;
       return streamLogs(backend.logs, { ...request, previous }, signal);
     }),
     runDiagnostics: serve.stream(({ checks }, signal, inTurn) =>

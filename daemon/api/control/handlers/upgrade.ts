@@ -40,7 +40,7 @@ export function upgradeHandlers(backend: ControlBackend, serve: Serve) {
       const version = await upgrades.prepare(signed, async () => {
         await prepareRestart(backend);
         requireSettled(backend);
-        return healthOf(await viewSiteState(backend, true));
+        return healthOf(await viewSiteState(backend));
       });
       audit(
         backend,

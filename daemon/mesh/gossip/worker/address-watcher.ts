@@ -10,10 +10,7 @@ import { hostAddresses, isOwnAddress } from '../../../support/host-addresses.ts'
 import type { Logger } from '../../../support/logger.ts';
 import type { PoolSettings } from '../pool.ts';
 
-type AddressSettings = Pick<
-  PoolSettings,
-  'bind' | 'advertise' | 'joinAddresses' | 'addressOrder' | 'preferredHost'
->;
+type AddressSettings = Pick<PoolSettings, 'bind' | 'advertise' | 'joinAddresses' | 'preferredHost'>;
 
 /** How often the adapters are read. */
 const pollMs = 2_000;
@@ -34,7 +31,7 @@ const rejoinMs = 60_000;
  * is no network. `current` is the one advertised so far.
  */
 export async function addressToAdvertise(
-  { advertise, bind, joinAddresses = [], addressOrder, preferredHost }: AddressSettings,
+  { advertise, bind, joinAddresses = [], preferredHost }: AddressSettings,
   current?: string,
 ): Promise<string | undefined> {
   if (advertise !== undefined || !isWildcard(bind.host)) {
@@ -42,11 +39,9 @@ export async function addressToAdvertise(
     // Round-robin DNS changes the order with every answer.
     return (found.find(({ address }) => address === current) ?? found[0])?.address;
   }
-  const candidates = await hostAddresses(joinAddresses, addressOrder);
+  const candidates = await hostAddresses(joinAddresses);
   if (candidates.some(({ address }) => address === preferredHost)) return preferredHost;
   if (current === undefined) return candidates[0]?.address;
-  // An adapter that is listed earlier, such as that of a VPN, is no better for that.
-  if (addressOrder === 'listed' && isOwnAddress(current)) return current;
   // What is left during a short outage is no better than the address that has just gone.
   return candidates.find(
     ({ address, isHostOnly }) =>

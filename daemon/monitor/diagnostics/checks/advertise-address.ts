@@ -78,11 +78,10 @@ function ofOwnAddress(context: CheckContext, address: string): CheckFinding {
 async function chosenAddress({
   bind,
   joinAddresses,
-  addressOrder,
   running,
 }: CheckContext): Promise<string | undefined> {
   const own = running?.members.find(({ name }) => name === running.node);
-  const host = own?.address ?? (await hostAddresses(joinAddresses, addressOrder))[0]?.address;
+  const host = own?.address ?? (await hostAddresses(joinAddresses))[0]?.address;
   if (host === undefined || isLoopback(host) || !isOwnAddress(host)) return undefined;
   return hostPort(host, own?.port ?? bind.port);
 }

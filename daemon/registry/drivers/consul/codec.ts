@@ -1,6 +1,5 @@
 // Converts instances between Consul and the common model (field-table.ts).
 
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
 import type { Entry, Tools } from '../../assemble.ts';
@@ -160,7 +159,6 @@ export function encodeInstance(
   instance: Instance,
   identity: Identity,
   serviceContent: string | undefined,
-  level?: Level,
 ): Registration {
   const { properties, endpoints, hostName } = instance;
   const view = visibleFieldsOf(instance);
@@ -184,7 +182,7 @@ export function encodeInstance(
     name: identity.name,
     address,
     port,
-    tagged: taggedFrom(properties, view, level),
+    tagged: taggedFrom(properties, view),
     // Without these pairs, a property `version` would be read as the version of the service.
     meta: pairsOf(properties, { ...own, ...versionMetadata(identity, properties) }),
     status,

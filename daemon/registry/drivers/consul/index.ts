@@ -34,7 +34,7 @@ export const driver = defineDriver({
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = consulSettings({ ...options, ...environment.registry });
-  const { clock, random, logger, compatibility } = environment;
+  const { clock, random, logger } = environment;
   const { fullReadMs } = settings;
   const assembly = { ...settings, kind: consul.kind };
 
@@ -67,7 +67,6 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
       clock,
       random,
       logger,
-      compatibility,
     });
     return {
       source,
@@ -80,7 +79,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           value: serverCheck.serversDiffer === undefined ? { revision: index.value } : {},
         };
       }),
-      sink: createSink({ api, transactions, node, informer, tools, compatibility }),
+      sink: createSink({ api, transactions, node, informer, tools }),
       traits: { writesPerCall: writesPerTransaction, ignoresCase: true },
       normalise: normaliseInstance,
       losses: createLosses(fieldRows, {

@@ -1,7 +1,6 @@
 // Consul's fields that the common model lacks. They become properties with the prefix `consul-`, so
 // that a copy in another Consul has the same values.
 
-import { hasChange, type Level } from '../../../../proto/compatibility.ts';
 import type { StringMap } from '../../../model/service.ts';
 import { consulTagsKey, consulTagsOf } from '../../codec/other-tools.ts';
 import { namedPortsKey, uncopiedProperty } from '../../codec/uncopied-fields.ts';
@@ -13,18 +12,6 @@ type NativeFields = Pick<ConsulInstance, 'tags' | 'weights'>;
 const weightsKey = 'consul-weights';
 /** Consul's defaults. */
 const defaultWeights = { passing: 1, warning: 1 } as const;
-
-/** Below `further-addresses`, tagged addresses and named ports are only named as fields that copies lack. */
-export function atLevel(from: ConsulInstance, level: Level | undefined): ConsulInstance {
-  if (hasChange(level, 'further-addresses')) return from;
-  const fields = [
-    ...Object.keys(from.tagged ?? {}).map((tag) => `TaggedAddresses.${tag}`),
-    ...furtherPorts(from).map(({ name }) => `Ports.${name}`),
-  ];
-  if (fields.length === 0) return from;
-  const uncopied = { ...from.uncopied, ...Object.fromEntries(fields.map((name) => [name, true])) };
-  return { ...from, tagged: undefined, ports: [], uncopied };
-}
 
 function furtherPorts({ ports = [], port }: ConsulInstance) {
   return ports.filter((each) => each.port !== port);

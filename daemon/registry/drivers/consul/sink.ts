@@ -1,7 +1,6 @@
 // Writes copies to our node. Each write names the index of the entry that it replaces, so Consul rejects it if somebody
 // else wrote first. That makes it safe to write on what the cache shows, without a read.
 
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { Instance, Service, StringMap } from '../../../model/service.ts';
 import { createSharedRead } from '../../../support/single-flight.ts';
 import {
@@ -62,7 +61,6 @@ export interface SinkOptions {
   readonly node: OwnNode;
   readonly informer: InformerContext<EntryData>;
   readonly tools: Tools;
-  readonly compatibility?: Level | undefined;
 }
 
 export function createSink({
@@ -71,7 +69,6 @@ export function createSink({
   node,
   informer,
   tools,
-  compatibility,
 }: SinkOptions): Sink<ExistingEntry> {
   const submit = async (
     operations: readonly EncodedOperation[],
@@ -127,7 +124,7 @@ export function createSink({
         existing.hash === hashOf(normaliseInstance(copy));
       if (isSame) return 'unchanged';
       const operations = putOperations(
-        { api, node, tools, compatibility },
+        { api, node, tools },
         copy,
         content,
         existing?.modifyIndex ?? 0,
@@ -205,18 +202,13 @@ function existingOf(from: ConsulInstance): Required<ExistingEntry> {
 
 /** `modifyIndex` is the index of the entry that the copy replaces, or 0 for a new one. */
 function putOperations(
-  {
-    api: { encode },
-    node: { name: node },
-    tools,
-    compatibility,
-  }: Omit<SinkOptions, 'transactions' | 'informer'>,
+  { api: { encode }, node: { name: node }, tools }: Omit<SinkOptions, 'transactions' | 'informer'>,
   copy: Instance,
   serviceContent: string | undefined,
   modifyIndex: number,
 ): readonly EncodedOperation[] | Failed {
   const { instanceId } = copy;
-  const entry = encodeInstance(copy, locate(copy.serviceId), serviceContent, compatibility);
+  const entry = encodeInstance(copy, locate(copy.serviceId), serviceContent);
   const { meta, status, checked } = entry;
   if (!meta.fits) {
     return tooLarge(

@@ -31,7 +31,6 @@ import { areOfSeveral, ContinuityCheck } from './continuity-check.ts';
 import type { DroppedAddresses } from './dropped-addresses.ts';
 import { IndexCursor } from './index-cursor.ts';
 import { Listings } from './listings.ts';
-import { atLevel } from './native-fields.ts';
 import type { ServerCheck } from './server-check.ts';
 import { parseServiceId, serversName } from './service-id.ts';
 import { ServiceWatches } from './service-watches.ts';
@@ -361,8 +360,7 @@ export class ConsulSource implements Source<EntryData> {
         this.#indexWentBack(`the index of ${name} went from ${lastIndex} to ${index}`);
       }
       const instances = value.filter(isPlain);
-      const visible = instances.map((each) => atLevel(each, this.#options.compatibility));
-      const entries = decodeEntries(visible, this.#options.tools);
+      const entries = decodeEntries(instances, this.#options.tools);
       // Nothing expires in Consul. While it is the same Consul, whatever is missing was deregistered.
       output.emit({
         group: name,

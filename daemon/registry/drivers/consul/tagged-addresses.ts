@@ -2,7 +2,6 @@
 // as the main address. Its consumers only read the URLs.
 
 import { isIP } from 'node:net';
-import { hasChange, type Level } from '../../../../proto/compatibility.ts';
 import type { StringMap } from '../../../model/service.ts';
 import { stampKeys } from '../../../model/stamp.ts';
 import { endpointAt, endpointPartsOf } from '../../codec/endpoints.ts';
@@ -59,10 +58,7 @@ export function mainAddressFrom(properties: StringMap): Address | undefined {
 export function taggedFrom(
   properties: StringMap,
   { address, port }: Address,
-  level: Level | undefined,
 ): TaggedAddresses | undefined {
-  if (!(taggedAddressesKey in properties) && !hasChange(level, 'further-addresses'))
-    return undefined;
   const family = isIP(address);
   const main = { Address: address, Port: port };
   // The instance ids of a Consul are `id@node`.

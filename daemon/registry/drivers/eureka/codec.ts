@@ -1,6 +1,5 @@
 // Converts instances between Eureka and the common model (registry/fields.md).
 
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
@@ -53,11 +52,7 @@ export function formerRefOf(instance: EurekaInstance): InstanceRef | undefined {
   return { domain, project, serviceId: serviceIdOf({ app, key: former }), instanceId };
 }
 
-export function decodeInstance(
-  from: EurekaInstance,
-  identity = identityIn(from),
-  level?: Level,
-): Instance {
+export function decodeInstance(from: EurekaInstance, identity = identityIn(from)): Instance {
   const { metadata } = from;
   const modelled = metadata[contentKeys.model] !== undefined;
   const properties = metadataToProperties(metadata);
@@ -69,7 +64,7 @@ export function decodeInstance(
     status: statusFrom(from.status, modelled ? metadata[contentKeys.status] : undefined),
     properties: modelled
       ? properties
-      : { ...nativeProperties(from, identity.key.name, level), ...properties },
+      : { ...nativeProperties(from, identity.key.name), ...properties },
     healthCheck:
       healthFrom(metadata[contentKeys.health]) ??
       healthOfLease(from.renewalSeconds, from.durationSeconds),

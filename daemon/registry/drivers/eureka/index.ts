@@ -32,7 +32,7 @@ export const driver = defineDriver({
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = eurekaSettings({ ...options, ...environment.registry });
-  const { clock, logger, compatibility } = environment;
+  const { clock, logger } = environment;
   const assembly = { ...settings, kind: eureka.kind };
   return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer, tools }) => {
     const client = createClient(settings, informer);
@@ -47,7 +47,6 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         monitor,
         clock,
         logger,
-        compatibility,
       }),
       servers: client.servers.monitoredBy(createHealthCheck(client, settings)),
       sink: createSink({ api, informer, monitor, clock }),

@@ -1,7 +1,6 @@
 // Eureka's fields that the common model lacks. They become properties with the prefix `eureka-`, so
 // that a copy in another Eureka has the same values.
 
-import { hasChange, type Level } from '../../../../proto/compatibility.ts';
 import type { StringMap } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import { uncopiedProperty } from '../../codec/uncopied-fields.ts';
@@ -34,13 +33,7 @@ const nativeFields: readonly (readonly [property: string, field: NativeField])[]
 ];
 
 /** Returns the properties for the fields of a native instance. Defaults are left out. */
-export function nativeProperties(
-  from: EurekaInstance,
-  serviceName: string,
-  level: Level | undefined,
-): StringMap {
-  const lacksUrl = from.secureHealthCheckUrl !== '' && !hasChange(level, 'further-addresses');
-  const instance = lacksUrl ? { ...from, secureHealthCheckUrl: '' } : from;
+export function nativeProperties(instance: EurekaInstance, serviceName: string): StringMap {
   const defaults: Partial<Record<NativeField, string>> = {
     countryId: '1',
     vip: serviceName,
@@ -53,7 +46,6 @@ export function nativeProperties(
     ...addressProperty(instance),
     ...uncopiedProperty({
       dataCenterInfo: Object.keys(instance.dataCenter.metadata).length > 0,
-      secureHealthCheckUrl: lacksUrl,
     }),
     ...Object.fromEntries(entries.map(([property, field]) => [property, instance[field]])),
   };

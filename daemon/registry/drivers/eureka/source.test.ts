@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';

@@ -1,7 +1,6 @@
 // Reads a Eureka: `/apps/delta` for changes, and `/apps` for everything. The cursor is the status of each listed
 // instance, because the hash that comes with a delta is made of their counts.
 
-import { hasChange } from '../../../../proto/compatibility.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
 import type {
@@ -46,10 +45,7 @@ const maxCostMs = { answer: 10, instance: 0.06 };
 /** What the cache keeps of an instance besides the usual: the name of its application. */
 export type App = string;
 
-export interface SourceOptions extends Pick<
-  DriverEnvironment,
-  'clock' | 'logger' | 'compatibility'
-> {
+export interface SourceOptions extends Pick<DriverEnvironment, 'clock' | 'logger'> {
   readonly api: EurekaApi;
   readonly settings: EurekaSettings;
   readonly informer: InformerContext<App>;
@@ -164,7 +160,6 @@ export function createSource(options: SourceOptions): Source<App> {
   };
 
   const readChanges = async (read: Read, output: PageOutput<App>): Promise<ListResult> => {
-    if (!hasChange(options.compatibility, 'eureka-list-polls')) return readDelta(read, output);
     const beganMs = clock.monotonicMs();
     // Behind a load balancer, each removal without a proof takes 30 lookups.
     if (!informer.settled || isLoadBalanced()) choice.doubt(beganMs);
@@ -256,9 +251,9 @@ function* entriesOf(
   for (const each of instances) yield entryOf(each, options);
 }
 
-function entryOf(raw: EurekaInstance, { tools, compatibility }: SourceOptions): Entry<App> {
+function entryOf(raw: EurekaInstance, { tools }: SourceOptions): Entry<App> {
   const identity = identityIn(raw);
-  const instance = decodeInstance(raw, identity, compatibility);
+  const instance = decodeInstance(raw, identity);
   // nacos-sync may copy a stamp. Our copies never have its marks.
   const isOurs = (): boolean =>
     !isOfNacosSync(raw.metadata) && readInstanceStamp(instance.properties) !== undefined;

@@ -1,6 +1,5 @@
 // The calls that the driver makes to a Nacos server, in the API of its version.
 
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { Consumer } from '../../driver.ts';
 import { decodedCall } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
@@ -92,7 +91,6 @@ const othersTimeoutMs = 2_000;
 export function createApi(
   http: NacosClient,
   settings: Pick<NacosSettings, 'addresses' | 'namespace' | 'group' | 'pageSize'>,
-  level?: Level,
 ): NacosApi {
   const namespaceOf = (project: string): string =>
     project === 'default' ? settings.namespace : project;
@@ -233,9 +231,7 @@ export function createApi(
       options,
     );
     if (!read.ok) return read;
-    const listed = read.value.map((each) =>
-      withOwnGroup(withChassisVersion(each, level), settings.group),
-    );
+    const listed = read.value.map((each) => withOwnGroup(withChassisVersion(each), settings.group));
     return withTypes(listed, types, options);
   };
   const services: NacosApi['services'] = async (locations, options) => {

@@ -85,7 +85,6 @@ export function createDriver(
         tools,
         settings,
         clock,
-        compatibility: environment.compatibility,
         observations,
         history,
         lists,

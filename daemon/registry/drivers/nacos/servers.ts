@@ -20,16 +20,14 @@ export interface Servers {
 /** Connects at the first call. */
 export function connect(
   settings: NacosSettings,
-  { clock, random, logger, compatibility }: DriverEnvironment,
+  { clock, random, logger }: DriverEnvironment,
   failover: FailoverEvents,
 ): Servers {
   const client = createNacosClient(settings, failover);
   const address = (): NacosAddress => client.address;
   const token = (server: NacosAddress): Promise<string | undefined> => client.token(server);
   // Each has its own API, so that a server that answers 404 does not change the version that the others are asked in.
-  const checked = new Map(
-    settings.addresses.map((each) => [each, createApi(client, settings, compatibility)]),
-  );
+  const checked = new Map(settings.addresses.map((each) => [each, createApi(client, settings)]));
   const nothing = {
     project: settings.projects[0] ?? 'default',
     group: settings.group,
@@ -41,7 +39,7 @@ export function connect(
       const listed = await checked.get(server)?.service(nothing, { address: server, use: 'check' });
       return listed?.ok === false ? listed : { ok: true, value: {} };
     }),
-    api: createApi(client, settings, compatibility),
+    api: createApi(client, settings),
     address,
     subscribe: (events) =>
       createSubscriptions({ settings, clock, random, logger, events, address, token }),

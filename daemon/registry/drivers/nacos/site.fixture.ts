@@ -1,7 +1,6 @@
 // A driver at a simulated cluster, and copies to write there.
 
 import { expect, onTestFinished } from 'vitest';
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { Instance, ServiceKey } from '../../../model/service.ts';
 import { stampInstance } from '../../../model/stamp.ts';
 import type { InstanceRef, RegistryDriver } from '../../driver.ts';
@@ -46,14 +45,13 @@ export function copyOf(id: number, change: Partial<Instance> = {}): Instance {
   };
 }
 
-export async function site(options: FakeClusterOptions, more: object = {}, level?: Level) {
+export async function site(options: FakeClusterOptions, more: object = {}) {
   const cluster = await startFakeCluster(options);
   onTestFinished(() => cluster.close());
   const run = startRecorded(
     nacosDriver,
     { addresses: cluster.urls, pollMinMs: 20, pushSubscriptions: 0, ...more },
     { known: 0 },
-    level,
   );
   const { changes, conditions } = run;
   const reported = (): readonly Instance[] => changes.flatMap(({ instances }) => instances);

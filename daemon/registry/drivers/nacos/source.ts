@@ -1,7 +1,6 @@
 // Reads Nacos for the informer. A group is a service name in a Nacos group and namespace. Pushes are hints, and the
 // instance counts of all services are the cursor that answers `changes`. Without push, every poll reads everything.
 
-import type { Level } from '../../../../proto/compatibility.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { readServiceStamp } from '../../../model/stamp.ts';
 import type { Clock } from '../../../support/clock.ts';
@@ -65,7 +64,6 @@ export interface SourceOptions {
   readonly tools: Tools;
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
-  readonly compatibility?: Level | undefined;
   readonly observations: Pick<Observations, 'listed' | 'afterRead'>;
   readonly history: Pick<WriteHistory, 'isRemoved'>;
   readonly lists: Pick<ServiceLists, 'listed'>;

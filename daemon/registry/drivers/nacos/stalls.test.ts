@@ -1,7 +1,6 @@
 // Removals at a cluster whose servers are slow, silent for a moment, or frozen.
 
 import { describe, expect, it } from 'vitest';
-import { defaultLevel, newestLevel } from '../../../../proto/compatibility.ts';
 import { sleep } from '../../../support/clock.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { application, timedCluster } from './timed-cluster.fixture.ts';

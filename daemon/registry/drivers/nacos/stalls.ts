@@ -1,7 +1,6 @@
 // Tells a stall from an outage. A busy server may be silent for a few seconds, which causes a failover. If it answers
 // again sooner than it could restart or a lease could end, it has lost nothing, and no removal has to wait for owners.
 
-import { hasChange, type Level } from '../../../../proto/compatibility.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type { InformerContext } from '../../assemble.ts';
 import type { Listing } from './entries.ts';
@@ -12,7 +11,6 @@ const maxStallMs = 5_000;
 
 export interface StallsOptions {
   readonly clock: Clock;
-  readonly compatibility?: Level | undefined;
   readonly informer: Pick<InformerContext<Listing>, 'afterGap' | 'cache' | 'requestAll' | 'hint'>;
   /** Whether each address is one server. At a load balancer, the next answer may come from another. */
   isDirect(): boolean;
@@ -53,7 +51,6 @@ export class Stalls {
   returned(address: NacosAddress, sinceMs: number, silentMs: number): boolean {
     const { informer } = this.#options;
     const isStall =
-      hasChange(this.#options.compatibility, 'nacos-stalls') &&
       this.#options.isDirect() &&
       this.#doubtedMs < sinceMs &&
       silentMs < maxStallMs &&

@@ -2,7 +2,6 @@
 // half a second, and the second lists it after one. Every call is counted.
 
 import assert from 'node:assert';
-import { newestLevel } from '../../../../proto/compatibility.ts';
 import { sleep } from '../../../support/clock.ts';
 import { silentLogger } from '../../../support/logger.ts';
 import { seededRandom } from '../../../support/random.ts';
@@ -35,7 +34,7 @@ export function application(name: string, ip: string): NacosInstance {
 }
 
 /** Without `isDirect`, the servers name other addresses than the driver has, as behind load balancers. */
-export function timedCluster(count: number, isDirect = true, compatibility = newestLevel) {
+export function timedCluster(count: number, isDirect = true) {
   const clock = new VirtualClock();
   const addresses = Array.from({ length: count }, (_, at) => `http://127.0.0.1:${8_848 + at}`);
   const registered = new Map<string, NacosInstance>();
@@ -138,7 +137,6 @@ export function timedCluster(count: number, isDirect = true, compatibility = new
     {},
     {
       ...environment,
-      compatibility,
       errorText: (code) => code,
       registry: { addresses, cluster: 'here', pollMinMs: 40 },
     },

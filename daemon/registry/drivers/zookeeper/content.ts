@@ -72,10 +72,7 @@ const interfaceFolders = new Set(['providers', 'consumers', ...ruleFolders]);
  * `interestIn` returns the part of a node that matters, and `read` parses it. `mayBeDenied` is false
  * for the syncer's own records, because nothing can be decided without them.
  */
-export function createContents(
-  roots: Roots,
-  dubboDefaults: boolean,
-): {
+export function createContents(roots: Roots): {
   interestIn(path: string): Interest | undefined;
   mayBeDenied(path: string): boolean;
   /** Whether a node is one of Dubbo's rules, or a folder that has no instances but rules. */
@@ -153,7 +150,7 @@ export function createContents(
       if (own !== undefined) return interest === 'name' ? folder : readOwn(own[0], data);
       const parts = below(roots.dubbo, path);
       if (parts === undefined) return readCuratorNode(path, data);
-      if (isReservedIn(parts)) return readDubboNode(path, parts, data, dubboDefaults);
+      if (isReservedIn(parts)) return readDubboNode(path, parts, data);
       const content = readCuratorNode(path, data);
       const isRead = roots.dubbo === roots.services || content.payload === 'dubbo-application';
       // Such as the notes of consoles, next to the folders of an interface.
@@ -213,12 +210,7 @@ function interestInDubbo(parts: readonly string[]): Interest | undefined {
   return second === 'providers' ? 'name' : 'data';
 }
 
-function readDubboNode(
-  path: string,
-  parts: readonly string[],
-  data: Buffer,
-  dubboDefaults: boolean,
-): Content {
+function readDubboNode(path: string, parts: readonly string[], data: Buffer): Content {
   const [first = '', second, name = ''] = parts;
   if (first === 'mapping') return { is: 'text', text: data.toString() };
   if (second !== 'providers') {
@@ -230,8 +222,7 @@ function readDubboNode(
   const of = copyIn(url);
   if (of !== undefined) return { is: 'projection', payload: 'dubbo', of, hash: hash52('') };
   if (url === undefined) return other;
-  const provider = dubboDefaults ? url : { ...url, ignoresImplied: true };
-  const native = readProvider(provider, url.parameters.interface ?? first);
+  const native = readProvider(url, url.parameters.interface ?? first);
   return native === undefined ? other : { is: 'native', payload: 'dubbo', native };
 }
 

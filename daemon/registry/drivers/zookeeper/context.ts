@@ -16,8 +16,6 @@ export interface ContextOptions {
   readonly roots: Roots;
   /** If empty, copies are written in the layouts that applications here use. */
   readonly layouts: readonly LayoutName[];
-  /** Whether `default.version` and `default.group` count for the name of a provider's service. */
-  readonly dubboDefaults: boolean;
   /** The user that is logged in, if any. */
   readonly user: string | undefined;
   /** What to do about missing permissions, for people. */
@@ -39,7 +37,7 @@ export interface Context extends Pick<ContextOptions, 'client' | 'roots' | 'perm
 
 export function createContext(options: ContextOptions): Context {
   const { client, roots, layouts, user, permissionsHelp, nowMs, onDirty } = options;
-  const contents = createContents(roots, options.dubboDefaults);
+  const contents = createContents(roots);
   const index = new NodeIndex(options.tools);
   const tree = new Tree<Content>({
     ...contents,

@@ -54,7 +54,6 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         tools,
         roots: settings.roots,
         layouts: settings.layouts,
-        dubboDefaults: settings.dubboDefaults,
         user: settings.credentials?.name,
         permissionsHelp: environment.errorText('rights'),
         nowMs: () => clock.nowMs(),

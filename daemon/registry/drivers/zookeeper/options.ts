@@ -33,15 +33,6 @@ export const zookeeper = {
         'zh-CN': '即 Dubbo 注册中心配置的 `group`，适用于接口级和应用级',
       },
     },
-    dubboDefaults: {
-      type: 'boolean',
-      default: true,
-      about: {
-        en: 'Name a Dubbo service by `default.version` and `default.group` if its provider has only these. Consumers at a Nacos need that',
-        'zh-CN':
-          '提供者只有 `default.version` 和 `default.group` 时，按它们为 Dubbo 服务命名；Nacos 的消费者需要如此',
-      },
-    },
     servicesRoot: {
       type: 'text',
       default: '/services',

@@ -31,7 +31,6 @@ export function syncerAt(
   server: FakeServer,
   layouts: readonly LayoutName[] = [],
   roots: Partial<Roots> = {},
-  dubboDefaults = true,
 ) {
   /** Milliseconds since 1970. */
   const wall = { ms: 1_797_700_000_000 };
@@ -43,7 +42,6 @@ export function syncerAt(
     tools: { of: (metadata) => toolOf(metadata) },
     roots: { ...usualRoots, ...roots },
     layouts,
-    dubboDefaults,
     user: undefined,
     permissionsHelp: 'permissions',
     nowMs: () => wall.ms,

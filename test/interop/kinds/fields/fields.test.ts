@@ -5,7 +5,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { defaultLevel, newestLevel, type Level } from '../../../../proto/compatibility.ts';
 import { startDaemon, type TestDaemon } from '../../../support/daemon.ts';
 import { skipNote } from '../../../support/missing.ts';
 import { askSyncer } from '../../../support/run-syncer.ts';

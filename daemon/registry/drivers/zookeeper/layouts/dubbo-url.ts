@@ -86,11 +86,7 @@ export function copyIn(url: DubboUrl | undefined): string | undefined {
 
 /** Returns `undefined` if the URL has another category than `providers`. */
 export function readProvider(url: DubboUrl, interfaceName: string): Native | undefined {
-  const { protocol, host, port, path, implied } = url;
-  const parameters =
-    implied !== undefined && url.ignoresImplied === true
-      ? Object.fromEntries(Object.entries(url.parameters).filter(([key]) => !implied.includes(key)))
-      : url.parameters;
+  const { protocol, host, port, path, parameters } = url;
   const { enabled: _enabled, disabled: _disabled, ...rest } = parameters;
   const { application, version = '', group = '', category = 'providers' } = parameters;
   if (category !== 'providers') return undefined;

@@ -24,8 +24,6 @@ export interface DubboUrl {
   readonly parameters: StringMap;
   /** The parameters that it only has with the prefix `default.`, if any. */
   readonly implied?: readonly string[];
-  /** Rules of Dubbo still see these, but its service and instance are read without them. */
-  readonly ignoresImplied?: boolean;
 }
 
 export interface Native {

@@ -31,7 +31,6 @@ import {
   RequestedCallsRequest,
 } from "./calls.ts";
 import { RecordedChange, ValueChange } from "./changes.ts";
-import { CompatibilityPlan, CompatibilityRequest } from "./compatibility.ts";
 import {
   HeldGroup,
   ListHeldCopiesRequest,
@@ -303,8 +302,6 @@ export interface VersionResponse {
   startedMs: number;
   dataDirectory: string;
   user: string;
-  /** The level that it runs at. Absent before 0.5.0. */
-  compatibility?: string | undefined;
 }
 
 /** One text by its key in the message catalogues, with what fills it. */
@@ -353,10 +350,7 @@ export interface Condition {
 }
 
 export interface StateRequest {
-  /**
-   * Whether the summary includes the conditions whose view is `strict`, and `services_down` counts what those report.
-   * Absent: as the setting `notify.strict` says.
-   */
+  /** Ignored. Clients send true, because 0.5.0 may otherwise leave out warnings. */
   strict?: boolean | undefined;
 }
 
@@ -1534,7 +1528,7 @@ export interface StreamLogsRequest {
   tail?:
     | number
     | undefined;
-  /** Whether these include the lines of earlier runs. Absent: from level 0.5.0 on. */
+  /** Whether these include the lines of earlier runs. Absent: they do. */
   previous?: boolean | undefined;
 }
 
@@ -1866,8 +1860,6 @@ export interface SiteReport {
   /** How many more it has. */
   moreConditions: number;
   version: string;
-  /** Its compatibility level. */
-  level: string;
   registryKind: string;
   registryAddress: string;
   /** As `Registry.state`. */
@@ -3910,7 +3902,6 @@ function createBaseVersionResponse(): VersionResponse {
     startedMs: 0,
     dataDirectory: "",
     user: "",
-    compatibility: undefined,
   };
 }
 
@@ -3942,9 +3933,6 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     }
     if (message.user !== "") {
       writer.uint32(74).string(message.user);
-    }
-    if (message.compatibility !== undefined) {
-      writer.uint32(82).string(message.compatibility);
     }
     return writer;
   },
@@ -4034,14 +4022,6 @@ export const VersionResponse: MessageFns<VersionResponse> = {
             message.user = reader.string();
             continue;
           }
-          case 10: {
-            if (tag !== 82) {
-              break;
-            }
-
-            message.compatibility = reader.string();
-            continue;
-          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4068,7 +4048,6 @@ export const VersionResponse: MessageFns<VersionResponse> = {
     message.startedMs = object.startedMs ?? 0;
     message.dataDirectory = object.dataDirectory ?? "";
     message.user = object.user ?? "";
-    message.compatibility = object.compatibility ?? undefined;
     return message;
   },
 };
@@ -18451,7 +18430,6 @@ function createBaseSiteReport(): SiteReport {
     conditions: [],
     moreConditions: 0,
     version: "",
-    level: "",
     registryKind: "",
     registryAddress: "",
     registryState: "",
@@ -18478,9 +18456,6 @@ export const SiteReport: MessageFns<SiteReport> = {
     }
     if (message.version !== "") {
       writer.uint32(34).string(message.version);
-    }
-    if (message.level !== "") {
-      writer.uint32(42).string(message.level);
     }
     if (message.registryKind !== "") {
       writer.uint32(50).string(message.registryKind);
@@ -18558,14 +18533,6 @@ export const SiteReport: MessageFns<SiteReport> = {
             }
 
             message.version = reader.string();
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
-              break;
-            }
-
-            message.level = reader.string();
             continue;
           }
           case 6: {
@@ -18671,7 +18638,6 @@ export const SiteReport: MessageFns<SiteReport> = {
     message.conditions = object.conditions?.map((e) => Condition.fromPartial(e)) || [];
     message.moreConditions = object.moreConditions ?? 0;
     message.version = object.version ?? "";
-    message.level = object.level ?? "";
     message.registryKind = object.registryKind ?? "";
     message.registryAddress = object.registryAddress ?? "";
     message.registryState = object.registryState ?? "";
@@ -21011,16 +20977,6 @@ export const ControlServiceService = {
       Buffer.from(DismissTrialResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DismissTrialResponse => DismissTrialResponse.decode(value),
   },
-  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
-  planCompatibility: {
-    path: "/syncer.control.v1.ControlService/PlanCompatibility" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: CompatibilityRequest): Buffer => Buffer.from(CompatibilityRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): CompatibilityRequest => CompatibilityRequest.decode(value),
-    responseSerialize: (value: CompatibilityPlan): Buffer => Buffer.from(CompatibilityPlan.encode(value).finish()),
-    responseDeserialize: (value: Buffer): CompatibilityPlan => CompatibilityPlan.decode(value),
-  },
   /** As whom the daemon knows the caller. */
   whoAmI: {
     path: "/syncer.control.v1.ControlService/WhoAmI" as const,
@@ -21384,8 +21340,6 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   rollBackConfig: handleUnaryCall<RollBackConfigRequest, ApplyConfigResponse>;
   /** Ends the warnings `config-undone`, `config-sites-missing` and `upgrade-undone`. It ends no trial. */
   dismissTrial: handleUnaryCall<DismissTrialRequest, DismissTrialResponse>;
-  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
-  planCompatibility: handleUnaryCall<CompatibilityRequest, CompatibilityPlan>;
   /** As whom the daemon knows the caller. */
   whoAmI: handleUnaryCall<WhoAmIRequest, Person>;
   /** Tokens by which scripts and people are known where they are not on the daemon's machine. */
@@ -22450,22 +22404,6 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DismissTrialResponse) => void,
-  ): ClientUnaryCall;
-  /** What another value of the key `compatibility` would change. The daemon restarts itself when that changes. */
-  planCompatibility(
-    request: CompatibilityRequest,
-    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
-  ): ClientUnaryCall;
-  planCompatibility(
-    request: CompatibilityRequest,
-    metadata: Metadata,
-    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
-  ): ClientUnaryCall;
-  planCompatibility(
-    request: CompatibilityRequest,
-    metadata: Metadata,
-    options: Partial<CallOptions>,
-    callback: (error: ServiceError | null, response: CompatibilityPlan) => void,
   ): ClientUnaryCall;
   /** As whom the daemon knows the caller. */
   whoAmI(request: WhoAmIRequest, callback: (error: ServiceError | null, response: Person) => void): ClientUnaryCall;

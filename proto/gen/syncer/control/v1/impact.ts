@@ -15,7 +15,7 @@ export interface ImpactRequest {
   cluster: string;
   /** How many services to list. 0: all. */
   limit: number;
-  /** Lists called services first, and includes those that a silent site has lost already. Absent: as `notify.strict`. */
+  /** As in `StateRequest`. */
   strict?: boolean | undefined;
 }
 

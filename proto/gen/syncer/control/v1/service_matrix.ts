@@ -33,10 +33,7 @@ export interface ServiceMatrixRequest {
   name?:
     | string
     | undefined;
-  /**
-   * Whether a service that has lost all instances is `down`, and has a row even if the registry has forgotten it.
-   * Absent: as the setting `notify.strict` says.
-   */
+  /** As in `StateRequest`. */
   strict?: boolean | undefined;
 }
 
@@ -96,7 +93,7 @@ export interface MatrixRow {
   versions: MatrixVersion[];
   /**
    * For consumers here: `down` (nothing up), `missing` (no instance has arrived), `unknown`, `unreachable`, `partial`,
-   * `private` (probably unreachable; only with `strict`), `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
+   * `private` (probably unreachable), `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
    * `left-out` (by a rule).
    */
   health: string;
