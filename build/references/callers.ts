@@ -71,16 +71,6 @@ const causes: Readonly<Record<Cause, readonly [meaning: Localized, remedy: Local
     ),
     both('`action: exclude` in an import rule', '在导入规则中设置 `action: exclude`'),
   ],
-  'instance-id': [
-    both(
-      "the provider looks up its caller's key by instance id",
-      '提供者按实例 ID 查找调用方的公钥',
-    ),
-    both(
-      "copy the caller's service to the provider's site, without a rename",
-      '将调用方的服务同步到提供者的站点，且不改名',
-    ),
-  ],
 };
 
 export function callersReference(locale: Locale): string {

@@ -32,10 +32,6 @@ describe('words', () => {
     [['--cluster-name', 'beijing'], 'Did you mean syncer daemon --cluster-name?'],
     [['status', '--lang', 'fr'], '--lang cannot be fr. Expected: en, zh-CN.'],
     [['completion', 'powershell'], '<shell> cannot be powershell. Expected: bash, zsh, fish.'],
-    [
-      ['compatibility', '0.3'],
-      '<level> cannot be 0.3. Expected: 0.1.0, 0.2.0, 0.3.0, 0.4.0, 0.5.0',
-    ],
     [['move'], 'No move is recorded'],
     [
       ['move', 'start', '--from', 'a:1', '--to', 'b:2', 'from.log.level=debug'],

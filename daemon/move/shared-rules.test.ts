@@ -18,11 +18,9 @@ it.each([
   expect(carriedEdits(change, { [key]: present })).toEqual(value ? [{ key, value }] : []);
 });
 
-it('carries the level, but not the keys of the move', () => {
-  const after = { compatibility: '0.3.0', 'move.retired': 'new' };
-  expect(carriedEdits({ before: {}, after }, {})).toEqual([
-    { key: 'compatibility', value: '0.3.0' },
-  ]);
+it('carries a limit, but not the keys of the move', () => {
+  const after = { 'guard.count': 7, 'move.retired': 'new' };
+  expect(carriedEdits({ before: {}, after }, {})).toEqual([{ key: 'guard.count', value: 7 }]);
 });
 
 it('keeps names for the new registry there, and misses only restrictions', () => {

@@ -1,11 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import {
-  addressOrderAt,
-  isOwnAddress,
-  rankAddresses,
-  type AddressOrder,
-} from './host-addresses.ts';
+import { isOwnAddress, rankAddresses } from './host-addresses.ts';
 
 it('knows an address of this machine in any spelling', () => {
   const found = ['10.0.0.5', '2001:db8::5', 'fe80::1'].map(
@@ -19,18 +14,13 @@ it('knows an address of this machine in any spelling', () => {
 
 describe('the addresses of this machine', () => {
   /** `adapters` maps each name to its address, and optionally its MAC address after a space. */
-  function ranked(
-    adapters: Record<string, string>,
-    route?: string,
-    peers: string[] = [],
-    order?: AddressOrder,
-  ) {
+  function ranked(adapters: Record<string, string>, route?: string, peers: string[] = []) {
     const infos = Object.entries(adapters).map(([name, text]): [string, NetworkInterfaceInfo[]] => {
       const [address = '', mac = '3c:22:fb:00:00:01'] = text.split(' ');
       const info = { address, mac, cidr: `${address}/24`, internal: address === '127.0.0.1' };
       return [name, [info as NetworkInterfaceInfo]];
     });
-    const all = rankAddresses(Object.fromEntries(infos), route, peers, order);
+    const all = rankAddresses(Object.fromEntries(infos), route, peers);
     return all.map(({ address, isHostOnly }) => (isHostOnly ? `(${address})` : address));
   }
 
@@ -60,18 +50,15 @@ describe('the addresses of this machine', () => {
   });
 
   it.each([
-    [{ eth0: '10.1.0.1', eth1: '10.2.0.1' }, '10.1.0.1', '10.2.0.1'],
-    [{ eth0: '10.1.0.1', eth1: '10.2.0.1', eth2: '10.3.0.1' }, '10.1.0.1', '10.3.0.1'],
-    [{ eth1: '198.51.100.7', docker0: '172.17.0.1' }, '(172.17.0.1)', '198.51.100.7'],
+    [{ eth0: '10.1.0.1', eth1: '10.2.0.1' }, '10.2.0.1'],
+    [{ eth0: '10.1.0.1', eth1: '10.2.0.1', eth2: '10.3.0.1' }, '10.3.0.1'],
+    [{ eth1: '198.51.100.7', docker0: '172.17.0.1' }, '198.51.100.7'],
     [
       { lo: '127.0.0.1', en0: '2001:db8::5', eth0: '192.0.2.1', eth1: '198.51.100.7' },
-      '192.0.2.1',
       '198.51.100.7',
     ],
-  ])('of %j begin with %s at level 0.1.0, and later with %s', (adapters, before, after) => {
-    const firstAt = (level: Level) =>
-      ranked(adapters, 'eth1', ['10.3.0.9:30190'], addressOrderAt(level))[0];
-    expect([firstAt('0.1.0'), firstAt('0.2.0')]).toEqual([before, after]);
+  ])('of %j begin with %s', (adapters, first) => {
+    expect(ranked(adapters, 'eth1', ['10.3.0.9:30190'])[0]).toBe(first);
   });
 
   it('begin with a VPN only if it has the default route', () => {

@@ -7,7 +7,7 @@ import { installLine, offerInstaller, setupLine } from './setup-line.ts';
 
 it('keeps each answer one argument, and takes only a code from the inviting site', () => {
   expect(setupLine({ code: 'AB-12\n; date', name: '-x', registry: 'nacos://a?b=1&c=2' })).toMatch(
-    /^sh -ec '[^']+' sh syncer setup --cluster-name=-x --registry-addr 'nacos:\/\/a\?b=1&c=2' --invitation AB-12 --compatibility 0.5.0$/,
+    /^sh -ec '[^']+' sh syncer setup --cluster-name=-x --registry-addr 'nacos:\/\/a\?b=1&c=2' --invitation AB-12$/,
   );
 });
 

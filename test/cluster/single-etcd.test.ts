@@ -46,18 +46,13 @@ it('keeps the mapping in etcd, and syncs without it', { timeout: 240_000 }, asyn
     (await daemonState(dataDir)).summary?.conditions.find(({ code }) => code.startsWith('mapping'));
 
   const missing = ['--etcd-addr', `http://127.0.0.1:${await freePort()}`];
-  for (const [level, severity, isOk] of [
-    ['0.4.0', 'info', true],
-    ['0.5.0', 'warning', false],
-  ] as const) {
-    const daemon = await start(missing, { env: { SYNCER_COMPATIBILITY: level } });
-    await expect.poll(condition, patient).toMatchObject({ severity });
-    await expect
-      .poll(async () => (await daemonState(dataDir)).summary?.overall, patient)
-      .toBe('in-sync');
-    await expect.poll(async () => (await check()) === 0, patient).toBe(isOk);
-    await daemon.stop();
-  }
+  const without = await start(missing);
+  await expect.poll(condition, patient).toMatchObject({ severity: 'warning' });
+  await expect
+    .poll(async () => (await daemonState(dataDir)).summary?.overall, patient)
+    .toBe('in-sync');
+  await expect.poll(check, patient).not.toBe(0);
+  await without.stop();
 
   const etcd = ['--etcd-addr', member.clientUrl];
   const daemon = await start(etcd);

@@ -16,7 +16,6 @@ const built = process.argv[2] ?? path.join(root, 'dist');
 await using stack = new AsyncDisposableStack();
 const config = `clusterName: ops
 node: ops-1
-compatibility: ${newestLevel}
 registry: { kind: none }
 gossip: { bind: '127.0.0.1:${await freePort()}' }
 rpc: { bind: '127.0.0.1:${await freePort()}' }
@@ -54,7 +53,6 @@ async function startSite(cluster: string): Promise<string> {
     // Fixed ports, because joining restarts the daemon.
     gossipPort: await freePort(),
     rpcPort: await freePort(),
-    env: { SYNCER_COMPATIBILITY: newestLevel },
     program: path.join(built, 'daemon/index.js'),
   });
   stack.defer(async () => {

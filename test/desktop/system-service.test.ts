@@ -165,32 +165,4 @@ describeShell('the shell beside a system service', () => {
     await stage.tray.click('Restart');
     await stage.tray.waitFor('The syncer is stopped: the system service is not running.');
   });
-
-  it('keeps a daemon of 0.1.0 beside it, until its compatibility level is raised', async () => {
-    await startUnit();
-    const folder = await furnish({ settings: usedSettings, config: daemonConfig(stage.registry) });
-    const dataDirectory = path.join(folder, 'state', 'syncer', 'desktop');
-    await mkdir(dataDirectory, { recursive: true, mode: 0o700 });
-    // As 0.1.0 leaves it.
-    await writeFile(
-      dataPath(dataDirectory, 'rules-in-force.json'),
-      JSON.stringify({ entries: [], copies: 0 }),
-    );
-    const expectOwnDaemon = async (): Promise<DrivenShell> => {
-      await shell?.close({ keep: true });
-      const running = await start({ folder });
-      const { service, pid } = await waitForProcess(running, ({ state }) => state === 'running');
-      expect(service).toBeUndefined();
-      expect(pid).not.toBe(daemon?.pid);
-      return running;
-    };
-    await expectOwnDaemon();
-    const running = await expectOwnDaemon();
-
-    const config = (await running.call('daemon', 'config')) as { value: { version: string } };
-    const changes = [{ key: 'compatibility', valueJson: '"0.2.0"' }];
-    await running.call('daemon', 'applyConfig', { expectedVersion: config.value.version, changes });
-    await running.close({ keep: true });
-    await waitForProcess(await start({ folder }), ({ pid }) => pid === daemon?.pid);
-  });
 });

@@ -214,17 +214,13 @@ it('a site of an open pool keeps its default name if site.json is damaged', asyn
   expect((await start({})).name).toBe(name);
 });
 
-it('keeps the own CA that a member has had since before 0.4.0, until its level is raised', async () => {
+it('keeps the own CA that a member has had since before 0.4.0, until it starts without it', async () => {
   const { start, dataDir, ca, tls } = await newMember();
   const own = { ...tls, 'tls.ca': ca, clusterName: 'east' };
   const modeWith = async (settings: Settings) => (await start(settings)).mode;
   writeFileSync(join(dataDir, 'state.db'), '');
-  expect(await modeWith(tls)).toBe('closed');
   expect(await start(own)).toMatchObject({ mode: 'own', name: 'east' });
-  writeFileSync(join(dataDir, 'level.json'), '{"inForce":"0.2.0","ofSettings":"0.2.0"}');
-  expect(await modeWith({ ...own, compatibility: '0.4.0' })).toBe('closed');
   expect(await modeWith(own)).toBe('own');
-  // From now on it is a member like any that 0.4.0 has run.
   expect(await modeWith({})).toBe('closed');
   expect(await modeWith(own)).toBe('closed');
 });

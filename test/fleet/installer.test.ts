@@ -89,7 +89,7 @@ describe.skipIf(missing)(`the line that installs${skipNote(missing)}`, () => {
     const variables = { https_proxy: 'http://li:secret@127.0.0.1:9', no_proxy: '*' };
     expect(await shell(`${line} --cluster-name "a b"`, variables)).toMatchObject({
       code: 0,
-      out: `*|--proxy|${variables.https_proxy}|--invitation|${code}|--compatibility|0.5.0|--cluster-name|a b|`,
+      out: `*|--proxy|${variables.https_proxy}|--invitation|${code}|--cluster-name|a b|`,
     });
     const logged = await readFile(path.join(folder, 'sudo.log'), 'utf8');
     expect(logged).not.toMatch(new RegExp(`secret|${code}`));

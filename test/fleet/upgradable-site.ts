@@ -101,7 +101,6 @@ export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, 
   const [ops, lab] = [await startSite('ops'), await startSite('lab')];
   // The checker would take a canary for a copy.
   const common = {
-    compatibility: '0.5.0',
     canary: { everySeconds: 0 },
     gossip: { profile: 'local' },
   };

@@ -18,13 +18,11 @@ export function runDriver(
   driver: Parameters<typeof runInProcess>[0],
   options: object,
   memory: RegistryMemory = { known: 0 },
-  compatibility?: Level,
 ): ObservedDriver {
   const context = {
     clock: systemClock,
     random: systemRandom,
     logger: silentLogger,
-    compatibility,
   };
   const observed = observe(runInProcess(driver)(options, context), memory);
   onTestFinished(() => observed.stop());

@@ -15,12 +15,6 @@ async function createServer(context: TestContext): Promise<Machine> {
   return server;
 }
 
-it('advertises its first private address at compatibility level 0.1.0', async (context) => {
-  const server = await createServer(context);
-  await server.start(['--bind-addr', '0.0.0.0:30190', '--compatibility', '0.1.0']);
-  context.expect(server.daemon.gossip).toBe(`${server.address}:30190`);
-});
-
 it('keeps the address that its etcd was formed with', { tags: 'etcd' }, async (context) => {
   const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
   context.onTestFinished(() => rm(dataDir, { recursive: true, force: true }));

@@ -91,7 +91,6 @@ it(
       connected: ['hub'],
     });
     expect(await ask('lab', 'status')).toMatchObject({ figures: { foreignInstances: 1 } });
-    expect(await ask('hub', 'compatibility --at lab')).toMatchObject({ level: setupLevel });
     expect(await setup('lab', `${line} --managed-by hub`)).toMatchObject(unchanged);
     expect(await setup('copy', line)).toMatchObject({ exitCode: 77, changed: false });
     await stop('lab');
@@ -124,7 +123,6 @@ it('a container joins and grants at its first start, and only then', { timeout }
   await joining.stop();
 
   await container('box', options);
-  expect(await ask('box', 'compatibility')).toMatchObject({ level: setupLevel });
   expect(await ask('box', 'managers')).toMatchObject({ managers: [] });
 });
 

@@ -15,12 +15,8 @@ import { ModelSource } from './model-source.ts';
 const settings = { kind: 'model', pollMinMs: 100, ownersWaitMs: 30_000 };
 
 /** Returns the driver of one process, which runs on `clock`. */
-export function driverOver(
-  registry: ModelRegistry,
-  clock: Clock,
-  compatibility?: Level,
-): RegistryDriver {
-  const environment = { clock, random: seededRandom(1), logger: silentLogger, compatibility };
+export function driverOver(registry: ModelRegistry, clock: Clock): RegistryDriver {
+  const environment = { clock, random: seededRandom(1), logger: silentLogger };
   const driver = assembleDriver<Instance>(environment, settings, ({ informer, lacks }) => {
     const client = new ModelClient(registry, clock, informer);
     return {

@@ -14,9 +14,8 @@ const chassis = {
 };
 const withKey = { instanceId: 'a'.repeat(32), properties: { publickey: 'key' } };
 
-async function serviceCenter(compatibility: Level = '0.3.0') {
-  const rules = { ...defaultRules, compatibility };
-  const { clock, registry, driverExtras, start } = setUp(undefined, undefined, rules);
+async function serviceCenter() {
+  const { clock, registry, driverExtras, start } = setUp();
   Object.assign(driverExtras, { kind: 'servicecenter' });
   let engine = await start();
   let revision = 100;
@@ -59,7 +58,7 @@ async function serviceCenter(compatibility: Level = '0.3.0') {
       engine = await start();
     },
     async setRules(more: Partial<Rules>) {
-      engine.setRules({ ...rules, ...more }, defaultGuardLimits);
+      engine.setRules({ ...defaultRules, ...more }, defaultGuardLimits);
       await settle();
     },
     contracts: () => Array.from(registry.services.values(), (each) => each.service.schemas),
@@ -71,14 +70,12 @@ async function serviceCenter(compatibility: Level = '0.3.0') {
 }
 
 it.each([
-  ['servicecenter', '0.3.0', 'OUTOFSERVICE', 'OUTOFSERVICE'],
-  ['consul', '0.1.0', 'OUTOFSERVICE', 'DOWN'],
-  ['servicecenter', '0.4.0', 'OUTOFSERVICE', 'DOWN'],
-  ['eureka', '0.3.0', 'STARTING', 'STARTING'],
-  ['eureka', '0.4.0', 'STARTING', 'DOWN'],
-  ['servicecenter', '0.4.0', 'TESTING', 'TESTING'],
-] as const)('from a %s at level %s, %s arrives as %s', async (kind, level, status, copied) => {
-  const site = await serviceCenter(level);
+  ['consul', 'OUTOFSERVICE', 'DOWN'],
+  ['servicecenter', 'OUTOFSERVICE', 'DOWN'],
+  ['eureka', 'STARTING', 'DOWN'],
+  ['servicecenter', 'TESTING', 'TESTING'],
+] as const)('from a %s, %s arrives as %s', async (kind, status, copied) => {
+  const site = await serviceCenter();
   await site.offer('b', kind, service, { status });
   expect(site.copies()).toMatchObject([{ status: copied }]);
 });
@@ -142,18 +139,14 @@ it.each([
   },
 );
 
-it('keeps the id of an instance with a public key at level 0.4.0 only', async () => {
+it('keeps the id of an instance with a public key', async () => {
   const site = await serviceCenter();
   await site.offer('b', 'servicecenter', chassis, withKey);
-  for (const compatibility of ['0.3.0', '0.4.0', '0.3.0'] as const) {
-    await site.setRules({ compatibility });
-    const kept = site.copies().map(({ instanceId }) => instanceId === withKey.instanceId);
-    expect(kept).toEqual([compatibility === '0.4.0']);
-  }
+  expect(site.copies()).toMatchObject([{ instanceId: withKey.instanceId }]);
 });
 
 it('passes an id on when its application changes the site', async () => {
-  const site = await serviceCenter('0.4.0');
+  const site = await serviceCenter();
   const instance = { ...withKey, endpoints: ['rest://10.0.0.1:80'] };
   const copyFrom = (origin: string) => [
     { ...instance, properties: { 'syncer-origin-cluster': origin } },

@@ -201,7 +201,7 @@ describe('two spellings at a registry that ignores case', () => {
   });
 });
 
-it('a name in capitals at a Eureka is named as a difference, and copied at the newest level', async () => {
+it('a name in capitals at a Eureka is named as a difference, and copied', async () => {
   const { offer, found, engine, importRules } = await started();
   await offer('eureka', [{ at: 1, serviceId: 'PAY', metadata: { 'eureka-vip': 'PAY' } }]);
   expect(found()).toEqual({ pay: [1] });

@@ -98,7 +98,7 @@ export async function started(
     async importRules(...rules: readonly string[]) {
       const loaded = loadRules(`import: [${rules.join(', ')}]`, 'rules.yaml');
       if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
-      engine.setRules({ ...loaded.rules, compatibility: newestLevel }, defaultGuardLimits);
+      engine.setRules(loaded.rules, defaultGuardLimits);
       await clock.advanceAsync(3_000);
     },
     /** Returns the last part of the addresses in the registry, by name. */

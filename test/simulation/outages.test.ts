@@ -148,7 +148,7 @@ it.each([
   },
 );
 
-it('gives a new outage its incident behind many old ones, and forgets them after a week at level 0.4.0', async () => {
+it('gives a new outage its incident behind many old ones, and forgets them after a week', async () => {
   const { other, orders, run, after } = await startPool();
   // With these, the end of the jobs is no mass loss.
   for (let each = 0; each < 30; each += 1) run('stock');
@@ -163,9 +163,6 @@ it('gives a new outage its incident behind many old ones, and forgets them after
   expect(other.engine.outages()).toHaveLength(26);
   expect(other.engine.incidents[0]).toMatchObject({ kind: 'down', service: 'orders' });
   await other.restart(() => void (other.machine.offsetMs = 7 * 86_400_000));
-  await after(60);
-  expect(other.engine.outages()).toHaveLength(26);
-  other.setRules({ compatibility: '0.4.0' });
   await after(60);
   expect(namesAt(other.engine)).toBe('orders');
 });

@@ -296,7 +296,7 @@ it('calls a service in a private network of its site well only if it has a route
   await w.offer(engine, 1);
   const health = () => {
     const presence = {
-      ...engine.presence(true),
+      ...engine.presence(),
       privateNetworks: new Map([['b', ['10.0.0.0/8']]]),
     };
     return foundHere(presence.services[0]!.origins, presence).health;

@@ -27,10 +27,7 @@ type Site = (typeof names)[number];
 const links = new Map<string, MemoryStream>();
 afterEach(() => links.forEach((link) => link.stop()));
 
-async function startSites(
-  rules: Partial<Record<Site, Partial<Rules>>> = {},
-  compatibility = defaultLevel,
-) {
+async function startSites(rules: Partial<Record<Site, Partial<Rules>>> = {}) {
   const clock = new VirtualClock();
   const registries = {} as Record<Site, ModelRegistry>;
   const engines = {} as Record<Site, ReplicaEngine>;
@@ -39,9 +36,9 @@ async function startSites(
     engines[site] = createSyncEngine({
       cluster: site,
       clock,
-      rules: { ...defaultRules, compatibility, ...rules[site] },
+      rules: { ...defaultRules, ...rules[site] },
       limits: defaultGuardLimits,
-      driver: driverOver(registry, clock, compatibility),
+      driver: driverOver(registry, clock),
       coordinator: createSingleCoordinator(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
@@ -101,8 +98,6 @@ async function startSites(
       const compact = serviceMatrix(engines.a.presence(), reports, { ...request, compact: true });
       const cellsOf = ({ cells }: MatrixRow) => names.map((site) => cells[site] ?? unknown);
       expect(expandCells(compact).rows.map(cellsOf)).toEqual(rows.map(cellsOf));
-      const down = rows.filter(({ health }) => health === 'down').length;
-      if (view === '') expect(engines.a.servicesDown() ?? 0).toBe(down);
       return rows.map(({ name, health, cells }) => {
         const texts = names.map((site) => {
           const { kind = '?', instances = 0, up = 0 } = cells[site] ?? {};
@@ -231,7 +226,7 @@ it('knows nothing of a site that leaves out more services than it may name', asy
 });
 
 it('counts a return at the same address, and shows what else a wiped registry has lost', async () => {
-  const { run, settle, lines, engines, registries } = await startSites({}, '0.3.0');
+  const { run, settle, lines, engines, registries } = await startSites();
   const orders = (index: number) => run('a', 'orders', { host: `10.1.0.${index}` });
   const lost = Array.from({ length: 30 }, (_, index) =>
     index < 27 ? orders(index) : run('a', 'invoices'),
@@ -276,18 +271,4 @@ it('counts a return at the same address, and shows what else a wiped registry ha
     await Promise.all([engines[site].approve({ all: true }), settle()]);
   expect(missing()).toBeUndefined();
   expect(invoices(lines())).toBe('none, none, none');
-});
-
-it('still waits and asks after a return at the same address at level 0.2.0', async () => {
-  const { run, settle, engines, registries } = await startSites({}, '0.2.0');
-  const orders = (index: number) => run('a', 'orders', { host: `10.1.0.${index}` });
-  const lost = Array.from({ length: 30 }, (_, index) => orders(index));
-  await settle(30_000);
-  for (const application of lost) application.crash();
-  registries.a.restart(false);
-  orders(0);
-  await settle(4_000);
-  expect(engines.a.condition).toMatchObject({ missing: { instances: 30 } });
-  await Promise.all([engines.a.stopWaiting(), settle(15_000)]);
-  expect(engines.b.status().peers[0]).toMatchObject({ cluster: 'a', copies: 31, held: 30 });
 });

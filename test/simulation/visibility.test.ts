@@ -71,7 +71,7 @@ it.for<Partial<Service>>([{ app: 'bank' }, { app: 'shop', environment: 'testing'
     expect(invisible()).toEqual([]);
     await offer('consul', [{ at: 2, name: 'mail' }]);
     const impaired = engine()
-      .presence(true)
+      .presence()
       .services.filter(({ origins }) => origins.some((one) => (one.impaired ?? 0) > 0));
     expect(impaired.map(({ key }) => key.name)).toEqual(['mail']);
   },
@@ -133,12 +133,11 @@ it('another group at a Nacos is invisible, unless it was a group at its origin',
   ]);
 });
 
-it('counts as impaired in the matrix, if that is strict', async () => {
+it('counts as impaired in the matrix', async () => {
   const { offer, engine } = await siteWith([{}]);
   await offer('consul', [{ at: 1 }]);
-  const impaired = (isStrict: boolean) =>
-    engine()
-      .presence(isStrict)
-      .services.flatMap(({ origins }) => origins.map((one) => one.impaired ?? 0));
-  expect([impaired(true), impaired(false)]).toEqual([[1], [0]]);
+  const impaired = engine()
+    .presence()
+    .services.flatMap(({ origins }) => origins.map((one) => one.impaired ?? 0));
+  expect(impaired).toEqual([1]);
 });

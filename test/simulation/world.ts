@@ -40,7 +40,6 @@ export class World implements WorldState {
     this.story = story;
     this.#random = seededRandom(story.seed ^ 0x5eed);
     this.#rules = {
-      compatibility: newestLevel,
       export: [],
       import: [],
       absence: { kind: 'grace', seconds: story.graceSeconds },
@@ -160,7 +159,7 @@ export class World implements WorldState {
     site.store = new MemoryStore(site.disk, process);
     const engine = createSyncEngine({
       cluster: site.name,
-      driver: driverOver(site.registry, process, newestLevel),
+      driver: driverOver(site.registry, process),
       coordinator: createSingleCoordinator(site.store),
       rules: this.#rules,
       limits: this.story.guarded ? defaultGuardLimits : noLimits,

@@ -39,7 +39,7 @@ async function startSite(cluster: string, world: Clock, clock: Clock) {
   const engine = createSyncEngine({
     ...context,
     coordinator: createSingleCoordinator(store),
-    rules: { ...defaultRules, compatibility: '0.4.0' },
+    rules: defaultRules,
     limits: defaultGuardLimits,
     // The informer would take each skip for an outage of the registry.
     driver: driverOver(registry, { ...clock, monotonicMs: () => world.monotonicMs() }),

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { ConfigInput } from '../../daemon/config/input.ts';
-import { levelOfData } from '../../daemon/config/rules-record.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
@@ -123,7 +122,6 @@ export class RulesMachine {
       machine: {
         hostname: this.node,
         stateRoot: this.#site.root,
-        levelOfData,
         keptSettings: (dataDir) => join(dataDir, 'settings.yaml'),
       },
     };

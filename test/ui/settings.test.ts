@@ -178,26 +178,6 @@ it('leads from a failed check to its setting, and keeps the log at its newest li
   expect(complaints).toEqual([]);
 });
 
-it('shows the plan for another compatibility level, and changes to it', async ({ open }) => {
-  const { page } = await open('calm', 'settings?section=advanced');
-  const level = page.locator('[data-key="compatibility"] output');
-  await eventually(() => level.textContent()).toBe('0.2.0');
-  await page.getByRole('button', { name: 'Lower to 0.1.0 …' }).click();
-  const dialog = page.getByRole('dialog', { name: 'Change the compatibility level to 0.1.0?' });
-  await dialog.getByText(/^Level 0.1.0 reverts \d+ changes/).waitFor();
-  await dialog.getByText(/not concern this site now$/).click();
-  await dialog.getByText('Rules also match a Dubbo service by its interface').waitFor();
-  expect(await axeFindings(page)).toEqual([]);
-  // Without relays, members may lose their route, so the plan cannot rule out removals.
-  const change = dialog.getByRole('button', { name: 'Change to 0.1.0' });
-  expect(await change.isDisabled()).toBe(true);
-  await dialog.getByRole('textbox').fill('beijing');
-  await change.click();
-  await eventually(() => level.textContent()).toBe('0.1.0');
-  await page.getByRole('button', { name: 'Undo', exact: true }).click();
-  await eventually(() => level.textContent()).toBe('0.2.0');
-});
-
 it('tests webhooks before they are applied, and shows each result without its secret', async ({
   open,
 }) => {

@@ -9,7 +9,7 @@ const email = 'kim@example.test';
 const roles = { realm_access: { roles: ['ops'] } };
 
 /** Returns the role or the code of the refusal, and the scopes that were asked for. */
-async function signInAt(compatibility: Level, claim: string, quirks: Quirks) {
+async function signInWith(claim: string, quirks: Quirks) {
   const provider = await startMockProvider(quirks);
   onTestFinished(() => provider.close());
   const { clientId, secret, redirectUri } = client;
@@ -24,7 +24,7 @@ async function signInAt(compatibility: Level, claim: string, quirks: Quirks) {
   const { config, problems } = loadConfig({
     flags: {},
     environment: { SYNCER_CONFIG: 'syncer.yaml' },
-    readFile: () => JSON.stringify({ compatibility, ui }),
+    readFile: () => JSON.stringify({ ui }),
     machine: { hostname: 'host', stateRoot: '/state' },
   });
   expect(problems).toEqual([]);
@@ -40,41 +40,20 @@ async function signInAt(compatibility: Level, claim: string, quirks: Quirks) {
   return { outcome, scopes: new URL(url).searchParams.get('scope') };
 }
 
-it.each<[string, Quirks, string, string]>([
-  ['email', { idToken: { email } }, 'administrator', 'unverified-email'],
-  ['email', { idToken: { email }, userInfo: { sub: 'u2' } }, 'administrator', 'bad-answer'],
-  [
-    'email',
-    { idToken: { email: 'Kim@example.test', email_verified: true } },
-    'no-role',
-    'administrator',
-  ],
-  ['realm_access.roles', { accessToken: roles }, 'no-role', 'administrator'],
-  ['realm_access.roles', { userInfo: roles }, 'administrator', 'administrator'],
-  ['a.b.roles', { idToken: { 'a.b': { roles: ['ops'] } } }, 'no-role', 'administrator'],
-  [
-    'groups',
-    { idToken: { groups: null }, userInfo: { groups: ['ops'] } },
-    'no-role',
-    'administrator',
-  ],
-  // No level lets in an address that the provider marks as unverified.
-  ['email', { idToken: { email, email_verified: false } }, 'unverified-email', 'unverified-email'],
-  [
-    'email',
-    { idToken: { email }, userInfo: { email, email_verified: false } },
-    'unverified-email',
-    'unverified-email',
-  ],
-])(
-  'the claim %s with %j gives %s at level 0.1.0, and %s later',
-  async (claim, quirks, before, after) => {
-    expect((await signInAt('0.1.0', claim, quirks)).outcome).toBe(before);
-    expect((await signInAt('0.2.0', claim, quirks)).outcome).toBe(after);
-  },
-);
+it.each<[string, Quirks, string]>([
+  ['email', { idToken: { email } }, 'unverified-email'],
+  ['email', { idToken: { email }, userInfo: { sub: 'u2' } }, 'bad-answer'],
+  ['email', { idToken: { email: 'Kim@example.test', email_verified: true } }, 'administrator'],
+  ['realm_access.roles', { accessToken: roles }, 'administrator'],
+  ['realm_access.roles', { userInfo: roles }, 'administrator'],
+  ['a.b.roles', { idToken: { 'a.b': { roles: ['ops'] } } }, 'administrator'],
+  ['groups', { idToken: { groups: null }, userInfo: { groups: ['ops'] } }, 'administrator'],
+  ['email', { idToken: { email, email_verified: false } }, 'unverified-email'],
+  ['email', { idToken: { email }, userInfo: { email, email_verified: false } }, 'unverified-email'],
+])('the claim %s with %j gives %s', async (claim, quirks, outcome) => {
+  expect((await signInWith(claim, quirks)).outcome).toBe(outcome);
+});
 
-it('asks for the scope groups at level 0.1.0, whatever the claim', async () => {
-  expect((await signInAt('0.1.0', 'realm_access.roles', {})).scopes).toContain('groups');
-  expect((await signInAt('0.2.0', 'realm_access.roles', {})).scopes).not.toContain('groups');
+it('does not ask for the scope groups for another claim', async () => {
+  expect((await signInWith('realm_access.roles', {})).scopes).not.toContain('groups');
 });

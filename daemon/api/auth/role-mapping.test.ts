@@ -47,7 +47,7 @@ it.each<[Partial<Policy>, Claims, string]>([
   [google, { ...verified(email), hd: 'example.test' }, 'administrator'],
   [google, verified(email), 'sign-in.unverified-email'],
   [
-    { ...google, ...everybody, isLiteral: true, trustEmail: true },
+    { ...google, ...everybody, trustEmail: true },
     verified('eve@gmail.com'),
     'sign-in.public-provider',
   ],
@@ -63,11 +63,6 @@ it.each<[Partial<Policy>, Claims, string]>([
 
 it.each<[Partial<Policy>, Claims, string]>([
   [keycloak, { groups: ['/ops'] }, 'administrator'],
-  [
-    { ...keycloak, isLiteral: true },
-    { groups: ['/ops', groupId.toUpperCase()] },
-    'sign-in.no-role',
-  ],
   [keycloak, { groups: ['/guests/ops', '/ops/guests', 'OPS'] }, 'sign-in.no-role'],
   [{ claim: 'groups' }, { groups: ['/ops'] }, 'sign-in.no-role'],
   [{ claim: 'groups' }, { groups: [groupId.toUpperCase()] }, 'administrator'],

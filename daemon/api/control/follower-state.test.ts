@@ -15,7 +15,7 @@ const backend = fixtureBackend('unused');
 
 function atFollower(call: () => Promise<State>, own: Partial<ControlBackend> = {}): Promise<State> {
   const replicaCalls = { otherLeader: () => 'two', call } as unknown as ReplicaCalls;
-  return viewSiteState({ ...backend, isStrict: true, ...own, replicaCalls });
+  return viewSiteState({ ...backend, ...own, replicaCalls });
 }
 
 function leaderWith(...codes: readonly HealthCode[]) {
@@ -49,12 +49,6 @@ describe('the state at a follower', () => {
     expect(said(state, 'refused-there')).toMatch(/^lima/);
     expect(said(state, 'store-trouble')).toMatch(/^At two: /);
     expect(said(state, 'config-restart')).toBeUndefined();
-  });
-
-  it('has the warnings of the leader only if it is strict', async () => {
-    const state = await atFollower(leaderWith('refused-there'), { isStrict: false });
-    expect(said(state, 'refused-there')).toBeUndefined();
-    expect(state.figures?.queueWaiting).toBe(77);
   });
 
   it('keeps a problem that only this machine has', async () => {

@@ -106,14 +106,11 @@ describe('if shanghai fails', () => {
     expect(impact.services.map(({ callers }) => callers?.names)).toEqual([undefined, ['cart'], []]);
   });
 
-  it('a called service comes first if strict, also from beyond the limit', async () => {
+  it('a called service comes first, also from beyond the limit', async () => {
     const consumersOf: ImpactSources['consumersOf'] = async ({ serviceId }) =>
       serviceId === 'stock' ? [{ name: 'cart' }] : [];
     const sources = { ...sourcesOf(['a shanghai', 'a shanghai', 'stock shanghai']), consumersOf };
-    const first = async (isStrict: boolean) =>
-      (await ask({ ...sources, isStrict }, 'shanghai', 1)).services;
-    expect(await first(true)).toMatchObject([{ name: 'stock' }]);
-    expect(await first(false)).toMatchObject([{ name: 'a' }]);
+    expect((await ask(sources, 'shanghai', 1)).services).toMatchObject([{ name: 'stock' }]);
   });
 
   it('the answer is not current while the registry is unknown', async () => {
@@ -131,8 +128,7 @@ it('rejects an unknown site', async () => {
   await expect(ask(sourcesOf([]), 'shangai')).rejects.toMatchObject({ code: 'request.not-found' });
 });
 
-it('if strict, still lists the services of a silent site whose copies are out of service', async () => {
+it('still lists the services of a silent site whose copies are out of service', async () => {
   const sources = sourcesOf(['orders silent quarantined']);
-  expect(await ask({ ...sources, isStrict: true }, 'silent')).toMatchObject({ lost: 1 });
-  expect(await ask(sources, 'silent')).toMatchObject({ lost: 0 });
+  expect(await ask(sources, 'silent')).toMatchObject({ lost: 1 });
 });

@@ -20,7 +20,7 @@ import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixtu
 import { createSiteViews } from './site-views.ts';
 import { viewState } from './state-view.ts';
 import { why } from './why.ts';
-import { formerView } from './former-view.ts';
+import { withHeardPeers } from './heard-peers.ts';
 
 interface Situation {
   readonly expected?: readonly string[];
@@ -170,11 +170,10 @@ describe('a stopped site without copies, after our restart', () => {
     ['was retired', { incidents, retired: ['lab'] }, []],
   ])('keeps its condition if it %s', (_, situation, codes) => {
     const { backend } = start({ expected, ...situation });
-    const { conditions } = viewState(backend, true).summary!;
+    const { conditions } = viewState(backend).summary!;
     expect(conditions.filter(({ subject }) => subject === 'lab')).toMatchObject(
       codes.map((code) => ({ code, sinceMs })),
     );
-    expect(viewState(backend, false).peers?.peers).toHaveLength(1);
   });
 });
 
@@ -258,8 +257,8 @@ describe('a site that dials out', () => {
   });
 });
 
-it('shows a pause during a withdrawal only if it is strict', () => {
+it('shows a pause during a withdrawal only where it is not about instances', () => {
   const { sites } = start({ withdrawn: true, peers: [{ suspendedPause: { sinceMs: 7 } }] }).backend;
   expect(sites.status().peers).toMatchObject([{ paused: true, pausedSinceMs: 7 }]);
-  expect(formerView.status(sites.status()).peers).toMatchObject([{ paused: false }]);
+  expect(withHeardPeers(sites.status()).peers).toMatchObject([{ paused: false }]);
 });

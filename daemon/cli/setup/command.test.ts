@@ -68,7 +68,6 @@ it('fills in the file of the package once, and enables the service', async () =>
   });
   expect(host.commands).toContain('systemctl enable syncer.service');
   expect(parse(text())).toEqual({
-    compatibility: setupLevel,
     clusterName: '007',
     registry: { kind: 'servicecenter', addresses: [lab.url] },
     guard: { count: 80 },
@@ -88,7 +87,7 @@ it.each([
   [{ bindAddr: 'a:b:c' }, 'config.wrong-value'],
   [{ proxy: 'socks5://127.0.0.1' }, 'setup.wrong-proxy'],
   [{ clusterName: 'a', scAddr: '127.0.0.1' }, 'service.no-start'],
-])('leaves the file and the level of a site alone: %j ends with %s', async (line, code) => {
+])('leaves the file of a site alone: %j ends with %s', async (line, code) => {
   const before =
     'clusterName: a\nregistry: { kind: nacos, addresses: ["http://127.0.0.1:8848/nacos"] }\n';
   const { run, text } = newMachine(before);

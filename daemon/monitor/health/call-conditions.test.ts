@@ -91,17 +91,10 @@ it('offers calls to people in a closed pool', () => {
   expect([offers(true), offers(false)]).toEqual([3, 0]);
 });
 
-it.each([
-  [false, 'info'],
-  [true, 'warning'],
-])('announces a shortage of ports; by the level: %s', (warnsOfPorts, severity) => {
+it('warns of a shortage of ports', () => {
   const imported = importedCalls({ freePorts: 150, restingPorts: 800 });
-  expect(assess(input({}, { calls: { ...working, imported, warnsOfPorts } }))).toMatchObject([
-    {
-      code: 'calls-few-ports',
-      severity,
-      clause: warnsOfPorts ? { key: 'health.clause.calls' } : undefined,
-    },
+  expect(assess(input({}, { calls: { ...working, imported } }))).toMatchObject([
+    { code: 'calls-few-ports', severity: 'warning', clause: { key: 'health.clause.calls' } },
   ]);
 });
 

@@ -37,11 +37,8 @@ it.each<[Partial<GoSite>, string[]]>([
   expect(found([{ ...fine, ...more }])).toEqual(expected);
 });
 
-it.each([
-  ['closed', 'cannot take part in a closed pool'],
-  ['open', 'compatibility level 0.1.0'],
-])('says why a Go syncer in a pool that is %s gets nothing', (securityMode, why) => {
-  const pool = { standing: securityMode, expelled: [], expelledBy: '' };
+it('says why a Go syncer in a closed pool gets nothing', () => {
+  const pool = { standing: 'closed', expelled: [], expelledBy: '' };
   expect(found([], [], { pool })).toEqual(
     expect.arrayContaining(['degraded', 'peer-foreign-version']),
   );
@@ -49,7 +46,7 @@ it.each([
   const texts = goConditions(input({}, { view, pool })).map(({ text }) =>
     renderText(text, createTranslator('en'), nowMs),
   );
-  expect(texts).toEqual([expect.stringContaining(why)]);
+  expect(texts).toEqual([expect.stringContaining('cannot take part in a closed pool')]);
 });
 
 it('warns of names that a Go syncer confuses', () => {

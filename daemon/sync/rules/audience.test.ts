@@ -54,7 +54,6 @@ it('calls with a renamed site end although the rules have its former name', () =
     export: [{ match: {}, action: 'include', calls: ['old', 'other'] }],
     import: [{ match: { cluster: 'old' }, action: 'include', via: 'pool' }],
     absence: { kind: 'keep' },
-    compatibility: '0.2.0',
     moves: { successions: new Map([['new', renamed]]) },
   } as const;
   expect(revokeCalls(rules, 'new', ['new', 'other']).after.export).toMatchObject([

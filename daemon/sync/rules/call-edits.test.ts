@@ -20,7 +20,7 @@ const natives = at('').map(({ service }) => service);
 function load(text: string): Rules {
   const loaded = loadRules(text, 'rules');
   if (!loaded.ok) throw new Error(`${JSON.stringify(loaded.problems)}\n${text}`);
-  return { ...loaded.rules, compatibility: newestLevel };
+  return loaded.rules;
 }
 
 function effects(rules: Rules, { service, cluster }: RuleSubject) {

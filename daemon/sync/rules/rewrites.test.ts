@@ -86,20 +86,6 @@ describe('addresses in metadata', () => {
     expect(after({ [key]: before })).toEqual({ [key]: expected });
   });
 
-  it('stay at level 0.2.0, unless only a site at a later level exports them', () => {
-    const own = {
-      gRPC_port: '9090',
-      'dubbo.metadata.revision': 'a1',
-      'dubbo.endpoints': '[{"port":9090}]',
-    };
-    const properties = { ...own, 'eureka-secure-health-check': 'https://10.0.0.1:9090/' };
-    const instance = { endpoints: ['rest://10.0.0.1:8080'], properties } as unknown as Instance;
-    expect(rewriteEndpoints(instance, [gateway], '0.2.0')).toEqual({
-      endpoints: ['rest://gate:18080'],
-      properties: { ...own, 'eureka-secure-health-check': 'https://gate:19090/' },
-    });
-  });
-
   it('do not get the port that a rule gives to the endpoint', () => {
     const ports = { gRPC_port: '9090', 'management.port': '8080' };
     expect(after(ports, { from: '10.0.0.0/8', to: 'gate:443' })).toEqual({

@@ -20,7 +20,7 @@ const subjects = ['', ...sites].flatMap((site) =>
 function load(text: string): Rules {
   const loaded = loadRules(text, 'rules');
   if (!loaded.ok) throw new Error(`${JSON.stringify(loaded.problems)}\n${text}`);
-  return { ...loaded.rules, compatibility: newestLevel };
+  return loaded.rules;
 }
 
 function shared(text: string, change: Partial<Sharing>): string {

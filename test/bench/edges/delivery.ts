@@ -32,7 +32,6 @@ export async function runDeliveryBench(context: BenchContext): Promise<object> {
   const hub = await startMember(context, stack, foundPool('hub', host, [])('hub'), {
     internet,
     host,
-    settings: { compatibility: '0.5.0' },
   });
   const lab = await startLabRegistry({ host: internet.ownAddress });
   stack.defer(() => lab.close());
@@ -60,7 +59,7 @@ export async function runDeliveryBench(context: BenchContext): Promise<object> {
   );
   const installed = await secondsOf(async () => {
     await machine.run(
-      `${line} --cluster-name edge --registry-addr ${lab.url} --managed-by hub --upgrade-key ${key.publicKey} --compatibility 0.5.0`,
+      `${line} --cluster-name edge --registry-addr ${lab.url} --managed-by hub --upgrade-key ${key.publicKey}`,
     );
     await untilInSync(hub, 1, 60_000);
   });

@@ -27,9 +27,9 @@ async function server(...args: Parameters<typeof startEureka>): Promise<EurekaSe
   return started;
 }
 
-function driverAt(addresses: readonly string[], level?: Level): ObservedDriver {
+function driverAt(addresses: readonly string[]): ObservedDriver {
   const times = { requestTimeoutMs: 5_000, ownersWaitMs: 1_000, auditMs: 500 };
-  return runDriver(eureka, { addresses: [...addresses], ...times }, undefined, level);
+  return runDriver(eureka, { addresses: [...addresses], ...times });
 }
 
 /** Registers an instance like any client, in JSON. */
@@ -317,10 +317,7 @@ describe.skipIf(skipped !== '')(`a driver with several Eurekas${skipped}`, () =>
     await add(peer, '1');
     const takesList = vi.spyOn(PollChoice.prototype, 'takesList');
     onTestFinished(() => takesList.mockRestore());
-    const observed = driverAt(
-      servers.map(({ url }) => url),
-      newestLevel,
-    );
+    const observed = driverAt(servers.map(({ url }) => url));
     await expect.poll(() => takesList, { timeout: cacheLimitMs }).toHaveLastReturnedWith(true);
 
     for (const instanceId of ['0', '1', '2']) {

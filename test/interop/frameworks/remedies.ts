@@ -24,5 +24,4 @@ export const remedies: Readonly<Record<Cause, (world: World) => Promise<void>>> 
     await world.restartLocal();
   },
   'cached-address': (world) => world.restartCallers(),
-  'instance-id': (world) => world.far.set({ compatibility: '0.4.0' }),
 };

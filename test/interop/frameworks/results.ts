@@ -19,7 +19,6 @@ export type Cause =
   | 'no-contract'
   | 'contract-from-instance'
   | 'fixed-contract'
-  | 'instance-id'
   | 'cached-address';
 
 /** The cause that `why` names, for each caller whose calls fail. Empty if all calls work. */

@@ -125,23 +125,6 @@ describe.skipIf(missing !== undefined).concurrent(`a Go syncer 1.4${skipNote(mis
     await eventually(async () => expect(await statusOf(ours)).toEqual(['in-sync', 'go-syncer']));
   });
 
-  it('exchanges nothing with a site at compatibility level 0.1.0', async (context) => {
-    const start = stage(context);
-    const a = await start.site('a', [11]);
-    const [c, d] = [await start.site('c', [31], 'lab'), await start.site('d', [41], 'lab')];
-    const env = { SYNCER_COMPATIBILITY: '0.1.0' };
-    const former = await start.ours({ cluster: 'c', registries: [c.url], env });
-    await start.ours({ cluster: 'd', registries: [d.url], join: [former.gossip] });
-    await start.go({ cluster: 'a', registry: a.url, join: former.gossip });
-    await allHold([d], '11 31 41');
-    // By the Go syncer's next tick, the other site has had as much time as this one.
-    await a.add(12);
-    await allHold([d], '11 12 31 41');
-    await allHold([a], '11 12 41');
-    expect(await portsIn(c.url)).toEqual(['31', '41']);
-    expect(await statusOf(former)).toEqual(['degraded', 'peer-foreign-version']);
-  });
-
   it('gets what the rules offer, and its empty answer is a mass loss', async (context) => {
     const start = stage(context);
     const [a, c] = [await start.site('a', [11, 12, 13]), await start.site('c', [31], 'lab')];

@@ -109,7 +109,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
     }
   }
 
-  it('passes the linter, and has the version and the levels of the product', async () => {
+  it('passes the linter, and has the version of the product', async () => {
     await site.helm(['lint', '--strict', chart, '-f', '-'], required);
     const { version } = product;
     expect(parse(await site.helm(['show', 'chart', chart]))).toMatchObject({
@@ -117,18 +117,15 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       appVersion: version,
     });
     expect(await site.helm(['package', chart, '-d', site.folder])).toContain(chartName(version));
-    expect(schema.properties.compatibility.enum).toEqual(['', ...levels]);
   });
 
-  it('gives a site that joins with a Secret the level of setup, unless another is chosen', async () => {
+  it('joins with a Secret, and ignores the retired level', async () => {
     const setup = { secret: 'code', managedBy: 'ops' };
     const render = (values: object) =>
       site.helm(['template', 'a', chart, '-f', '-'], { ...required, ...values });
     const text = await render({ setup });
-    expect(text).toContain(`SYNCER_INITIAL_COMPATIBILITY, value: ${setupLevel}`);
-    expect(text).not.toContain('SYNCER_COMPATIBILITY');
     expect(text).toMatch(/'@(\S+)\/invitation'.*"ops".*mountPath: \1 .*secretName: code/s);
-    expect(await render({ setup, compatibility: '0.2.0' })).toContain('SYNCER_COMPATIBILITY');
+    expect(await render({ setup, compatibility: '0.2.0' })).toBe(text);
     await expect(render({ setup: { managedBy: 'ops' } })).rejects.toThrow('setup.secret is empty');
   });
 

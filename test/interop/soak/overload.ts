@@ -62,8 +62,7 @@ export function startSyncers(
 ): Promise<Mirror> {
   // Ctrl-C does not reach another session.
   const apart = process.platform === 'linux' ? ['setsid', 'setpriv', '--pdeathsig=KILL'] : [];
-  const env = { SYNCER_COMPATIBILITY: newestLevel };
-  return startPool(run, sites, { program, env, wrap: (command) => [...apart, ...command] });
+  return startPool(run, sites, { program, wrap: (command) => [...apart, ...command] });
 }
 
 /** The run has passed if there are no `problems`. `report.log` gets them, all that was said, and the worst ages. */

@@ -47,7 +47,7 @@ export async function startManagedMachine(
     gossipPort: 30190,
     rpcPort: 30191,
     // The checker would take a canary for a copy.
-    env: { SYNCER_COMPATIBILITY: '0.4.0', SYNCER_CANARY_EVERY_SECONDS: '0' },
+    env: { SYNCER_CANARY_EVERY_SECONDS: '0' },
     wrap: (command) => managerHost.wrap(command),
   });
   onEnd(() => manager.stop());

@@ -37,7 +37,6 @@ export interface Configuration {
   observe(observer: ConfigObserver): void;
   /** Reads the file as a new daemon would. */
   restart(): void;
-  /** A daemon also restarts by itself for another level. */
   restarts(): number;
 }
 
@@ -60,7 +59,6 @@ export function openConfiguration(
   const start = (): ConfigAccess => {
     const loaded = loadConfig(input);
     rules = rulesOf(configOf(loaded));
-    let level = configOf(loaded).compatibility;
     return createConfigAccess({
       load: loadConfig,
       input,
@@ -68,8 +66,6 @@ export function openConfiguration(
       trials: new Trials(new ConfigFile(input), folder, systemClock),
       onApplied(config) {
         rules = rulesOf(config);
-        restarts += Number(config.compatibility !== level);
-        level = config.compatibility;
       },
       losses: (after) =>
         after.rules.absence.kind === 'drop'

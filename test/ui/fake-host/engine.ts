@@ -40,7 +40,6 @@ export function engineOf(situation: Situation, changed: () => void) {
     services: () => makeServices(situation.rows),
     presence: () => makePresence(situation),
     knownServices: () => knownServices(situation.rows),
-    servicesDown: () => (situation.isWaiting ? undefined : countsOf(situation.rows).down.length),
     outages: () => (situation.isWaiting ? undefined : outages()),
     dismissServices(ids) {
       const chosen = outages().filter(({ id }) => ids?.includes(id) ?? true);

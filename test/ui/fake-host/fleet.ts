@@ -93,7 +93,6 @@ function managedOf(
   const report = {
     ...siteReport(
       stateOf({ peers, conditions: conditions.map((one) => ({ ...one, incident: [] })) }),
-      version,
     ),
     registryKind,
     registryAddress,

@@ -5,7 +5,6 @@ import { uncopiedDifferences } from '../../codec/uncopied-fields.ts';
 import { decodeInstance, encodeInstance } from './codec.ts';
 import { consumerView } from './consumer-view.ts';
 import { DroppedAddresses } from './dropped-addresses.ts';
-import { atLevel } from './native-fields.ts';
 import { locate } from './service-id.ts';
 import { decodeInstances } from './wire.ts';
 
@@ -68,20 +67,7 @@ it('names addresses that the server has dropped, and does not write them again a
   ]);
 });
 
-it('only names tagged addresses and named ports at level 0.2.0, also to other kinds', () => {
-  const from = read({ TaggedAddresses, Ports: [{ Name: 'admin', Port: 9901 }] });
-  expect(atLevel(from, '0.3.0')).toBe(from);
-  const { endpoints, properties } = decodeInstance(atLevel(from, '0.2.0'));
-  expect(endpoints).toEqual(['rest://10.1.0.7:9000']);
-  expect(properties).toEqual({
-    'syncer-not-copied':
-      'TaggedAddresses.grpc,TaggedAddresses.http,TaggedAddresses.wan,Ports.admin',
-  });
-  expect(uncopiedDifferences(properties, false)).toMatchObject([{ kind: 'incomplete' }]);
-});
-
-it('gives a copy the addresses that an agent adds from level 0.3.0 on', () => {
+it('gives a copy the addresses that an agent adds', () => {
   const plain = { ...decodeInstance(read({})), properties: stampInstance({}, stamp, undefined) };
-  expect(encodeInstance(plain, locate('quotes'), undefined, '0.2.0').tagged).toBeUndefined();
-  expect(encodeInstance(plain, locate('quotes'), undefined, '0.3.0').tagged).toEqual(implied);
+  expect(encodeInstance(plain, locate('quotes'), undefined).tagged).toEqual(implied);
 });

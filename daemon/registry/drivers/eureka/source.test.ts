@@ -34,7 +34,6 @@ function listing(actionType: string, endedMs: number, registeredMs = renewedMs):
 /** Reads a server whose lists the test sets, and which finds no single instance. */
 async function started(
   peers: readonly string[] = [],
-  compatibility = defaultLevel,
   before?: { readonly memory: RegistryMemory; readonly delta: Listing },
 ) {
   const clock = new VirtualClock();
@@ -72,7 +71,6 @@ async function started(
         informer: context,
         tools: new ToolFilter({}),
         monitor,
-        compatibility,
         clock,
         logger,
       }),
@@ -112,7 +110,7 @@ it.each([
       instance: { ...each.instance, id: 'old' },
     }));
     const memory = { known: 2, exported: ['ORDERS/old'], witnesses: ['7 ORDERS/old'] };
-    const { changes } = await started([], defaultLevel, { memory, delta: { hash, entries } });
+    const { changes } = await started([], { memory, delta: { hash, entries } });
     expect(changes.slice(0, 1).map((each) => each.kept)).toEqual([kept]);
   },
 );
@@ -182,8 +180,8 @@ describe('with a delta that is much longer than the list', () => {
       })),
     );
 
-  async function churning(peers?: readonly string[], level = newestLevel) {
-    const site = await started(peers, level);
+  async function churning(peers?: readonly string[]) {
+    const site = await started(peers);
     const { server, clock, changes, states } = site;
     /** Of 3,000 instances, all but `count` have deregistered. */
     const keep = (count: number, registeredMs?: number): void => {
@@ -274,10 +272,6 @@ describe('with a delta that is much longer than the list', () => {
     server.all = { ...server.all, entries: server.all.entries.slice(1) };
     await clock.advanceAsync(2_000);
     expect([removed(), states]).toEqual([[], []]);
-  });
-
-  it('keeps to deltas below level 0.3.0', async () => {
-    expect((await churning([], defaultLevel)).server.fullReads).toBe(1);
   });
 
   it('keeps to deltas behind a load balancer', async () => {

@@ -5,8 +5,8 @@ import { sleep } from '../../../support/clock.ts';
 import { seededRandom } from '../../../support/random.ts';
 import { application, timedCluster } from './timed-cluster.fixture.ts';
 
-async function setUp({ servers = 2, isDirect = true, leaseMs = 20_000, level = newestLevel } = {}) {
-  const cluster = timedCluster(servers, isDirect, level);
+async function setUp({ servers = 2, isDirect = true, leaseMs = 20_000 } = {}) {
+  const cluster = timedCluster(servers, isDirect);
   const { clock, changes, write } = cluster;
   let last = 0;
   const start = (only?: number) => {
@@ -39,7 +39,6 @@ it.each([0, 1])('does not wait for owners after server %i has stalled', async (s
 describe('waits for owners', () => {
   it.each([
     ['if the server had time to restart', { frozenMs: 5_000 }],
-    ['below level 0.3.0', { level: defaultLevel }],
     ['if a lease may have ended', { leaseMs: 8_000 }],
     ['at what may be load balancers', { isDirect: false }],
     ['if connections were cut before the failover', { cutMs: 1_000 }],

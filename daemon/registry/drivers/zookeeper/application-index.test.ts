@@ -32,12 +32,11 @@ async function siteWith(
   layouts: readonly LayoutName[] = [],
   roots: Partial<Roots> = {},
   denied: readonly string[] = [],
-  dubboDefaults = true,
 ) {
   const server = new FakeServer();
   for (const path of denied) server.denied.add(path);
   for (const [path, data] of Object.entries(nodes)) server.put(path, data);
-  const syncer = syncerAt(server, layouts, roots, dubboDefaults);
+  const syncer = syncerAt(server, layouts, roots);
   const changed: string[] = [];
   syncer.start({
     changed: () => undefined,
@@ -266,23 +265,6 @@ describe('a provider of Dubbo', () => {
       },
     ]);
     expect(syncer.instances()).toMatchObject([{ properties: { version: '1.0.0', group: 'vip' } }]);
-  });
-
-  it('keeps its plain name without dubboDefaults, also under a rule for its group', async () => {
-    const name = url(1, '&default.group=vip').replace('%26version', '%26default.version');
-    const rule = `override://0.0.0.0/${orderApi}?category=configurators&group=vip&version=1.0.0&weight=5`;
-    const nodes = {
-      [`${providers}/${name}`]: '',
-      [`/dubbo/${orderApi}/configurators/${encodeURIComponent(rule)}`]: '',
-    };
-    const { syncer } = await siteWith(nodes, [], {}, [], false);
-    expect(syncer.services()).toMatchObject([
-      { name: orderApi, properties: { 'dubbo-service': `${orderApi}::` } },
-    ]);
-    const [instance] = syncer.instances();
-    expect(instance?.properties).toMatchObject({ 'default.group': 'vip', weight: '5' });
-    expect(instance?.properties).not.toHaveProperty('group');
-    expect(instance?.instanceId).toMatch(/:dubbo$/);
   });
 });
 

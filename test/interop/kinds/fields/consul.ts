@@ -52,7 +52,6 @@ export const consul: FieldCase = {
     rack: 'Node.Meta',
     warns: 'Checks.Status',
   },
-  namedByDefault: { TaggedAddresses: 'TaggedAddresses.wan', Ports: 'Ports.grpc' },
   exempt: {
     'identifies the entry': ['ID', 'CreateIndex', 'ModifyIndex', 'PeerName'],
     'only agents read it': ['EnableTagOverride'],

@@ -36,7 +36,6 @@ export const eureka: FieldCase = {
   kind: 'eureka',
   missing: eurekaMissing,
   named: { dataCenterInfo: 'dataCenterInfo' },
-  namedByDefault: { secureHealthCheckUrl: 'secureHealthCheckUrl' },
   exempt: {
     'identifies the entry': [
       'instanceId',

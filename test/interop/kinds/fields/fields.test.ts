@@ -27,7 +27,7 @@ function leavesOf(value: unknown, path = ''): [string, unknown][] {
 }
 
 /** Returns the data directory of the second syncer. */
-async function startSyncers(kind: string, { sites }: Pair, level: Level): Promise<string> {
+async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'syncer-fields-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const daemons: TestDaemon[] = [];
@@ -38,7 +38,7 @@ async function startSyncers(kind: string, { sites }: Pair, level: Level): Promis
     const daemon = await startDaemon({
       cluster: `site-${side}`,
       registries: [address],
-      flags: ['--config', file, '--compatibility', level],
+      flags: ['--config', file],
       ...(side > 0 && { join: daemons.map(({ gossip }) => gossip) }),
     });
     onTestFinished(async () => {
@@ -49,18 +49,11 @@ async function startSyncers(kind: string, { sites }: Pair, level: Level): Promis
   return daemons[1]!.dataDir;
 }
 
-const cases = [servicecenter, eureka, consul, nacos, zookeeper, kubernetes].flatMap((each) => [
-  { ...each, level: newestLevel },
-  ...(each.namedByDefault
-    ? [{ ...each, level: defaultLevel, named: { ...each.named, ...each.namedByDefault } }]
-    : []),
-]);
-
-for (const each of cases) {
-  const { kind, level, missing, named, limits = [], exempt } = each;
+for (const each of [servicecenter, eureka, consul, nacos, zookeeper, kubernetes]) {
+  const { kind, missing, named, limits = [], exempt } = each;
   const absent = [...Object.keys(named), ...limits].sort();
   it.skipIf(missing !== undefined)(
-    `every field at ${kind} arrives or is named at level ${level}${skipNote(missing)}`,
+    `every field at ${kind} arrives or is named${skipNote(missing)}`,
     { timeout: 900_000 },
     async () => {
       const pair = await each.start((server) => {
@@ -70,7 +63,7 @@ for (const each of cases) {
         return server;
       });
       await pair.register();
-      const dataDir = await startSyncers(kind, pair, level);
+      const dataDir = await startSyncers(kind, pair);
       const among = (paths: readonly string[], path: string) =>
         paths.find((one) => `${path}.`.startsWith(`${one}.`));
       const compare = async () => {

@@ -15,8 +15,6 @@ export interface FieldCase {
   readonly missing: string | undefined;
   /** The paths that do not arrive, each with its name in `syncer diff`. A path includes those below it. */
   readonly named: Readonly<Record<string, string>>;
-  /** What differs from `named` at a site without a compatibility level. */
-  readonly namedByDefault?: FieldCase['named'];
   /** The paths that neither arrive nor are named. The manual states each as a limit. */
   readonly limits?: readonly string[];
   /** The paths that may differ or be empty, by the reason. */

@@ -79,9 +79,8 @@ beforeEach(() => {
   );
 });
 
-/** Without a terminal and `--yes`, below level 0.5.0. `acts` never asks at one site. */
-type Released = 'acts' | 'proceeds' | 'skips' | 'fails';
-const table: readonly [line: string, Released, notDone: object, done: object][] = [
+/** `acts` never asks at one site. Without a terminal and `--yes`, `asks` does nothing and fails. */
+const table: readonly [line: string, kind: 'acts' | 'asks', notDone: object, done: object][] = [
   ['pause', 'acts', {}, { pausedAll: false, pausedClusters: [] }],
   ['resume', 'acts', {}, { pausedAll: false, pausedClusters: [] }],
   ['restart', 'acts', {}, { node: 'bj-1', restarted: true }],
@@ -92,22 +91,22 @@ const table: readonly [line: string, Released, notDone: object, done: object][] 
   ['managers revoke ops', 'acts', {}, { revoked: 'ops' }],
   [
     'retire wuhan',
-    'skips',
+    'asks',
     { done: false, copies: 3 },
     { done: true, planned: { copies: 3 }, left: { copies: 0 } },
   ],
   [
     'withdraw',
-    'skips',
+    'asks',
     { done: false, copies: 3 },
     { done: true, planned: { copies: 3 }, left: { copies: 0 } },
   ],
-  ['move finish', 'skips', { done: false, steps: [] }, { done: true, finished: { finishedMs: 1 } }],
-  ['move cancel', 'skips', { done: false, steps: [] }, { done: true, steps: [] }],
-  ['expel shanghai', 'proceeds', { site: 'shanghai', done: false }, { site: 'shanghai', told: 1 }],
-  ['rename xian', 'proceeds', { to: 'xian', renamed: false }, { to: 'xian', renamed: true }],
-  ['config apply', 'proceeds', { ok: false, losses: [loss] }, { ok: true, version: 'v2' }],
-  ['managers allow ops --role viewer', 'fails', { done: false, manager }, { done: true, manager }],
+  ['move finish', 'asks', { done: false, steps: [] }, { done: true, finished: { finishedMs: 1 } }],
+  ['move cancel', 'asks', { done: false, steps: [] }, { done: true, steps: [] }],
+  ['expel shanghai', 'asks', { site: 'shanghai', done: false }, { site: 'shanghai', told: 1 }],
+  ['rename xian', 'asks', { to: 'xian', renamed: false }, { to: 'xian', renamed: true }],
+  ['config apply', 'asks', { ok: false, losses: [loss] }, { ok: true, version: 'v2' }],
+  ['managers allow ops --role viewer', 'asks', { done: false, manager }, { done: true, manager }],
 ];
 
 async function outcomeOf(line: string) {
@@ -115,18 +114,15 @@ async function outcomeOf(line: string) {
   return { code, json: JSON.parse(out), isDone: backend.orders.length > 0 };
 }
 
-describe.each(levels)('at level %s', (level) => {
-  beforeEach(() => void (given.compatibility = level));
-
-  it.each(table)('%s, unattended', async (line, released, notDone, done) => {
-    const behaviour = level === '0.5.0' && released !== 'acts' ? 'fails' : released;
-    const isDone = behaviour === 'acts' || behaviour === 'proceeds';
-    const code = behaviour === 'fails' ? 1 : 0;
+describe('in a script', () => {
+  it.each(table)('%s, unattended', async (line, kind, notDone, done) => {
+    const isDone = kind === 'acts';
+    const code = isDone ? 0 : 1;
     expect(await outcomeOf(line)).toMatchObject({ code, isDone, json: isDone ? done : notDone });
   });
 
   it.each([
-    ['has a warning', 'rules.export=[]', level !== '0.5.0'],
+    ['has a warning', 'rules.export=[]', false],
     ['has none', 'guard.count=70', true],
   ])('config set, unattended, with a plan that %s', async (_what, assignment, isDone) => {
     const values = [
@@ -143,7 +139,7 @@ describe.each(levels)('at level %s', (level) => {
     );
   });
 
-  it.each(table)('%s --yes', async (line, _released, _notDone, json) => {
+  it.each(table)('%s --yes', async (line, _kind, _notDone, json) => {
     expect(await outcomeOf(`${line} --yes`)).toMatchObject({ code: 0, isDone: true, json });
   });
 });
