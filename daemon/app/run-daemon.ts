@@ -21,7 +21,7 @@ import { configOf, loadChecked } from './load-checked.ts';
 import { switchSiteIfDue } from '../move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
 import { countOf } from '../api/control/rules-change.ts';
-import { openRules, type ActiveRules } from '../config/live/active-rules.ts';
+import { openRules } from '../config/live/active-rules.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { changedKeys } from '../config/live/diff.ts';

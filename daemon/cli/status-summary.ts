@@ -1,6 +1,5 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
-import stringWidth from 'fast-string-width';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import {
   siteStates,

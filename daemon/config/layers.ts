@@ -10,8 +10,15 @@ import { originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import type { ConfigProblem, ValueSource } from './problems.ts';
-import { retiredKeys, retiredVariables } from './retired.ts';
 import { colonProblem, readYamlText, slipProblem, syntaxProblem } from './yaml-document.ts';
+
+/** The keys of retired settings (retired.ts) by their variables. */
+const retiredVariables: ReadonlyMap<string, string> = new Map([
+  ['SYNCER_COMPATIBILITY', 'compatibility'],
+  ['SYNCER_INITIAL_COMPATIBILITY', 'initialCompatibility'],
+  ['SYNCER_NOTIFY_STRICT', 'notify.strict'],
+]);
+export const retiredKeys: ReadonlySet<string> = new Set(retiredVariables.values());
 
 export interface RawValue {
   readonly value: unknown;

@@ -1,17 +1,9 @@
 // Settings that no longer exist. Unknown ones are errors, so these are ignored with a notice instead. One retired default is kept, too.
 
-import type { Layer, RawValue } from './layers.ts';
+import { retiredKeys, type Layer, type RawValue } from './layers.ts';
 import { sourceName, type Message } from './problems.ts';
 
 const optionsKey = 'registry.options';
-
-/** Their keys by their variables. */
-export const retiredVariables: ReadonlyMap<string, string> = new Map([
-  ['SYNCER_COMPATIBILITY', 'compatibility'],
-  ['SYNCER_INITIAL_COMPATIBILITY', 'initialCompatibility'],
-  ['SYNCER_NOTIFY_STRICT', 'notify.strict'],
-]);
-export const retiredKeys: ReadonlySet<string> = new Set(retiredVariables.values());
 
 /** By key, as they were written. */
 export type RetiredValues = Readonly<Record<string, string>>;

@@ -5,7 +5,6 @@ import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
-import { daemonState } from '../lib/daemon-state.svelte.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { isPreset } from '../../proto/setup/presets.ts';
 import { problemKeyOf } from '../settings/problem.ts';

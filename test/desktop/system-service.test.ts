@@ -10,10 +10,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, it } from 'vitest';
-import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { startDaemon, type TestDaemon } from '../support/daemon.ts';
 import { stopInTray } from './flows.ts';
-import { furnish, isAlive, waitForProcess, type DrivenShell, type ShellOptions } from './shell.ts';
+import { isAlive, waitForProcess, type DrivenShell, type ShellOptions } from './shell.ts';
 import { spawnShell } from './spawned-shell.ts';
 import { daemonConfig, describeShell, setStage, usedSettings, type Stage } from './stage.ts';
 

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import type { Role } from '../../../proto/control/roles.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { Clock } from '../../support/clock.ts';
-import { admit, claimOf, lacksClaims, riskOf, roleOf } from './role-mapping.ts';
+import { admit, lacksClaims, riskOf, roleOf } from './role-mapping.ts';
 import type { Admitted, Claims, Policy } from './role-mapping.ts';
 import { authorizeRequest, findScopes, tryAuthorization } from './authorization.ts';
 import { failure, oauthErrorOf, refusal } from './provider-errors.ts';

@@ -14,7 +14,6 @@ import type { PreviewRulesRequest } from '../../../proto/gen/syncer/control/v1/r
 import { editedRules } from '../../../proto/rules/rules-text.ts';
 import type { LoadedRules } from '../../config/rules-file.ts';
 import { loadRulesInWorker } from '../../config/rules-in-worker.ts';
-import type { RuleInventory } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { Steps } from '../../support/steps.ts';

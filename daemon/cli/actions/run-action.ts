@@ -12,7 +12,7 @@ import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ActionOf, CommandSpec, OptionValues } from '../command.ts';
-import { canAsk, isConfirmed } from '../confirm.ts';
+import { isConfirmed } from '../confirm.ts';
 import { fetchManagedSites } from '../fleet/targets.ts';
 import type { Session } from '../session.ts';
 import type { ActionCommand } from './action-command.ts';

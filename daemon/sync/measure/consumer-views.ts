@@ -24,7 +24,6 @@ import type { Clock, Timer } from '../../support/clock.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import { copyOf } from '../plan/derived-copies.ts';
 import type { Contribution, DesiredInstance } from '../plan/desired.ts';
-import { lowersCase } from '../plan/lookup-names.ts';
 import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans, PlanSummary } from '../plan/plans.ts';

@@ -248,7 +248,7 @@ export class DownWatch {
   }
 
   #forgetEnded(): void {
-    const { state, clock } = this.#deps;
+    const { clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     // What was loaded is not due at once, which gives a wrong wall clock time to be set.
     const empty = [...this.#down].filter(

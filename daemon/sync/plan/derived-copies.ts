@@ -172,7 +172,6 @@ export class DerivedCopies {
     options: CopyContent,
     adopted: Instance | undefined,
   ): Instance {
-    const { peer, verdict } = contribution;
     const built = copyOf(contribution, original, options, this.#minLeaseSeconds);
     const status = options.quarantined
       ? outOfServiceAt(this.#kind)

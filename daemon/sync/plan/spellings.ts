@@ -1,8 +1,6 @@
 // Eureka and Consul ignore case, so their consumers get `OrderService` and `orderservice` together. At a registry that
 // tells the two apart, each gets an alias under the other spelling: a second copy of each of its instances.
 
-import type { ViewDifference } from '../../model/consumer-view.ts';
-import { because } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import {
   serviceKeyText,

@@ -1,7 +1,7 @@
 // Counts the instances of each service by site and status. Only services that have changed are counted again.
 
 import { affectsCalls } from '../../model/consumer-view.ts';
-import { withoutVersion, type InstanceStatus, type ServiceKey } from '../../model/service.ts';
+import { type InstanceStatus, type ServiceKey } from '../../model/service.ts';
 import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
@@ -75,12 +75,6 @@ export function computePresence(
     namesOf(peers.filter(({ health }) => Object.keys(health.held ?? {}).length > 0)),
   );
   return { site: state.cluster, peers: namesOf(peers), current, limited, holding, services };
-}
-
-function hasInstanceUp({ natives, copies }: LocalService): boolean {
-  for (const { status } of natives.values()) if (status === 'UP') return true;
-  for (const { instance } of copies.values()) if (instance.status === 'UP') return true;
-  return false;
 }
 
 function countOrigins(

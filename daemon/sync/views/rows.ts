@@ -203,7 +203,7 @@ export class WantedRow implements InstanceRow {
     return kept === undefined ? 'in-sync' : 'kept';
   }
   get isTakenOut(): boolean {
-    const { quarantined, source, contribution } = this.#wanted;
+    const { quarantined, source } = this.#wanted;
     if (quarantined) return true;
     const { status } = payloadOf(source, this.originServiceId);
     return status === 'UP' && isRouted(this.instance);

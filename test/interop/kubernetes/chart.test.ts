@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { chart, manifestFile, manifests, renderManifest } from '../../../build/helm/manifests.ts';
-import schema from '../../../build/helm/chart/values.schema.json' with { type: 'json' };
 import { application, metricsAddress } from '../../../build/package/headless/image.ts';
 import { chartName } from '../../../build/release/assemble.ts';
 import product from '../../../package.json' with { type: 'json' };

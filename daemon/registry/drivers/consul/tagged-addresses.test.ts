@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { stampInstance } from '../../../model/stamp.ts';
 import { serviceFrom } from '../../codec/service-content.ts';
-import { uncopiedDifferences } from '../../codec/uncopied-fields.ts';
 import { decodeInstance, encodeInstance } from './codec.ts';
 import { consumerView } from './consumer-view.ts';
 import { DroppedAddresses } from './dropped-addresses.ts';
