@@ -19,7 +19,6 @@ it.each([
 it.each([
   'log:\n  level: debug\nmode: cluster\n',
   'log:\n  level: debug\n"mode": cluster\n',
-  'clusterName: west\n',
   'rules:\n  export:\n  - match: {}\n    action: exclude\n',
   'gossip:\n  profile: wan\n  keys:\n    - MDEyMzQ1Njc4OWFiY2RlZg==\n',
   'registry:\n  pollMinMs: 500\n  addresses:\n    [http://10.0.0.1:30100]\n',

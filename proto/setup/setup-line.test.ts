@@ -57,7 +57,7 @@ it('takes only plain addresses from the inviting site, and the checksum from its
   const download = await offer([...hostile, 'hub.example.com:443', '[fd00::1]:30191']);
   const line = installLine(download, { code: 'AB-12', name: "Li's", proxy: 'proxy:3128' });
   expect(line).toMatch(
-    /^https_proxy=proxy:3128 sh -ec '[^']+' sh --cluster-name 'Li'\\''s' --invitation AB-12 /,
+    /^https_proxy=proxy:3128 sh -ec '[^']+' sh --cluster-name 'Li'\\''s' --invitation AB-12$/,
   );
   expect(line).toContain('for a in "hub.example.com:443" "[fd00::1]:30191";');
   expect(line).toContain(`echo "${program.sha256}  `);

@@ -174,7 +174,12 @@ class Draft {
   get #answers(): ReadonlyMap<string, unknown> {
     const trimmed = (text: string): string | undefined => unless(text.trim() === '', text.trim());
     const { joinAddresses: join, password } = this;
-    const ofSite: readonly (readonly [string, unknown])[] = [['clusterName', trimmed(this.site)]];
+    const kind = this.isWorkstation ? noRegistry : this.registryKind;
+    const ofSite: readonly (readonly [string, unknown])[] = [
+      ['clusterName', trimmed(this.site)],
+      // Another driver would refuse the options of the former one.
+      ...(kind === this.inForce('registry.kind') ? [] : [[optionsKey, undefined] as const]),
+    ];
     const ofRegistry: readonly (readonly [string, unknown])[] = this.isWorkstation
       ? [['registry.kind', noRegistry]]
       : [

@@ -8,7 +8,6 @@ import {
   readInviteCode,
   writeInvitation,
 } from './invitation.ts';
-import { safeOptions } from '../../proto/setup/site-settings.ts';
 
 describe('what the wizard’s answers equal', () => {
   const toCommand = (values: ReadonlyMap<string, unknown>, code = '', isCodeUsed = false): string =>
@@ -31,23 +30,6 @@ describe('what the wizard’s answers equal', () => {
       ].join(' \\\n  '),
     );
     expect(toCommand(new Map([['clusterName', "it's"]]))).toContain(`--cluster-name 'it'\\''s'`);
-  });
-
-  it('isolates the copies in a new Kubernetes site, and leaves an existing one as it is', () => {
-    expect(toCommand(new Map(safeOptions('kubernetes', 'servicecenter')))).toBe(
-      "SYNCER_REGISTRY_DEFAULTS='isolate: true' syncer daemon",
-    );
-    expect(safeOptions('kubernetes', 'kubernetes')).toEqual([]);
-  });
-
-  it('removes its option when the site gets another kind of registry', () => {
-    expect(safeOptions('consul', 'kubernetes')).toEqual([['registry.options.isolate', undefined]]);
-  });
-
-  it('lets copies follow the type of their service in a new Nacos site', () => {
-    expect(toCommand(new Map(safeOptions('nacos', 'servicecenter')))).toBe(
-      `SYNCER_REGISTRY_DEFAULTS='copyType: "per-service"' syncer daemon`,
-    );
   });
 
   it('includes the join, but no code that is used up and no password', () => {

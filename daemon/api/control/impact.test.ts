@@ -103,7 +103,7 @@ describe('if shanghai fails', () => {
           c: [{ name: 'x', serviceId: 'ended' }],
         })[serviceId],
     });
-    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([undefined, ['cart'], []]);
+    expect(impact.services.map(({ callers }) => callers?.names)).toEqual([['cart'], undefined, []]);
   });
 
   it('a called service comes first, also from beyond the limit', async () => {

@@ -5,7 +5,7 @@ import { cliFixture } from '../run-cli.fixture.ts';
 
 const { backend, run } = cliFixture();
 
-it('shows a lost service to people, and to scripts that ask', async () => {
+it('shows a lost service to people, and to scripts', async () => {
   const before = await run(['status', '--check']);
   const id = 'default|default||shop|orders';
   const outages = vi
@@ -13,10 +13,8 @@ it('shows a lost service to people, and to scripts that ask', async () => {
     .mockReturnValue([{ id, key: parseServiceKey(id), instances: 0, site: 'beijing', sinceMs: 0 }]);
   onTestFinished(() => outages.mockRestore());
   expect((await run(['status'])).out).toMatch(/syncer\s+dismiss\s+shop\/orders/);
-  expect(await run(['status', '--check'])).toEqual(before);
-  expect((await run(['status', '--json'])).out).not.toContain('service-down');
-  expect((await run(['status', '--json', '--strict'])).out).toContain('service-down');
-  expect([before.code, (await run(['status', '--check', '--strict'])).code]).toEqual([0, 1]);
+  expect((await run(['status', '--json'])).out).toContain('service-down');
+  expect([before.code, (await run(['status', '--check'])).code]).toEqual([0, 1]);
 });
 
 it('dismisses the services that are named, and needs either names or --all', async () => {

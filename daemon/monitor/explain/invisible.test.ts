@@ -12,7 +12,7 @@ it('says that no application finds the copy, and not to check the network', () =
   expect(answerTo('payments', { instances })).toEqual({
     sentence:
       'shop/payments 1.0.0 of shanghai is here and UP, but no application registered here finds it. The copies are in the app shop, and ServiceCenter hides them from other apps, such as bank.',
-    command: 'syncer status --strict',
+    command: 'syncer status',
   });
 });
 

@@ -72,7 +72,7 @@ const byKind: Readonly<Record<DriverName, Decisions>> = {
   },
   zookeeper: {
     hiding: ['dubboRoot', 'servicesRoot', 'chassisRoot', 'authScheme'],
-    harmless: ['layouts', 'dubboDefaults', 'ownRoot'],
+    harmless: ['layouts', 'ownRoot'],
   },
 };
 

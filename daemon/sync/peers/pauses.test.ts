@@ -18,6 +18,28 @@ describe('a pause', () => {
     return pauses;
   };
 
+  it('holds everything for a review, which ends once and leaves other pauses', ({
+    onTestFinished,
+  }) => {
+    onTestFinished(() => state.clear());
+    const reviewed = () => Object.assign(read(), { needsReview: () => 'rules' as const });
+    read().pause('beijing', undefined);
+    expect([reviewed().reviewReason, reviewed().stopsExportTo('wuxi')]).toEqual(['rules', true]);
+    reviewed().resume('wuxi');
+    expect(reviewed().of('wuxi')).toBeDefined();
+    // What 0.5.0 reads after a failed trial.
+    expect(read().all).toBeUndefined();
+
+    reviewed().resume(undefined);
+    const after = reviewed();
+    expect([after.reviewReason, after.all, after.of('wuxi')]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    expect(after.of('beijing')).toBeDefined();
+  });
+
   it('survives a restart, and ends by itself if it has an end', () => {
     const sinceMs = clock.nowMs();
     read().pause('beijing', undefined);

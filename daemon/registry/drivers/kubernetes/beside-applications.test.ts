@@ -102,7 +102,7 @@ describe('the driver', () => {
   });
 
   it('keeps a Service whose Endpoints an application has applied, because they would go with it', async () => {
-    const seen = start();
+    const seen = start({ isolate: false });
     await seen.untilCondition('answering');
     const copy = await put(inApps('orders'));
     const ours = await seen.until(() => server.get('endpoints', 'apps/orders'));
@@ -118,7 +118,7 @@ describe('the driver', () => {
   it('gives an address back to a service that returns, where an earlier version has used the reserve', async () => {
     server.put('servicecidrs', { metadata: { name: 'all' }, spec: { cidrs: ['10.96.0.0/26'] } });
     for (let last = 1; last <= 55; last += 1) putEarlierService(`s${last}`, `10.96.0.${last}`);
-    const seen = start();
+    const seen = start({ isolate: false });
     await seen.untilCondition('answering');
     await expect(put(inApps('new'))).rejects.toThrow('the last 7 of its 62');
     await remove(seen, await put(inApps('s1')));
@@ -149,8 +149,8 @@ describe('the driver', () => {
   });
 
   it.each([
-    [{}, ['reason.kubernetes-shared-namespace']],
-    [{ isolate: true }, []],
+    [{ isolate: false }, ['reason.kubernetes-shared-namespace']],
+    [{}, []],
     [{ isolate: true, namespace: '{app}' }, ['reason.kubernetes-shared-namespace']],
     [{ isolate: true, namespace: 'shop' }, ['reason.kubernetes-neighbours']],
   ])('warns with the options %j of %j', async (options, keys) => {

@@ -83,7 +83,7 @@ it.for([
 it('reports its alias at the name that our Service needs, and marks our Services for it', async () => {
   const metadata = { name: 'billing', namespace: 'apps', labels: { consul: 'true' } };
   server.put('services', { metadata, spec: { type: 'ExternalName' } });
-  const seen = start();
+  const seen = start({ isolate: false });
   await seen.untilCondition('answering');
   const copies = seen.driver.builtIn!.toolCopies;
   const [alias] = copies.at(copies.placeOf(sampleService({ name: 'Billing' }))) ?? [];

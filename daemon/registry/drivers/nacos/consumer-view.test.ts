@@ -17,7 +17,7 @@ import { locationKey, type NacosInstance } from './wire.ts';
 
 const settingsWith = (options: object = {}) =>
   nacosSettings({ addresses: ['http://127.0.0.1:8848'], ...options });
-const settings = settingsWith();
+const settings = settingsWith({ copyType: 'ephemeral' });
 const plain = serviceFrom(orders, '', undefined, undefined);
 const api = 'com.acme.commerce.settlement.facade.MerchantSettlementFacade';
 const ofDubbo: Service = {
@@ -216,11 +216,11 @@ describe('a copy', () => {
   });
 
   it.each([
-    [{}, 'ephemeral', ['ephemeral-copies'], ['ephemeral-copies']],
-    [{ copyType: 'per-service' }, undefined, ['persistent-unlisted'], []],
+    [{ copyType: 'ephemeral' }, 'ephemeral', ['ephemeral-copies'], ['ephemeral-copies']],
+    [{}, undefined, ['persistent-unlisted'], []],
     [{ copyType: 'persistent' }, 'persistent', [], ['ephemeral-listed']],
     [{ persistentServices: ['ord*'] }, 'persistent', [], ['ephemeral-listed']],
-    [{ persistentServices: ['PROD@@orders'] }, 'ephemeral', ['persistent-unlisted'], []],
+    [{ persistentServices: ['PROD@@orders'] }, undefined, ['persistent-unlisted'], []],
   ])('has the type that the options name: %j', (options, type, ifPersistent, ifEphemeral) => {
     expect(wantedType(settingsWith(options), there)).toBe(type);
     const beside = (isPersistent: boolean) =>

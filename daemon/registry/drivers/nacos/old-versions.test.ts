@@ -53,7 +53,7 @@ it.for([
 ] as const)(
   'warns at Nacos %s that copies keep persistent applications out: %s',
   async ([release, warns]) => {
-    const { driver, answering } = await site({ version: 2, release });
+    const { driver, answering } = await site({ version: 2, release }, { copyType: 'ephemeral' });
     await answering();
     await expect
       .poll(() => driver.facts().warnings)
