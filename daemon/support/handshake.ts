@@ -20,6 +20,7 @@ export function withHandshakeNamed(reason: string): string {
   return ofTls.test(reason) ? handshakeFailure(reason) : reason;
 }
 
+/** A closed port refuses. One that resets has accepted, even if the reset arrives before Node has seen that. */
 export function isHandshakeFailure(reason: string): boolean {
-  return reason.includes(failed);
+  return reason.includes(failed) || reason.includes('connect ECONNRESET');
 }

@@ -29,8 +29,15 @@ const unheard: readonly unknown[] = [
   'unheard',
 ] satisfies SiteKind[];
 
-/** `reports` has the present reports by site. A site that is away, or has trouble of its own, makes no flow `missing`. */
-export function syncFacts(name: string, reports: ReadonlyMap<string, SiteReport>): SyncFacts {
+/**
+ * `reports` has the present reports by site. A site that is away, or has trouble of its own, makes no flow `missing`, unless
+ * it is the one that is `shown`.
+ */
+export function syncFacts(
+  name: string,
+  shown: string,
+  reports: ReadonlyMap<string, SiteReport>,
+): SyncFacts {
   const seen = (by: string, site: string) =>
     reports.get(by)?.peers.find((peer) => peer.site === site);
   const flowOf = (from: string, to: string): Flow => {
@@ -51,8 +58,9 @@ export function syncFacts(name: string, reports: ReadonlyMap<string, SiteReport>
     .filter(({ flows }) => flows.some(isOpen) || flows.every(({ state }) => state !== undefined));
   const broken = pairs.filter(
     ({ site, flows }) =>
-      (reports.has(site) || heard.includes(flows[0]?.state)) &&
-      flows.every(({ state }) => state === undefined || [...heard, ...unheard].includes(state)),
+      site === shown ||
+      ((reports.has(site) || heard.includes(flows[0]?.state)) &&
+        flows.every(({ state }) => state === undefined || [...heard, ...unheard].includes(state))),
   );
   const open = (some: typeof pairs) => some.flatMap(({ flows }) => flows).filter(isOpen);
   const missing = open(broken);

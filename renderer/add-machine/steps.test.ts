@@ -103,6 +103,11 @@ it.each<[string, Partial<ArrivalFacts>, string]>([
     'warn From lab to beijing: Silent. peer-silent lab',
   ],
   [
+    'the manager has paused it',
+    { state: atSite({ peers: [...peers('hub'), peerOf('lab', { paused: true })] }) },
+    'warn From lab to beijing: Paused.',
+  ],
+  [
     'the manager does not know it yet',
     { state: atSite({ peers: peers('hub') }) },
     'busy From lab to beijing: Connecting.',

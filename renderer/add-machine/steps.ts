@@ -115,7 +115,7 @@ function synchronisation(
     }),
   );
   if (!isWorkstation(state)) reports.set(shown, siteReport(state, ''));
-  const { count, total, missing, other } = syncFacts(name, reports);
+  const { count, total, missing, other } = syncFacts(name, shown, reports);
   const explainedAt = (site: string, isCause: (one: Condition) => boolean) => {
     const cause = reports.get(site)?.conditions.find(isCause);
     return cause && explained(cause, state.nowMs, site === shown ? t : withCommandsAt(t, site));

@@ -230,6 +230,12 @@ it('has the copies withdrawn first, unless the service is stopped and keeps its 
   });
 });
 
+it('has the copies withdrawn at a machine whose program cannot do that', async () => {
+  await build('old.run', '1.0.0');
+  const uninstall = `rm ${uninstaller} && touch /run/active && sh new.run --uninstall`;
+  expect(output(`sh old.run && ${uninstall}`)).toBe('2.0.0|system-service|uninstall|--yes|');
+});
+
 it('purges what an uninstallation has left, but not the files of another installation', () => {
   output('sh new.run && sh new.run --uninstall && touch /usr/bin/syncer');
   expect(run('sh new.run --uninstall --purge').status).toBe(71);

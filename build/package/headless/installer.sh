@@ -345,7 +345,9 @@ uninstall() {
   done
   check_right_to_change
   # A stopped service cannot withdraw. Without a purge, that can still be done after another installation.
-  if [ -z "$keeps_copies" ] && [ -f "$place/$uninstaller" ] && { [ -n "$purges" ] || systemctl is-active --quiet syncer.service; }; then
+  if [ -z "$keeps_copies" ] && is_installed && { [ -n "$purges" ] || systemctl is-active --quiet syncer.service; }; then
+    # The program of 0.5.0 lacks the command.
+    [ -f "$place/$uninstaller" ] || { check_archive && install_or_upgrade; }
     # The command comes back with --keep-copies.
     exec "$place/bin/syncer" system-service uninstall ${purges:+"$purges"} --yes 9>&-
   fi

@@ -51,8 +51,7 @@ export async function runUninstall(
       else session.paragraph(t(isDryRun ? 'cli.say.move-dry' : 'action.needs-yes'));
       return isDryRun ? exitCodes.ok : exitCodes.failure;
     }
-    if (site !== undefined && copies === 'withdraw')
-      await withdraw(site, session).finally(() => endProgress(session));
+    if (site !== undefined && copies === 'withdraw') await withdraw(site, session);
     local.close();
 
     // Stopping the service takes longer than a query may.
@@ -98,11 +97,15 @@ export async function decideCopies({ daemon }: Pick<Site, 'daemon'>): Promise<Co
   return copies === 0 ? 'none' : 'withdraw';
 }
 
-async function withdraw(site: Site, { t }: Session): Promise<void> {
+async function withdraw(site: Site, session: Session): Promise<void> {
   const action = retire('');
-  const { report } = await applyAt(action, site, await action.plan(site), t);
+  const { report } = await applyAt(action, site, await action.plan(site), session.t).finally(() =>
+    endProgress(session),
+  );
+  const text = report.lines.join(' ');
   if (report.isIncomplete === true)
-    throw new SyncerError('service.withdrawal-unfinished', { reason: report.lines.join(' ') });
+    throw new SyncerError('service.withdrawal-unfinished', { reason: text });
+  if (!session.json) session.paragraph(text);
 }
 
 function cannotWithdraw(cause: 'stopped' | 'registry' | 'replicas'): SyncerError {
