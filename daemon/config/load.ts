@@ -19,7 +19,6 @@ import type { ConfigKey } from './keys.ts';
 import { readEnvironment, readFlags, readYaml } from './layers.ts';
 import type { Layer, RawValue } from './layers.ts';
 import type { NodeRecord } from './node-name.ts';
-import { programOf } from './other-programs.ts';
 import { capped, cappedNotices, sourceName } from './problems.ts';
 import { redacted } from '../../proto/text/redact.ts';
 import { pathMeant } from '../../proto/text/typed-text.ts';
@@ -231,8 +230,7 @@ function readConfigFile(input: ConfigInput, file: string | undefined, isNamed: b
   const named = input.flags.config === undefined ? 'SYNCER_CONFIG' : '--config';
   const source = isNamed ? named : '--data-dir';
   try {
-    const text = input.readFile(file);
-    return withProgram(readYaml(text, file), text, file);
+    return readYaml(input.readFile(file), file);
   } catch (thrown) {
     if (!isNamed && isMissing(thrown)) return { values: new Map(), problems: [] };
     if (thrown instanceof SyncerError) {
@@ -243,14 +241,6 @@ function readConfigFile(input: ConfigInput, file: string | undefined, isNamed: b
     const parameters = { file, reason, source };
     return { values: new Map(), problems: [{ code: 'config.file-unreadable', parameters }] };
   }
-}
-
-/** Says whose file it is, if most of it is wrong. The keys of the Go syncer have their own errors. */
-function withProgram(layer: Layer, text: string, file: string): Layer {
-  const found = layer.problems.length > layer.values.size ? programOf(text) : undefined;
-  if (found === undefined || found.advice === 'convert') return layer;
-  const problem: ConfigProblem = { code: 'config.other-program', parameters: { file, ...found } };
-  return { ...layer, problems: [problem, ...layer.problems] };
 }
 
 function entryOf(key: ConfigKey, raw: RawValue | undefined, isSecret: boolean): ConfigEntry {

@@ -49,8 +49,8 @@ describe('a file of rules', () => {
     ['import: 7', 'rules.import cannot be 7 (r.yaml:1): it must be a list.'],
     ['\nimprt: []', 'rules.imprt is not a configuration key (r.yaml:2).'],
     ['absence: graze 1m', 'rules.absence cannot be graze 1m (r.yaml:1): it must be keep, drop,'],
-    ['a: [', 'r.yaml:1: a bracket is not closed'],
-    ['[[[', 'r.yaml:1: a bracket is not closed'],
+    ['a: [', 'r.yaml:1:4 is not valid YAML: Flow sequence'],
+    ['[[[', 'r.yaml:1:3 is not valid YAML: Flow sequence'],
     [
       'import:\n  - action: include\n    rename:\n      service: "{sevice}"',
       'rules.import[0].rename.service cannot be {sevice} (r.yaml:4): braces may only contain {service}, {app},',

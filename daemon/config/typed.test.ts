@@ -226,35 +226,25 @@ it.each(['10.0.0:30100', '10.0.0.1,30100', 'http://10.0.0.1.30100'])(
   },
 );
 
-it.each<[Typed, string]>([
-  [
-    { yaml: 'mode: single\ngossip:\n\tbind: a:1' },
-    'syncer.yaml:3: the line is indented with a tab',
-  ],
-  [{ yaml: 'gossip:\n  join:\n  – a:1' }, 'syncer.yaml:3: a list item starts with -'],
-  [{ yaml: 'mode: single\n---\nnode: a' }, 'syncer.yaml:2: a second document starts here'],
-  [{ yaml: 'node: a: b' }, 'syncer.yaml:1: the value contains characters with a special meaning'],
-  [{ yaml: 'node: a\nclusterName: !a' }, 'syncer.yaml:2: the value contains characters'],
-  [{ yaml: 'node: %a%' }, 'syncer.yaml:1: the value contains characters with a special meaning'],
-  [{ yaml: 'node: "a\nmode: single' }, 'syncer.yaml:1: a quote is not closed'],
-  [
-    { yaml: 'gossip:\n  join: a:1\n   bind: b:1' },
-    'syncer.yaml:3: it is not indented like the keys',
-  ],
-  [{ yaml: 'node: a\n  mode: single' }, 'syncer.yaml:2: it is not indented like the keys'],
-  [{ yaml: 'dataDir: "C:\\syncer"' }, 'syncer.yaml:1: a backslash in double quotes'],
-  [
-    { yaml: 'node = "a"\n[log]\nlevel = "info"' },
-    'syncer.yaml:1: this is the syntax of a variable',
-  ],
-  [{ yaml: '"node": "a",\n"mode": "single"' }, 'syncer.yaml:1: a comma ends the line'],
-  [{ yaml: 'mode: single\ngossip:\n  join: [a:1' }, 'syncer.yaml:3: a bracket is not closed'],
-  [{ yaml: 'gossip: {\n  join: [a:1]\nnode: a' }, 'syncer.yaml:1: a bracket is not closed'],
-  [{ yaml: 'clusterName beijing' }, 'syncer.yaml:1: there is no colon after the key'],
-  [{ yaml: '# ours\n  node: a\nmode: single' }, 'syncer.yaml:2: it is not indented like the keys'],
-  [{ yaml: 'export SYNCER_NODE=a' }, 'syncer.yaml:1: this is the syntax of a variable'],
-])('names the slip in %j', (typed, said) => {
-  expect(read(typed, '')).toEqual([expect.stringContaining(said)]);
+it.each([
+  ['mode: single\ngossip:\n\tbind: a:1', '3:1 is not valid YAML: Tabs are not allowed'],
+  ['gossip:\n  join:\n  – a:1', '3:3 is not valid YAML: Implicit map keys need'],
+  ['mode: single\n---\nnode: a', '2:1 is not valid YAML: Source contains multiple documents.'],
+  ['node: a: b', '1:7 is not valid YAML: Nested mappings are not allowed'],
+  ['node: a\nclusterName: !a', '2: the value contains characters with a special meaning'],
+  ['node: %a%', '1: the value contains characters with a special meaning'],
+  ['node: "a\nmode: single', '1:7 is not valid YAML: Missing closing "quote'],
+  ['gossip:\n  join: a:1\n   bind: b:1', '2:9 is not valid YAML: Nested mappings are not allowed'],
+  ['dataDir: "C:\\syncer"', '1:13 is not valid YAML: Invalid escape sequence'],
+  ['node = "a"\n[log]\nlevel = "info"', '1: this is the syntax of a variable'],
+  ['"node": "a",\n"mode": "single"', '1:12 is not valid YAML: Unexpected scalar'],
+  ['mode: single\ngossip:\n  join: [a:1', '3:9 is not valid YAML: Flow sequence'],
+  ['gossip: {\n  join: [a:1]\nnode: a', '1:9 is not valid YAML: Flow map'],
+  ['clusterName beijing', '1: there is no colon after the key'],
+  ['# ours\n  node: a\nmode: single', '3:1 is not valid YAML: Unexpected scalar'],
+  ['export SYNCER_NODE=a', '1: this is the syntax of a variable'],
+])('names the line and the cause in %j', (yaml, said) => {
+  expect(read({ yaml }, '')).toEqual([expect.stringContaining(`syncer.yaml:${said}`)]);
 });
 
 it.each(['5', '0', '0.01%', '-1'])('refuses %s as the share that reading may take', (share) => {
@@ -294,11 +284,11 @@ describe('is refused by its cause', () => {
     ],
     [
       { yaml: 'rules:\n  import:\n    - match: { service: *orders }' },
-      'syncer.yaml:3: YAML reads *orders as a reference, not as text.',
+      'syncer.yaml:3: the value contains characters with a special meaning in YAML.',
     ],
     [
       { yaml: 'rules:\n  import:\n    - match:\n        service: *\n' },
-      'syncer.yaml:4: YAML reads * as a reference, not as text.',
+      'syncer.yaml:4: the value contains characters with a special meaning in YAML.',
     ],
     [
       { env: { SYNCER_DATA_DIR: '$NOWHERE/x' } },

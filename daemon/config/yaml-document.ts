@@ -14,12 +14,10 @@ import {
 } from 'yaml';
 import type { Alias, Document, Node as YamlNode, Pair, YAMLError } from 'yaml';
 import { SyncerError } from '../../proto/errors.ts';
-import { isSecretName } from '../../proto/text/redact.ts';
 import { aliasLimit, bindAliases, maxAliasUses } from '../../proto/text/typed-yaml.ts';
 import { maxDepth, usualLimits, type Excess } from '../../proto/text/yaml-limits.ts';
 import { yamlCause } from '../support/yaml-cause.ts';
 import { excessProblem, fileLimitProblem } from './input-limits.ts';
-import { findKey } from './keys.ts';
 import {
   capped,
   maxProblems,
@@ -47,7 +45,7 @@ export type YamlReading =
 /** Reads the text of `file`. Never throws. */
 export function readYamlText(text: string, file: string): YamlReading {
   const lines = new LineCounter();
-  const plain = withoutExcessKeys(withPlainBlanks(text));
+  const plain = withPlainBlanks(text);
   const excess = fileLimitProblem(plain, file);
   if (excess !== undefined) return { ok: false, problems: [excess] };
   let document: Document;
@@ -61,15 +59,12 @@ export function readYamlText(text: string, file: string): YamlReading {
     // Wrong syntax can nest in ways that the limits do not see, until the parser's stack overflows.
     return { ok: false, problems: [syntaxProblem(thrown, file)] };
   }
-  const colon = document.errors.length > 0 ? colonProblem(plain, file) : undefined;
+  // Later errors only follow from the first one.
+  const [error] = document.errors;
   const problems =
-    colon === undefined
-      ? [
-          // Later errors only follow from the first one.
-          ...document.errors.slice(0, 1).map((error) => errorProblem(error, plain, lines, file)),
-          ...(document.errors.length > 0 ? [] : nodeProblems(document, lines, file)),
-        ]
-      : [colon];
+    error === undefined
+      ? nodeProblems(document, lines, file)
+      : [colonProblem(plain, file) ?? errorProblem(error, document, lines, file)];
   if (problems.length > 0) return { ok: false, problems: capped(problems) };
   try {
     checkAliases(document, lines, file);
@@ -138,21 +133,6 @@ function mostUsedAlias(root: YamlNode): Alias | undefined {
   return most.alias;
 }
 
-/** Far more keys than the top level of a configuration can have, so their errors are enough to refuse it. */
-const maxTopLevelKeys = 500;
-
-/** Cuts off the rest of a file that is of another kind, because parsing it would take seconds. */
-function withoutExcessKeys(text: string): string {
-  // The lines of JSON need not be indented.
-  if (/^(?:--- +)?[[{]/m.test(text)) return text;
-  let count = 0;
-  for (const { index } of text.matchAll(/^(?!x-)\w[\w.-]*:\s/gm)) {
-    count += 1;
-    if (count > maxTopLevelKeys) return text.slice(0, index);
-  }
-  return text;
-}
-
 /** Returns the problem for an error of the parser, or for an exceeded limit. */
 export function syntaxProblem(thrown: unknown, file: string, line = 1, column = 1): ConfigProblem {
   if (thrown instanceof SyncerError) return { code: thrown.code, parameters: thrown.parameters };
@@ -188,78 +168,36 @@ export function withPlainBlanks(text: string): string {
 
 function errorProblem(
   error: YAMLError,
-  text: string,
+  document: Document,
   lines: LineCounter,
   file: string,
 ): ConfigProblem {
-  const { line, col } = lines.linePos(error.pos[0]);
-  const typed = text.split('\n');
-  const star = /[:-]\s+(\*\S*)/.exec(typed[line - 1] ?? '')?.[1];
-  if (error.code === 'BAD_ALIAS' && star === '*') return starProblem(star, file, line);
-  if (error.code === 'BAD_ALIAS') return slipProblem('quotes', file, line);
-  const slip = slipAt(error, typed, line);
-  return slip === undefined
-    ? syntaxProblem(error, file, line, col)
-    : slipProblem(slip.kind, file, slip.line);
+  const { line, col } = lines.linePos(startOf(error, document));
+  // The library would call the `*` of a rule an empty alias, and show the first character of a password.
+  if (error.code === 'BAD_ALIAS' || error.code === 'BAD_SCALAR_START')
+    return slipProblem('quotes', file, line);
+  return syntaxProblem(error, file, line, col);
 }
 
-/** Common errors in YAML. The parser would only report their consequences. */
-type Slip =
-  | 'tab'
-  | 'dash'
-  | 'documents'
-  | 'quotes'
-  | 'openQuote'
-  | 'indentation'
-  | 'equals'
-  | 'backslash'
-  | 'comma'
-  | 'bracket'
-  | 'noColon';
+/** The library reports an open quote or bracket where the value ends, which may be the end of the file. */
+function startOf({ message, pos: [end] }: YAMLError, document: Document): number {
+  let start = end;
+  visit(document, {
+    Value(_, node) {
+      const isOpen = isCollection(node)
+        ? node.flow === true && message.includes('end with a')
+        : message.startsWith('Missing closing');
+      if (isOpen && node.range?.[1] === end) [start] = node.range;
+    },
+  });
+  return start;
+}
+
+/** Mistakes that are valid YAML with another meaning. */
+type Slip = 'quotes' | 'equals' | 'noColon';
 
 export function slipProblem(slip: Slip, file: string, line: number): ConfigProblem {
   return { code: 'config.yaml-slip', parameters: { file, line: String(line), slip } };
-}
-
-function slipAt(
-  { code, message }: YAMLError,
-  typed: readonly string[],
-  line: number,
-): { readonly kind: Slip; readonly line: number } | undefined {
-  const first = (pattern: RegExp): number => typed.findIndex((one) => pattern.test(one)) + 1;
-  const tab = first(/^ *\t\s*[^\s#]/);
-  if (tab > 0) return { kind: 'tab', line: tab };
-  const dash = first(/^\s*[–—−•]\s/);
-  if (dash > 0) return { kind: 'dash', line: dash };
-  if (code === 'MULTIPLE_DOCS') return { kind: 'documents', line };
-  if (code === 'BAD_DQ_ESCAPE') return { kind: 'backslash', line };
-  if (code === 'BAD_SCALAR_START') return { kind: 'quotes', line };
-  if (code === 'MISSING_CHAR' && message.includes('quote')) {
-    const sign = message.includes('"') ? '"' : "'";
-    const open = typed.findIndex((one) => one.split(sign).length % 2 === 0) + 1;
-    return { kind: 'openQuote', line: open > 0 ? open : line };
-  }
-  if (message.includes('must be sufficiently indented and end with')) {
-    const open = typed.slice(0, line).findLastIndex((one) => /[[{][^\]}]*$/.test(one)) + 1;
-    return { kind: 'bracket', line: open > 0 ? open : line };
-  }
-  if (code === 'UNEXPECTED_TOKEN') {
-    // The lines look like JSON without its braces.
-    if (/["'\]}],\s*$/.test(typed[line - 1] ?? '')) return { kind: 'comma', line };
-    const start = first(/^\s*[^\s#]/);
-    if (/^\s/.test(typed[start - 1] ?? '')) return { kind: 'indentation', line: start };
-  }
-  const isInLine = /:\s+\S.*:(\s|$)/.test(typed[line - 1] ?? '');
-  if (code === 'BLOCK_AS_IMPLICIT_KEY') {
-    return isInLine ? { kind: 'quotes', line } : { kind: 'indentation', line: line + 1 };
-  }
-  const isIndented = code === 'BAD_INDENT' || code === 'MULTILINE_IMPLICIT_KEY';
-  return isIndented ? { kind: 'indentation', line } : undefined;
-}
-
-function starProblem(value: string, file: string, line: number): ConfigProblem {
-  const parameters = { file, line: String(line), value: showValue(value) };
-  return { code: 'config.unquoted-star', parameters };
 }
 
 /** Finds duplicate keys, tags, and `*name` without an anchor of that name. */
@@ -273,21 +211,12 @@ function nodeProblems(
     lines.linePos((node as YamlNode | null)?.range?.[0] ?? 0).line;
   const anchors = new Set<string>();
   visit(document, {
-    Node(_, node, ancestors) {
+    Node(_, node) {
       if (problems.length > maxProblems) return visit.BREAK;
-      if (isAlias(node)) {
-        if (!anchors.has(node.source)) {
-          problems.push(
-            holdsSecret(ancestors)
-              ? slipProblem('quotes', file, lineAt(node))
-              : starProblem(`*${node.source}`, file, lineAt(node)),
-          );
-        }
-      } else if (node.anchor !== undefined) anchors.add(node.anchor);
-      // `!lab` is not a text but a tag, which says what kind of value follows.
-      if (!isAlias(node) && node.tag?.startsWith('!') === true) {
-        problems.push(slipProblem('quotes', file, lineAt(node)));
-      }
+      // YAML reads `*lab` as an alias, and `!lab` as a tag.
+      const needsQuotes = isAlias(node) ? !anchors.has(node.source) : node.tag?.startsWith('!');
+      if (needsQuotes === true) problems.push(slipProblem('quotes', file, lineAt(node)));
+      if (!isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
       if (!isMap(node)) return undefined;
       const seen = new Map<string, number>();
       for (const { key } of node.items) {
@@ -310,16 +239,6 @@ function nodeProblems(
     },
   });
   return problems;
-}
-
-/** Whether the value below these nodes may be a secret. Any option of a driver may be one. */
-function holdsSecret(ancestors: readonly unknown[]): boolean {
-  const names = ancestors.filter(isPair).map(({ key }) => String(key));
-  const isSecretKey = (_: string, at: number): boolean => {
-    const path = names.slice(0, at + 1).join('.');
-    return path === 'registry.options' || findKey(path)?.secret === true;
-  };
-  return names.some(isSecretName) || names.some(isSecretKey);
 }
 
 /** The library does not count the uses of an anchor that has only empty lists. Merges have their own limit. */
@@ -362,7 +281,10 @@ export function checkAliases(document: Document, lines: LineCounter, file: strin
 /** Merges of merges can multiply a few lines without end. */
 const maxMergedKeys = 200_000;
 
-/** Replaces `<<: *name` by its contents. Keys that are written out take precedence. Throws if they are too many. */
+/**
+ * Replaces `<<: *name` by its contents. Keys that are written out take precedence. Throws if they are too many. The
+ * library's own merging would count each merge as a use of the anchor, and lose the lines of the merged keys.
+ */
 function mergeKeys(document: Document, lines: LineCounter, file: string): void {
   let keysLeft = maxMergedKeys;
   visit(document, {

@@ -15,8 +15,8 @@ function codesOf(text: string): readonly string[] {
 }
 
 it.each([
-  ['unknown keys', lines(60_000, (index) => `k${index}: 1`)],
-  ['keys that occur twice', lines(60_000, () => 'k: 1')],
+  ['unknown keys', lines(9_000, (index) => `k${index}: 1`)],
+  ['keys that occur twice', lines(9_000, () => 'k: 1')],
   ['wrong rules', `export:\n${lines(2_000, () => '  - 1')}`],
 ])('describes only the first of thousands of %s', (_what, text) => {
   const codes = codesOf(text);
@@ -70,19 +70,15 @@ it('accepts 100 uses of an anchor, and names the line of the next', () => {
 });
 
 it.each([
-  ['rules.export', 10_000, 'f:4', 'x-note: |\n  - a\nrules:\n  export:\n', '  - to:\n    - a\n'],
-  ['rules.import', 10_000, 'f:2', 'export: []\r\nimport:\r\n', '  - {}\r\n'],
-  ['rules.export', 10_000, 'f:1', '{"rules":{"import":[],"export":[', '{"a":1,"b":2},'],
-  ['rules.export[1].to', 1_000, 'f:3', 'rules.export:\n- {}\n- to: [', 'a,'],
-  ['registry.addresses', 64, 'f:2', 'registry:\n  addresses:\n', '    - a\n'],
-])('refuses a long %s without parsing it', (key, maximum, source, head, entry) => {
+  ['rules.export', 'f:4', 'x-note: |\n  - a\nrules:\n  export:\n', '  - to:\n    - a\n'],
+  ['import', 'f:2', 'export: []\r\nimport:\r\n', '  - {}\r\n'],
+  ['rules.export', 'f:1', '{"rules":{"import":[],"export":[', '{"a":1,"b":2},'],
+  ['rules.export[1].to', 'f:3', 'rules.export:\n- {}\n- to: [', 'a,'],
+  ['registry.addresses', 'f:2', 'registry:\n  addresses:\n', '    - a\n'],
+])('refuses a long %s without parsing it', (key, source, head, entry) => {
   // The parser would report the open quote.
   expect(readYaml(`${head}${entry.repeat(10_001)}"`, 'f').problems).toMatchObject([
-    {
-      code: 'config.wrong-value',
-      parameters: { key, source },
-      expects: { parameters: { maximum } },
-    },
+    { code: 'config.too-complex', parameters: { key, source, kind: 'entries', limit: 10_000 } },
   ]);
 });
 

@@ -8,7 +8,6 @@ import { withScheme } from '../../proto/text/typed-text.ts';
 import { decodeText, encodingOf } from '../../proto/text/decode-text.ts';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import { programOf } from '../config/other-programs.ts';
 import { setupOfConsulK8s } from './consul-k8s.ts';
 import { documentsIn, fieldsOf, listOf, objectsWith } from './documents.ts';
 import { allOf, askNacosSync, download, shownUrl } from './download.ts';
@@ -17,6 +16,7 @@ import { dataOfDump, dataOfModels } from './nacos-sync-data.ts';
 import { setupOfNacosSync } from './nacos-sync.ts';
 import { setupOfPolarisSync } from './polaris-sync.ts';
 import { differs, type ImportOptions, type Setup } from './setup.ts';
+import { programOf } from './other-programs.ts';
 import { readLimited, maxBytes, maxTextLength, tooComplex, tooLarge } from './size-limit.ts';
 import { becomeUserOf } from '../config/service-user.ts';
 

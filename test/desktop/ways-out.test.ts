@@ -32,7 +32,7 @@ describeShell('a shell that finds', () => {
     try {
       const page = await shell.window();
       await waitForProcess(shell, ({ state }) => state === 'failed');
-      await page.getByText('a bracket is not closed').first().waitFor();
+      await page.getByText('is not valid YAML').first().waitFor();
       await page.getByRole('link', { name: 'Change the settings' }).click();
       await page.getByRole('heading', { level: 1, name: 'Settings' }).waitFor();
       await page.getByRole('button', { name: 'Create a new file' }).click();

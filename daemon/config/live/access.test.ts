@@ -265,7 +265,7 @@ describe('the configuration file', () => {
   });
 
   it.each([
-    ['is no YAML', 'gossip: [\n', 'config.yaml-slip'],
+    ['is no YAML', 'gossip: [\n', 'config.file-syntax'],
     ['is a list', '- 1\n', 'config.wrong-value'],
     ['has a number where keys belong', 'gossip: 5\n', 'config.wrong-value'],
   ])('that %s is reported, and stays unchanged', async (_, broken, code) => {

@@ -1,4 +1,4 @@
-// Recognises files of other programs, which people mistake for a configuration or for a setup to import. It only adds
+// Recognises files of other programs, which people mistake for a setup to import. It only adds
 // to the error about a file that is refused anyway, so patterns are exact enough.
 
 interface Program {
