@@ -3,9 +3,9 @@
 // older ones cannot read TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import process from 'node:process';
+import tls from 'node:tls';
 import { fileURLToPath, pathToFileURL, URL } from 'node:url';
 import { bundledNode } from './bundled-node.mjs';
 
@@ -15,38 +15,18 @@ const program = places
   .map((place) => fileURLToPath(new URL(place, import.meta.url)))
   .find((file) => existsSync(file));
 
-/**
- * Returns how well a Node runs the program: 2 fully, 1 without the system's CAs, 0 not at all. Other Nodes are asked
- * with the text of this function, so it uses only its parameters.
- * @param {NodeJS.Process} node
- * @param {NodeJS.Require} load
- * @param {boolean} isSource
- */
-function fitness(node, load, isSource) {
-  // As daemon/support/runtime.ts says.
-  if (Number(node.versions.napi) < 10 || (isSource && !node.features.typescript)) return 0;
-  return 'setDefaultCACertificates' in load('tls') ? 2 : 1;
-}
-
-/** Returns the fittest of this Node, the one that is named, and the one that npm installed. The first wins a tie. */
+/** Returns this Node if it lacks nothing, or else the first that can run the program: the named one, npm's, or this one. */
 function findNode() {
   const isSource = String(program).endsWith('.ts');
-  let best = {
-    file: process.execPath,
-    fit: fitness(process, createRequire(import.meta.url), isSource),
-  };
-  if (best.fit === 2) return best.file;
-  const question = `process.exitCode = 100 + (${String(fitness)})(process, require, ${isSource})`;
-  for (const file of [process.env.SYNCER_NODE_BINARY, bundledNode()]) {
-    if (!file || best.fit === 2) continue;
-    // Without the operator's preloads.
-    const { status } = spawnSync(file, ['-e', question], {
-      env: { ...process.env, NODE_OPTIONS: '' },
-    });
-    const fit = [100, 101, 102].indexOf(status ?? 0);
-    if (fit > best.fit) best = { file, fit };
-  }
-  return best.fit === 0 ? undefined : best.file;
+  const trustsSystemCas = 'setDefaultCACertificates' in tls;
+  if (trustsSystemCas && (!isSource || process.features.typescript)) return process.execPath;
+  // With an older Node-API, better-sqlite3 does not fail to load: it crashes the process.
+  const test = `process.exit(process.versions.napi >= 10 && (${!isSource} || process.features.typescript) ? 0 : 1)`;
+  // Without the operator's preloads.
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  return [process.env.SYNCER_NODE_BINARY, bundledNode(), process.execPath].find(
+    (file) => file && spawnSync(file, ['-e', test], { env }).status === 0,
+  );
 }
 
 const node = findNode();

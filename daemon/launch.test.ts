@@ -24,9 +24,14 @@ it('passes words and exit code through on a Node that is new enough', () => {
 it('finds the right Node when the present one is too old', (context) => {
   if (oldNode === undefined) return context.skip('this machine has no Node older than 22');
   const launched = spawnSync(oldNode, [launcher, 'no-such-command'], { encoding: 'utf8' });
-  expect(launched.stderr).not.toContain('This program is running on');
   expect(launched.status).toBe(64);
   const version = spawnSync(oldNode, [launcher, '--version'], { encoding: 'utf8' });
   expect(version.status).toBe(0);
   expect(version.stdout).not.toBe('');
+});
+
+it('passes over a named Node that is too old', (context) => {
+  if (oldNode === undefined) return context.skip('this machine has no Node older than 22');
+  const env = { ...process.env, SYNCER_NODE_BINARY: oldNode };
+  expect(spawnSync(oldNode, [launcher, 'no-such-command'], { env }).status).toBe(64);
 });

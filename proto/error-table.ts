@@ -117,7 +117,6 @@ export const errorTable = {
   'cluster.rules-unshared': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
 
   'runtime.service-user': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
-  'runtime.too-old': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'runtime.no-sqlite': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.in-use': { grpc: 'FAILED_PRECONDITION', exit: 'system' },
   'listen.not-ours': { grpc: 'FAILED_PRECONDITION', exit: 'system' },

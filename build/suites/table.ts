@@ -108,7 +108,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     paths: [
       'package{,-lock}.json',
       'daemon/{*.mjs,store}',
-      'daemon/support/{sqlite,runtime.ts,system-ca.ts}',
+      'daemon/support/{sqlite,system-ca.ts}',
       'build/{daemon.ts,installer.mjs,prepare.mjs,etcd,package,release}',
       'proto/service',
     ],
