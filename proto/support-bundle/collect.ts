@@ -6,7 +6,6 @@ import { errorMessage } from '../error-message.ts';
 import { controlApi } from '../control/api-version.ts';
 import type { ControlClient } from '../control/client.ts';
 import type { BundleFile } from '../ipc/contract.ts';
-import { toArray } from '../system/to-array.ts';
 import { anonymise } from './anonymise.ts';
 
 /** The daemon keeps no more than a few thousand log lines. */
@@ -40,10 +39,10 @@ export function collectBundle(
     'topology.json': async () => (await daemon()).call('getTopology', {}),
     'configuration.json': async () => (await daemon()).call('getConfig', {}),
     'diagnostics.json': async () =>
-      toArray((await daemon()).stream('runDiagnostics', { checks: [] }, signal)),
+      Array.fromAsync((await daemon()).stream('runDiagnostics', { checks: [] }, signal)),
     async 'log.jsonl'() {
       const request = { level: 'debug', part: '', follow: false, tail: logLines };
-      const lines = await toArray((await daemon()).stream('streamLogs', request, signal));
+      const lines = await Array.fromAsync((await daemon()).stream('streamLogs', request, signal));
       return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
     },
     ...own,

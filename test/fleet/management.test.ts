@@ -7,7 +7,6 @@ import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { roles, suffices } from '../../proto/control/roles.ts';
 import { asSyncerError } from '../../proto/errors.ts';
 import { ControlServiceService } from '../../proto/gen/syncer/control/v1/control.ts';
-import { toArray } from '../../proto/system/to-array.ts';
 import { startSites, type Site, type Sites } from '../e2e/sites.ts';
 import { freePort } from '../support/free-port.ts';
 import { askSyncer } from '../support/run-syncer.ts';
@@ -222,7 +221,7 @@ it('ends open streams when the grant is revoked, and forgets the site', async ()
   const states = manager.at({ site: 'lab-1' }).stream('watchState', { minIntervalMs: 0 }, never);
   await states[Symbol.asyncIterator]().next();
   await run(lab, 'managers revoke beijing');
-  await expect(toArray(states)).rejects.toMatchObject({ code: 'manage.refused' });
+  await expect(Array.fromAsync(states)).rejects.toMatchObject({ code: 'manage.refused' });
   await eventually(() => reportOf('lab-1')).toBeUndefined();
 });
 

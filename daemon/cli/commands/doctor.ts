@@ -5,7 +5,6 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/status/health.ts';
 import type { DiagnosticResult } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { toArray } from '../../../proto/system/to-array.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
 import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
 import { refused } from '../problem-list.ts';
@@ -35,7 +34,7 @@ export const doctorCommand: CommandSpec = {
       (await localResults(session, checks, options));
     // Not earlier: reading the settings may hand this command over to a version from afar.
     if (client === undefined && !session.json) session.line(session.t('cli.say.doctor-alone'));
-    const found = await toArray(pending);
+    const found = await Array.fromAsync(pending);
     const sites = found
       .filter(({ id }) => isPeerCheck(id))
       .sort((a, b) => compareStrings(a.id, b.id));

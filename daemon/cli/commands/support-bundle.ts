@@ -4,7 +4,6 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
-import { toArray } from '../../../proto/system/to-array.ts';
 import { readHolder } from '../../config/data-dir-lock.ts';
 import type { CommandSpec } from '../command.ts';
 import { loadFrom, orOfService } from '../config-options.ts';
@@ -42,7 +41,8 @@ export const supportBundleCommand: CommandSpec = {
               const { entries } = loadFrom(orOfService(options, session.io), session.io);
               return inventoryOf(String(entries.find(({ key }) => key === 'dataDir')?.value));
             },
-            'diagnostics.json': async () => toArray(await localResults(session, [], options)),
+            'diagnostics.json': async () =>
+              Array.fromAsync(await localResults(session, [], options)),
           })
         : await collectBundle(session.version, () => Promise.resolve(client), {
             'data-directory.json'() {

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { renderText } from '../../../proto/status/health.ts';
-import { toArray } from '../../../proto/system/to-array.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { CheckContext, OtherSites, OtherSite } from './check.ts';
@@ -36,7 +35,7 @@ async function run(others: Partial<OtherSites>, clock = new VirtualClock(), shar
     ping: async () => ({ udp: true, tcp: true }),
   };
   const context = { clock, others: { ...healthy, ...others } } as unknown as CheckContext;
-  const results = await toArray(
+  const results = await Array.fromAsync(
     runChecks(context, ['peers'], new AbortController().signal, shared),
   );
   const english = createTranslator('en');

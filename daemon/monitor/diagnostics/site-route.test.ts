@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { renderText } from '../../../proto/status/health.ts';
-import { toArray } from '../../../proto/system/to-array.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { SiteRoute } from '../../mesh/directory/types.ts';
@@ -55,7 +54,7 @@ async function run(
     others: { sites: others },
     running: isStopped ? undefined : running,
   } as unknown as CheckContext;
-  const results = await toArray(runChecks(context, ids, new AbortController().signal));
+  const results = await Array.fromAsync(runChecks(context, ids, new AbortController().signal));
   const english = createTranslator('en');
   return Object.fromEntries(
     results.map(({ id, status, text, remedy }) => [

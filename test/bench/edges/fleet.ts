@@ -2,7 +2,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { toArray } from '../../../proto/system/to-array.ts';
 import type { Host } from '../../support/netns.ts';
 import { release } from '../release.ts';
 import type { BenchContext, Figure } from '../bench.ts';
@@ -139,8 +138,8 @@ async function untilShown(
 function watchLikeTray({ control }: Site, seconds: number): Promise<unknown> {
   const end = AbortSignal.timeout(seconds * 1_000);
   return Promise.all([
-    toArray(control.stream('watchManagedSites', {}, end)),
-    toArray(control.stream('watchState', { minIntervalMs: 0, strict: true }, end)),
+    Array.fromAsync(control.stream('watchManagedSites', {}, end)),
+    Array.fromAsync(control.stream('watchState', { minIntervalMs: 0, strict: true }, end)),
   ]);
 }
 

@@ -4,7 +4,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { toServiceError } from '../../../../proto/control/error-transport.ts';
 import { SyncerError } from '../../../../proto/errors.ts';
 import { ControlServiceService } from '../../../../proto/gen/syncer/control/v1/control.ts';
-import { toArray } from '../../../../proto/system/to-array.ts';
 import { systemClock } from '../../../support/clock.ts';
 import { Forwarder } from './forwarder.ts';
 
@@ -38,7 +37,7 @@ async function sendTo(version: string, failure: object): Promise<unknown> {
     server.forceShutdown();
   });
   const request = { site: 'lab', node: '', request: Buffer.alloc(0), timeoutMs: 0 };
-  return toArray(
+  return Array.fromAsync(
     forwarder.send('whoAmI', request, { name: 'admin', via: 'local', role: 'viewer' }, signal),
   );
 }
