@@ -1,6 +1,7 @@
 // The limits for the size of an input, whether it comes from a file, a pipe or a server.
 
 import { getHeapStatistics } from 'node:v8';
+import { getStreamAsBuffer, MaxBufferError } from 'get-stream';
 import { SyncerError } from '../../proto/errors.ts';
 import { findExcess, hasMoreCommas, type Excess } from '../../proto/text/yaml-limits.ts';
 import { excessProblem } from '../config/input-limits.ts';
@@ -21,14 +22,9 @@ export async function readLimited(
   stream: AsyncIterable<Uint8Array>,
   source: string,
 ): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of stream) {
-    length += chunk.length;
-    if (length > maxBytes) throw tooLarge(source);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  return getStreamAsBuffer(stream, { maxBuffer: maxBytes }).catch((thrown: unknown) => {
+    throw thrown instanceof MaxBufferError ? tooLarge(source) : thrown;
+  });
 }
 
 /** More would take the parser many seconds. Counting lines is much faster than counting values. */

@@ -1,7 +1,9 @@
 // Tries one address of a registry: what answers there, and how fast.
 
+import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import type { ProbeResult } from './result.ts';
+import { readBeginning } from '../system/read-beginning.ts';
 import { redact } from '../text/redact.ts';
 import { withoutOuterBlanks, withPlainScheme, withPlainSigns } from '../text/typed-text.ts';
 import { askZooKeeper } from './zookeeper-probe.ts';
@@ -191,32 +193,15 @@ async function get(url: string, headers?: HeaderValues): Promise<Answer> {
   }
 }
 
-function getAnyway(url: string): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(answerTimeoutMs);
-    const asked = request(
-      url,
-      { rejectUnauthorized: false, signal, headers: usualHeaders },
-      (response) => {
-        let text = '';
-        response.setEncoding('utf8');
-        response.on('data', (chunk: string) => {
-          if (text.length <= largestAnswerBytes) text += chunk;
-        });
-        response.on('error', reject);
-        response.on('end', () => {
-          resolve({
-            status: response.statusCode ?? 0,
-            isTrusted: false,
-            json: parsed(text),
-            location: response.headers.location,
-          });
-        });
-      },
-    );
-    asked.on('error', reject);
-    asked.end();
+async function getAnyway(url: string): Promise<Answer> {
+  const signal = AbortSignal.timeout(answerTimeoutMs);
+  const options = { rejectUnauthorized: false, signal, headers: usualHeaders };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(url, options, resolve).on('error', reject).end();
   });
+  const json = parsed(await readBeginning(response, largestAnswerBytes));
+  const { statusCode: status = 0, headers } = response;
+  return { status, isTrusted: false, json, location: headers.location };
 }
 
 async function getTrusted(url: string, headers?: HeaderValues): Promise<Answer> {
@@ -225,12 +210,7 @@ async function getTrusted(url: string, headers?: HeaderValues): Promise<Answer> 
     signal: AbortSignal.timeout(answerTimeoutMs),
     redirect: 'manual',
   });
-  let text = '';
-  const decoder = new TextDecoder();
-  for await (const chunk of response.body ?? []) {
-    text += decoder.decode(chunk as Uint8Array, { stream: true });
-    if (text.length > largestAnswerBytes) break;
-  }
+  const text = response.body === null ? '' : await readBeginning(response.body, largestAnswerBytes);
   const location = response.headers.get('location') ?? undefined;
   return { status: response.status, isTrusted: true, json: parsed(text), location };
 }

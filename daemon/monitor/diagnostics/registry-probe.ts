@@ -1,6 +1,7 @@
 // Sends one request to a registry to learn its version and its time.
 
 import { Agent, request } from 'undici';
+import { readBeginning } from '../../../proto/system/read-beginning.ts';
 import type { RegistryAccess } from '../../registry/access.ts';
 import { trustOptions } from '../../registry/http/tls-options.ts';
 
@@ -35,7 +36,7 @@ export async function askRegistry(
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
       dispatcher,
     });
-    const body = await readBody(response.body);
+    const body = await readBeginning(response.body, largestBodyBytes);
     const date = response.headers.date;
     const dateMs = typeof date === 'string' ? Date.parse(date) : Number.NaN;
     return {
@@ -56,18 +57,6 @@ export async function askRegistry(
 function reasonOf(error: Error): string {
   const parts = error instanceof AggregateError ? error.errors.map(String) : [];
   return error.message || parts.join('; ') || error.name;
-}
-
-/** Limits the length of the answer, because any server may listen at the address. */
-async function readBody(body: AsyncIterable<Uint8Array>): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of body) {
-    length += chunk.length;
-    if (length > largestBodyBytes) break;
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }
 
 function versionIn(body: string): string {

@@ -1,6 +1,7 @@
 // Sends one message to one receiver, and reports why it did not arrive.
 
 import { request, type Dispatcher } from 'undici';
+import { readBeginning } from '../../../proto/system/read-beginning.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { redact } from '../../../proto/text/redact.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
@@ -45,7 +46,7 @@ async function post(
     const result = interpretResponse(
       receiver.form,
       response.statusCode,
-      await readBeginning(response.body),
+      await readBeginning(response.body, maxAnswerBytes),
     );
     // A date counts from the receiver's clock, which may differ from ours.
     const nowMs = Date.parse(String(response.headers.date)) || Date.now();
@@ -56,13 +57,4 @@ async function post(
   } catch (error) {
     return { ok: false, why: limit.aborted ? 'timeout' : errorMessage(error), retry: true };
   }
-}
-
-async function readBeginning(body: AsyncIterable<Buffer>): Promise<string> {
-  let read = Buffer.alloc(0);
-  for await (const chunk of body) {
-    read = Buffer.concat([read, chunk]);
-    if (read.length >= maxAnswerBytes) break;
-  }
-  return read.toString();
 }
