@@ -95,7 +95,12 @@ describe('a quick start', () => {
 
   it('of --help needs no command, no control client and one language', async () => {
     const { packages, files } = await loadedBy(start);
-    expect(packages).toEqual(['commander', 'fast-string-width', 'intl-messageformat']);
+    expect(packages).toEqual([
+      'commander',
+      'damerau-levenshtein',
+      'fast-string-width',
+      'intl-messageformat',
+    ]);
     expect(files.filter((file) => heavy.test(file) || /\/(?:commands|gen)\//.test(file))).toEqual(
       [],
     );
@@ -112,6 +117,7 @@ describe('a quick start', () => {
       '@grpc/grpc-js',
       'better-sqlite3',
       'commander',
+      'damerau-levenshtein',
       'fast-string-width',
       'intl-messageformat',
     ]);

@@ -1,5 +1,7 @@
 // Finds the closest valid word for a wrong one.
 
+import editDistance from 'damerau-levenshtein';
+
 /**
  * Returns the closest candidate, ignoring case. If exactly one begins with the whole word (`--join` of `--join-addr`),
  * it is that one, otherwise the one with the fewest edits (insert, delete, replace, swap neighbours). `undefined` if
@@ -18,7 +20,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   for (const candidate of all) {
     // Every additional or missing letter is an edit.
     if (Math.abs(candidate.length - wrong.length) >= bestDistance) continue;
-    const distance = editDistance(wrong, candidate.toLowerCase());
+    const distance = editDistance(wrong, candidate.toLowerCase()).steps;
     if (distance < bestDistance) {
       best = candidate;
       bestDistance = distance;
@@ -30,31 +32,4 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
 /** Returns the rest of a text after this beginning, or nothing if it begins differently. */
 function beyond(beginning: string, text: string): string {
   return beginning.length > 2 && text.startsWith(beginning) ? text.slice(beginning.length) : '';
-}
-
-/** Optimal string alignment distance, by rows. */
-function editDistance(left: string, right: string): number {
-  let beforeLast: readonly number[] = [];
-  let last = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= left.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= right.length; column += 1) {
-      const same = left[row - 1] === right[column - 1];
-      let cost = Math.min(
-        (last[column] ?? Infinity) + 1,
-        (current[column - 1] ?? Infinity) + 1,
-        (last[column - 1] ?? Infinity) + (same ? 0 : 1),
-      );
-      const swapped =
-        row > 1 &&
-        column > 1 &&
-        left[row - 1] === right[column - 2] &&
-        left[row - 2] === right[column - 1];
-      if (swapped) cost = Math.min(cost, (beforeLast[column - 2] ?? Infinity) + 1);
-      current.push(cost);
-    }
-    beforeLast = last;
-    last = current;
-  }
-  return last[right.length] ?? Infinity;
 }
