@@ -42,10 +42,8 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
   },
   'guides/upgrade-and-backup.md': {
     'They need systemd, and the installed service with its folders.': [
-      'systemctl stop',
-      'for folder in',
       'sh NEW.run',
-      'systemctl start',
+      'syncer status',
       'systemctl stop',
       'tar czf',
       'systemctl start',
