@@ -219,7 +219,7 @@ describe.skipIf(skipped !== '')(
         JSON.stringify({ spec: specs.alias }),
       ]);
       const manual = await readFile(
-        new URL('../../../docs/reference/kubernetes.md', import.meta.url),
+        new URL('../../../docs/registries/kubernetes.md', import.meta.url),
         'utf8',
       );
       const [, commands = ''] = /### Cleaning up\n.*?```sh\n(.*?)```/s.exec(manual) ?? [];
