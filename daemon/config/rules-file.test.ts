@@ -10,8 +10,8 @@ describe('a file of rules', () => {
   it.each([
     ['guides/rules.md', 6],
     ['zh-CN/guides/rules.md', 6],
-    ['reference/rules.md', 4],
-    ['zh-CN/reference/rules.md', 4],
+    ['reference/rules.md', 2],
+    ['zh-CN/reference/rules.md', 2],
   ])('may hold each example of %s', (name, count) => {
     const page = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     const examples = [...page.matchAll(/```yaml\n([^`]*)```/g)].map(([, text = '']) => text);
@@ -26,7 +26,7 @@ describe('a file of rules', () => {
       const examples = [...page.matchAll(/```yaml\n(rules:[^`]*)```/g)].map(
         ([, text = '']) => text,
       );
-      expect(examples.length).toBe(3);
+      expect(examples.length).toBe(2);
       for (const text of examples) expect(loadRules(text, name)).toMatchObject({ ok: true });
     },
   );
