@@ -68,7 +68,7 @@ it.skipIf(missing !== undefined)(
       await expect.poll(() => codeOf(line), limit).toBe(0);
     }
     expect(await codeOf('why work-orders')).toBe(1);
-    expect(await codeOf('status --check --strict')).not.toBe(0);
+    expect(await codeOf('status --check')).not.toBe(0);
 
     // The app shop is hidden from guangzhou's applications, as it would be at home.
     const atHub = (line: string) => askSyncer(there.daemon.dataDir, line.split(' '));
@@ -94,6 +94,6 @@ it.skipIf(missing !== undefined)(
     await expect
       .poll(async () => (await fetch(find, { headers })).text(), limit)
       .toContain('192.0.2.7');
-    await expect.poll(() => codeOf('status --check --strict'), limit).toBe(0);
+    await expect.poll(() => codeOf('status --check'), limit).toBe(0);
   },
 );

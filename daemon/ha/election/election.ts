@@ -1,4 +1,4 @@
-// The election as a pure function from (state, event) to (state, effects); README.md has a diagram.
+// The election as a pure function from (state, event) to (state, effects).
 // `leadership.ts` performs the effects and returns their results as events.
 
 /** The leader that etcd's key names. */

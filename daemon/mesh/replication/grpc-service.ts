@@ -29,7 +29,7 @@ export const replicationService = {
   getGossipAddress: ReplicationServiceService.getGossipAddress,
 } as const satisfies ServiceDefinition;
 
-/** Returns the channel options of both sides. README.md explains the sizes. */
+/** Returns the channel options of both sides. */
 export function channelOptions(limits: ReplicationLimits): Record<string, number | string> {
   return {
     'grpc.max_receive_message_length': limits.messageBytes,

@@ -146,7 +146,7 @@ export function readOriginal(value: Uint8Array): Mapping {
 }
 
 function fromEntry(entry: MappingEntry): Omit<Mapping, 'hash' | 'leaseSeconds'> {
-  // A domain holds no slash (servicecenter.md §2); a project may be empty.
+  // A domain holds no slash; a project may be empty.
   const slash = entry.domainProject.indexOf('/');
   return {
     cluster: entry.clusterName,
