@@ -187,7 +187,7 @@ it('undoes a change after two minutes, and reports its fields without secrets fo
 });
 
 it('undoes another change if nobody is reached, and ends the warning when it is dismissed', async () => {
-  const daemon = await restarted({ 'log.file': true });
+  const daemon = await restarted({ 'log.file': false });
   await daemon.wait(120);
   expect(daemon.warning()).toContain('did not reach its pool');
   daemon.access.dismissTrial();

@@ -81,7 +81,7 @@ it('lets the running daemon judge its file, because it has variables of its own'
     .spyOn(backend.config, 'validate')
     .mockReturnValue({ problems: [], restartKeys: [], losses });
   onTestFinished(() => judged.mockRestore());
-  expect((await run([...set, 'rules.absence=drop'])).error).toContain('12 copies');
+  expect((await run([...set, 'rules.absence=drop'])).out).toContain('12 copies');
   const parameters = { key: 'guard.count', source: 'own.yaml:1' };
   const expects = { key: 'config.expects.some-value', parameters: {} } as const;
   const wrong = { code: 'config.missing-value', key: 'guard.count', parameters, expects } as const;
@@ -123,7 +123,7 @@ it.each([
     terminal: true,
   });
   expect(error).toBe('');
-  expect(code).toBe(0);
+  expect(code).toBe(answer === 'yes' ? 0 : 1);
   expect(write).toHaveBeenCalledWith(expect.stringContaining('Expel shanghai permanently?'));
   // The services whose copies would go.
   expect(out).toMatch(/payments 1\.0\.0 +shanghai +3/);

@@ -201,14 +201,9 @@ describe('two spellings at a registry that ignores case', () => {
   });
 });
 
-it('a name in capitals at a Eureka is named as a difference, and copied', async () => {
-  const { offer, found, engine, importRules } = await started();
+it('a name in capitals at a Eureka is copied in both spellings', async () => {
+  const { offer, found, engine } = await started();
   await offer('eureka', [{ at: 1, serviceId: 'PAY', metadata: { 'eureka-vip': 'PAY' } }]);
-  expect(found()).toEqual({ pay: [1] });
-  expect([...engine().differences(undefined)]).toMatchObject([
-    { kind: 'renamed', reason: { key: 'reason.view-capitals' } },
-  ]);
-  await importRules();
   expect(found()).toEqual({ pay: [1], PAY: [1] });
   expect([...engine().differences(undefined)]).toEqual([]);
 });

@@ -64,9 +64,7 @@ it.skipIf(missing !== undefined)(
     await page.getByRole('heading', { name: 'cannot find work-orders' }).waitFor();
 
     const codeOf = async (line: string) => (await askSyncer(daemon.dataDir, line.split(' '))).code;
-    for (const line of ['status --check', 'diff']) {
-      await expect.poll(() => codeOf(line), limit).toBe(0);
-    }
+    await expect.poll(() => codeOf('diff'), limit).toBe(0);
     expect(await codeOf('why work-orders')).toBe(1);
     expect(await codeOf('status --check')).not.toBe(0);
 

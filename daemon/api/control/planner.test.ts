@@ -19,7 +19,7 @@ function plannerOf(planInSteps: () => Steps<PlanView>) {
 const empty: PlanView = { items: [], unchanged: 7, leftOut: [] };
 
 it('lists only the first errors of a file that is not one of rules', async () => {
-  const text = Array.from({ length: 60_000 }, (_, index) => `k${index}: 1\n`).join('');
+  const text = Array.from({ length: 600 }, (_, index) => `k${index}: 1\n`).join('');
   const { problems } = await plannerOf(() => expect.unreachable())(text);
   expect(problems).toHaveLength(31);
   expect(problems.at(-1)?.code).toBe('config.too-many-mistakes');

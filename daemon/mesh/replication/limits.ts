@@ -5,8 +5,8 @@ export const ownVersions = { min: 1, max: 1 } as const;
 
 export interface ReplicationLimits {
   /**
-   * Records in one frame. Below 100, the cost per message dominates. Above 1,000, nothing is gained
-   * (README.md, "Sizes"), but a change waits longer behind a frame of a snapshot.
+   * Records in one frame. Below 100, the cost per message dominates. Above 1,000, nothing is gained,
+   * but a change waits longer behind a frame of a snapshot.
    */
   readonly frameRecords: number;
   /**

@@ -62,7 +62,7 @@ export async function startSyncer(
   others: readonly TestDaemon[] = [],
 ): Promise<TestDaemon> {
   const file = join(folder, `${cluster}.yaml`);
-  const registry = { kind: 'kubernetes', options: { kubeconfig, ...options } };
+  const registry = { kind: 'kubernetes', options: { kubeconfig, isolate: false, ...options } };
   await writeFile(file, JSON.stringify({ registry, reach: { try: ['off'] } }));
   return startDaemon({
     cluster,

@@ -111,9 +111,8 @@ function compareInstance(
       });
     }
   }
-  // Only a ServiceCenter has `content`. What another kind has taken out of service is DOWN there.
-  const isDown =
-    native.status === 'OUTOFSERVICE' && there.content === undefined && here.content !== undefined;
+  // Only a ServiceCenter has `content`. What is not to be called is DOWN there.
+  const isDown = ['OUTOFSERVICE', 'STARTING'].includes(native.status) && here.content !== undefined;
   const expected = sortedJson(instanceContent(isDown ? { ...native, status: 'DOWN' } : native));
   const actual = sortedJson(instanceContent(copy));
   if (expected !== actual) {

@@ -13,12 +13,15 @@ import {
   putService,
   server,
   speedUp,
-  start,
+  start as startIsolated,
   useApiServer,
   world,
 } from './index.fixture.ts';
 
 useApiServer();
+
+/** Copies share the namespace of applications here, which is where they could do harm. */
+const start = (options = {}) => startIsolated({ isolate: false, ...options });
 
 const inShop = { domain: 'default', project: 'default', environment: '', app: 'shop' };
 
