@@ -137,9 +137,9 @@ it('keeps the port and the consent when either site is renamed', async () => {
   await ask(exporter, 'calls allow beijing --yes');
   const copy = await untilCopy(url, 'orders', 'UP');
 
-  await ask(exporter, 'rename east');
+  await ask(exporter, 'rename east --yes');
   await expect.poll(() => ask(importer, 'why orders'), patiently).toMatch(`:${copy.port} → `);
-  await ask(importer, 'rename north');
+  await ask(importer, 'rename north --yes');
   await expect.poll(() => ask(importer, 'why orders'), patiently).toContain('east → ');
   await expect.poll(() => call(copy), patiently).toBe('orders');
 

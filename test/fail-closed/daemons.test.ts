@@ -84,7 +84,7 @@ it('a closed site that has lost its data directory stays closed, and joins again
   expect(status.code).toBe(1);
   expect(status.out).toContain('waits for an invitation');
 
-  await json(a, 'expel', 'b');
+  await json(a, 'expel', 'b', '--yes');
   await connect(a, b);
 }, 400_000);
 
@@ -136,7 +136,7 @@ it(
     );
     expect(await ending('token', 'withdraw', 'script')).toBe('74 store.not-durable');
     expect(await ending('pause', 'stolen')).toBe('74 store.not-durable');
-    expect(await ending('expel', 'stolen')).toBe('74 store.not-durable');
+    expect(await ending('expel', 'stolen', '--yes')).toBe('74 store.not-durable');
     expect(await ending('withdraw', '--yes')).toBe('74 store.not-durable');
     expect(await conditionsOf(a)).toContain('store-trouble');
     const expectRestricted = async (): Promise<void> => {
@@ -148,7 +148,7 @@ it(
 
     rmSync(filler);
     await expect.poll(() => conditionsOf(a), patience).not.toContain('store-trouble');
-    expect((await askSyncer(a, ['expel', 'stolen'])).code).toBe(0);
+    expect((await askSyncer(a, ['expel', 'stolen', '--yes'])).code).toBe(0);
     await site.daemon.stop('SIGKILL');
     await site.startAgain();
     await expectRestricted();

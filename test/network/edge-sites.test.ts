@@ -55,7 +55,7 @@ it('two edges behind NAT take part fully through a hub', async (context) => {
   await failuresAreDue;
   expect(machines.flatMap((machine) => machine.logged(/^member failed/))).toEqual([]);
 
-  await askJson(hub, 'expel south');
+  await askJson(hub, 'expel south --yes');
   await expect
     .poll(async () => (await stateOf(north)).pool?.expelled, patiently)
     .toEqual(['south']);

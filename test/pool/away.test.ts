@@ -54,7 +54,7 @@ it('a site that was away during an expulsion takes nothing from the expelled one
   await sites.inSync(limitMs);
 
   await away.daemon.stop('SIGKILL');
-  await json(beijing, 'expel', expelled.cluster);
+  await json(beijing, 'expel', expelled.cluster, '--yes');
   await sites.clock.pass(learnedWithinMs);
   await away.startAgain();
   await poll(

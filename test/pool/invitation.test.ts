@@ -124,7 +124,7 @@ it('an expelled site is locked out within seconds, and so is anybody with its fi
     recursive: true,
     filter: (file) => !file.endsWith('.sock'),
   });
-  const outcome = await json<{ told: number }>(0, 'expel', 'shanghai');
+  const outcome = await json<{ told: number }>(0, 'expel', 'shanghai', '--yes');
   expect(outcome.told).toBeLessThanOrEqual(1);
   const refused = await poll(
     async () => {

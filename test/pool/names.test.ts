@@ -109,7 +109,7 @@ it('a rename leaves no gap, keeps what is granted, and reaches a site that was a
     error: { code: 'pool.cannot-rename' },
   });
   await lab.daemon.stop('SIGKILL');
-  expect(await json(shanghai, 'rename', 'east')).toEqual({
+  expect(await json(shanghai, 'rename', 'east', '--yes')).toEqual({
     from: 'shanghai',
     to: 'east',
     renamed: true,
@@ -136,7 +136,7 @@ it('a rename leaves no gap, keeps what is granted, and reaches a site that was a
 
 it('a new key gets what is granted to its name only once it is accepted', async () => {
   await shanghai.daemon.stop('SIGKILL');
-  await json(lab, 'expel', 'east');
+  await json(lab, 'expel', 'east', '--yes');
   rmSync(shanghai.dataDir, { recursive: true });
   await shanghai.startAgain();
   await join(shanghai, lab);

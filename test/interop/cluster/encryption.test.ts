@@ -234,7 +234,7 @@ describe('the etcd of a closed pool', () => {
 
   it('shuts out the machines of an expelled site, until they join with new keys', async () => {
     const stolen = certificateOf(site, three);
-    await ask(dataDirOf(other, far), 'expel', 'beijing');
+    await ask(dataDirOf(other, far), 'expel', 'beijing', '--yes');
     await poll(async () => {
       // Without a quorum, only the peer port answers.
       expect(await waysIn(site, one, certificateOf(site, one))).toContain('peer https');

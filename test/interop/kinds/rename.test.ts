@@ -78,7 +78,7 @@ it.skipIf(skipped !== '')(
         async () => (expect(await readOrigins()).toEqual(wanted), true),
         120_000,
       );
-      await Promise.all([ask(site, 'rename', names[at]), replaced]);
+      await Promise.all([ask(site, 'rename', names[at], '--yes'), replaced]);
     }
     expect([...gaps]).toEqual([]);
   },

@@ -162,7 +162,7 @@ describe('a move', { timeout: 300_000 }, () => {
     );
     await deregister();
     await soon(old.hosts).toEqual(['10.1.0.1', '10.1.0.2']);
-    expect(await first.run('move', 'cancel')).toContain('Remove 2 copies');
+    expect(await first.run('move', 'cancel', '--dry-run')).toContain('Remove 2 copies');
     await first.run('move', 'cancel', '--yes');
     expect(await next.hosts()).toEqual([]);
     expect(existsSync(first.second)).toBe(false);
