@@ -14,7 +14,6 @@ import { createModel, hasReplicas, type Model } from './model/model.ts';
 import { choicesAt, operations, placeOf, play, recovery } from './operations/index.ts';
 import type { Choice } from './operations/operation.ts';
 import { exportRules } from './operations/rules.ts';
-import { levelsOf } from './pool/set-up.ts';
 
 export interface Wishes {
   readonly steps: number;
@@ -161,10 +160,8 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
     const network = isClosed && index > 0 ? pick(random, networks) : 'direct';
     const named = pick(random, present.toSpliced(index, 1));
     const isReleased = withReleased && !hasFastClock && chance(0.3);
-    const olderLevels = levelsOf({ isReleased }).slice(0, -1);
     return {
       id,
-      ...(chance(0.25) && { level: pick(random, olderLevels) }),
       ...(network !== 'direct' && { network }),
       ...(chance(0.6) && { absence: pick(random, policies.slice(1)) }),
       ...(chance(0.3) && { exports: exportRules(pick(random, ['to', 'except']), named) }),

@@ -17,8 +17,6 @@ export interface SiteLayout {
   readonly id: string;
   readonly network?: (typeof networks)[number];
   readonly absence?: (typeof policies)[number];
-  /** The compatibility level. By default, the newest that its version has. */
-  readonly level?: string;
   readonly exports?: readonly Rule[];
   readonly hasReplicas?: boolean;
   /** The sites with this key call each other through the pool from the start, and relay calls. */

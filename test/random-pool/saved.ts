@@ -4,7 +4,6 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Document, isMap, parse, visit } from 'yaml';
 import * as z from 'zod';
-import { levels } from '../../proto/compatibility.ts';
 import { networks, policies, type Failure, type History, type Result } from './history.ts';
 import { operations, recovery } from './operations/index.ts';
 
@@ -39,7 +38,6 @@ const schema = z.strictObject({
       id: z.string(),
       network: z.enum(networks).optional(),
       absence: z.enum(policies).optional(),
-      level: z.enum(levels).optional(),
       exports: z.array(z.looseObject({})).optional(),
       hasReplicas: flag,
       hasCalls: flag,

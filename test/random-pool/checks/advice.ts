@@ -244,10 +244,10 @@ async function replaceReplica({ pool, site, machine, syncer }: Case): Promise<vo
   const nodes = (await Promise.all(states)).map((state) => state?.identity?.node);
   const there = pool.machine(others[0]!).syncer;
   changeIdentity(site);
-  for (const { node } of (await there.run('cluster status')).json?.replicas ?? []) {
-    if (!nodes.includes(node)) await there.run(`cluster forget ${node}`);
+  for (const { node } of (await there.run('replicas status')).json?.replicas ?? []) {
+    if (!nodes.includes(node)) await there.run(`replicas forget ${node}`);
   }
-  const { isOk, json } = await there.run('cluster invite');
+  const { isOk, json } = await there.run('replicas invite');
   if (isOk && (await syncer.run(`join ${json.codes[0]}`)).isOk)
     site.machines.find(({ name }) => name === machine.name)!.hasLostKey = false;
 }

@@ -71,7 +71,6 @@ export interface Site {
   readonly network: NonNullable<SiteLayout['network']>;
   /** Of the policies that may be in force, the one that removes soonest. */
   absence: NonNullable<SiteLayout['absence']>;
-  readonly firstLevel: string | undefined;
   /** A registry is called like the site that serves it. */
   name: string;
   /** The name of the new site during a move. */
@@ -174,7 +173,6 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     id,
     network,
     absence,
-    firstLevel: layout.level,
     name: id,
     movingTo: undefined,
     names: [id],

@@ -139,8 +139,7 @@ export const decisions: Operations = {
   'withdraw-token': {
     requests: ['withdrawToken'],
     choices: (place) => tokenNames(place, true),
-    run: (target) =>
-      outcomeOf(target.syncer.run(`token withdraw ${tokenOf(target, target.value)}`)),
+    run: (target) => outcomeOf(target.syncer.run(`token revoke ${tokenOf(target, target.value)}`)),
     apply: (target, isCertain) =>
       decide(target.site, isCertain, removing('tokens', tokenOf(target, target.value))),
   },

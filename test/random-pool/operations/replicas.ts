@@ -62,21 +62,21 @@ export const replicas: Operations = {
     weight: 0.5,
     choices: (place) => when(canInvite(place)),
     async run({ syncer }) {
-      await syncer.run('cluster invite');
-      return outcomeOf(syncer.run('cluster cancel'));
+      await syncer.run('replicas invite');
+      return outcomeOf(syncer.run('replicas cancel'));
     },
   },
   'transfer-leader': {
     requests: ['transferLeader'],
     ...forReplicas(),
-    run: command('cluster transfer-leader'),
+    run: command('replicas transfer-leader'),
     apply: outage,
   },
   'take-lead': {
     requests: ['transferLeader'],
     weight: 0.5,
     ...forReplicas(),
-    run: ({ syncer }) => outcomeOf(syncer.run(`cluster transfer-leader ${syncer.name}`)),
+    run: ({ syncer }) => outcomeOf(syncer.run(`replicas transfer-leader ${syncer.name}`)),
     apply: outage,
   },
   'replace-etcd': {
@@ -84,7 +84,7 @@ export const replicas: Operations = {
     ...forReplicas(isHealthy),
     async run({ syncer }) {
       const node = (await syncer.read('getState', {}))?.identity?.node;
-      return node === undefined ? 'refused' : outcomeOf(syncer.run(`cluster replace ${node}`));
+      return node === undefined ? 'refused' : outcomeOf(syncer.run(`replicas replace ${node}`));
     },
     apply: outage,
   },

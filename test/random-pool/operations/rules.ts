@@ -5,10 +5,8 @@ import { parse } from 'yaml';
 import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Rule } from '../history.ts';
 import { commonService, decide, type Decisions } from '../model/model.ts';
-import { levelsOf } from '../pool/set-up.ts';
 import {
   others,
-  outage,
   outcomeOf,
   values,
   when,
@@ -93,14 +91,6 @@ export const rules: Operations = {
     apply({ site }, isCertain) {
       decide(site, isCertain, () => site.undo?.rules ?? {});
       site.undo = undefined;
-    },
-  },
-  compatibility: {
-    choices: ({ site }) => values(levelsOf(site)),
-    run: ({ syncer, value }) => outcomeOf(syncer.run(`compatibility ${value} --yes`)),
-    apply(target) {
-      outage(target);
-      target.site.undo = undefined;
     },
   },
 };

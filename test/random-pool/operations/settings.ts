@@ -22,7 +22,6 @@ const harmless = [
   'guard.share=1',
   'guard.count=',
   'log.file=true',
-  'notify.strict=true',
   'registry.pollMinMs=600',
   'gossip.rejoinAfterLeave=true',
 ];
@@ -31,7 +30,6 @@ const invalid = [
   'guard.cuont=1',
   'rules.absence=soon',
   'rules.export=[{"action":"hide"}]',
-  'compatibility=9.9.9',
   'registry.addresses=[]',
   'rpc.bind=0.0.0.0:70000',
   'tls.cert=missing.pem',

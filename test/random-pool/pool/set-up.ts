@@ -1,6 +1,5 @@
 // Sets a pool up as the manual says.
 
-import { levels, type Level } from '../../../proto/compatibility.ts';
 import {
   decide,
   hasReplicas,
@@ -19,11 +18,6 @@ import { allowWorkstation, workstation } from './workstation.ts';
 export class Inconclusive extends Error {}
 
 export const gossipKey = (filling: number): string => Buffer.alloc(32, filling).toString('base64');
-
-/** Returns the levels that a site can use, the oldest first. Any pool may be closed, and 0.1.0 has no relays or calls. */
-export function levelsOf({ isReleased }: Pick<Site, 'isReleased'>): readonly Level[] {
-  return levels.slice(1, isReleased ? levels.indexOf('0.3.0') + 1 : undefined);
-}
 
 export async function setUp(pool: Pool): Promise<void> {
   const { sites, isClosed } = pool.model;
@@ -81,7 +75,8 @@ function settingsOf(pool: Pool, site: Site): object {
   const join = pool.joinAddresses(site);
   return {
     clusterName: site.name,
-    compatibility: site.firstLevel ?? levelsOf(site).at(-1),
+    // The last release behaves as its manual says only at this level.
+    ...(site.isReleased && { compatibility: '0.5.0' }),
     // Fewer polls leave the processor to more pools.
     registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
     rules: { absence: site.absence, ...rulesOf(site) },
@@ -125,7 +120,7 @@ export async function addReplicas(
   site: Site,
   syncer = pool.machine({ name: site.id }).syncer,
 ): Promise<boolean> {
-  const { isOk, json } = await syncer.run('cluster invite');
+  const { isOk, json } = await syncer.run('replicas invite');
   if (!isOk) return false;
   const joins = replicaNames(site.id).map(async (name, index) => {
     const machine = pool.machines.get(name) ?? pool.addMachine(site, name);
@@ -134,7 +129,7 @@ export async function addReplicas(
     await required(machine.syncer.run(`join ${json.codes[index]}`));
   });
   await Promise.all(joins);
-  await required(syncer.run('cluster switch --wait 90s'));
+  await required(syncer.run('replicas switch --wait 90s'));
   return true;
 }
 
