@@ -174,8 +174,7 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
   const hasCalls = isClosed && chance(0.5);
   const mayCall = ({ isUninvited }: SiteLayout): boolean =>
     hasCalls && isUninvited !== true && chance(0.9);
-  // The last release warns about a workstation.
-  const hasManager = isClosed && !sites.some(({ isReleased }) => isReleased) && chance(0.5);
+  const hasManager = isClosed && chance(0.5);
   // As “Add a machine” proposes. Sites that can be dialled stay full members, because recoveries need their invitations.
   const withLimit = (site: SiteLayout): SiteLayout =>
     hasManager && site.network !== undefined ? { ...site, isLimited: true } : site;

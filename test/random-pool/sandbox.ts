@@ -8,7 +8,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { internetUnavailable } from '../support/internet.ts';
 import { missingCommand } from '../support/missing.ts';
-import { releasedProgram, third } from '../support/released-program.ts';
+import { releasedProgram } from '../support/released-program.ts';
 import { squidUnavailable } from '../support/squid.ts';
 import type { History, Limits, Result } from './history.ts';
 
@@ -35,7 +35,7 @@ export async function runHistory(
   limits: Limits = {},
 ): Promise<Result> {
   // Building it may need the network.
-  if (history.sites.some(({ isReleased }) => isReleased)) releasedProgram(third);
+  if (history.sites.some(({ isReleased }) => isReleased)) releasedProgram();
   const folder = path.join(outputFolder, name);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });

@@ -7,22 +7,21 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** The first commit that was released as 0.1.0. */
-const first = '141988c268c3880b9c4649588fad444e0b5e2d28';
+/** The last release: the oldest version that works in a pool with this one. */
+export const releasedVersion = '0.5.0';
+export const lastRelease = '45da8066c4860567e70215b335ddd7b80fd25cab';
 /** The first release with closed pools. Its etcd members talk in plain text. */
 export const withClosedPools = '7c3f117124672bbbff8106a135d9934e0cdc1ea2';
 /** Version 0.2.0. */
 export const second = 'bf47725027a835835675a31a7346593eaa8569cd';
 /** Version 0.3.0. */
 export const third = '5397331963bd21e84ca46bc8b304ec7fe4a2ba09';
-/** Version 0.4.0. */
-export const fourth = '80cca80d94f2e34160a50400c75b01839465dcf2';
 
 /** Packages of the releases that this checkout lacks, or has in another major version. */
 const ownPackages = ['better-sqlite3', 'prom-client'];
 
 /** Returns why the released version is not available here, or `undefined`. */
-export function releasedMissing(commit = first): string | undefined {
+export function releasedMissing(commit = lastRelease): string | undefined {
   try {
     execFileSync('git', ['cat-file', '-e', commit], { cwd: root, stdio: 'ignore' });
     return undefined;
@@ -32,7 +31,7 @@ export function releasedMissing(commit = first): string | undefined {
 }
 
 /** Extracts a folder of the released version, and returns where it is. */
-export function releasedFolder(path: string, commit = first): string {
+export function releasedFolder(path: string, commit = lastRelease): string {
   const folder = join(root, 'dist', `released-${commit.slice(0, 12)}-sources`);
   mkdirSync(folder, { recursive: true });
   // Without tar, which differs on Windows. An index of its own keeps git from locking that of the checkout.
@@ -44,7 +43,7 @@ export function releasedFolder(path: string, commit = first): string {
 }
 
 /** Returns the path of the released program. The first call builds it, which takes some seconds. */
-export function releasedProgram(commit = first): string {
+export function releasedProgram(commit = lastRelease): string {
   // Inside this checkout, so that it finds the packages here. Only `ownPackages` are not among them.
   const folder = join(root, 'dist', `released-${commit.slice(0, 12)}`);
   const program = join(folder, 'dist/daemon/index.js');

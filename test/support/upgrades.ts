@@ -32,12 +32,12 @@ const defects = {
 export type Defect = keyof typeof defects;
 
 /**
- * Makes `folder/package` of the program that tests start. Its Node is a script, so that it stays small. Data directories
+ * Makes `folder/package` of a built program. Its Node is a script, so that it stays small. Data directories
  * in `folder` find the npm packages of the checkout.
  */
-export async function installTestPackage(folder: string): Promise<string> {
+export async function installTestPackage(folder: string, program = syncerProgram): Promise<string> {
   const installed = path.join(folder, 'package');
-  await cp(path.dirname(syncerProgram), path.join(installed, 'daemon'), {
+  await cp(path.dirname(program), path.join(installed, 'daemon'), {
     recursive: true,
     filter: (file) => !file.endsWith('.map'),
   });

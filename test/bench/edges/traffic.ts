@@ -1,19 +1,18 @@
-// Benchmark: the traffic of one idle edge behind NAT in a closed pool, beside that of the release before edge sites.
+// Benchmark: the traffic of one idle edge behind NAT in a closed pool, beside that of the last release.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Router } from '../../support/internet.ts';
-import { releasedMissing, releasedProgram } from '../../support/released-program.ts';
-import { withClosedPools } from '../../support/released-program.ts';
 import { goal, type BenchContext } from '../bench.ts';
+import { release } from '../release.ts';
 import { round } from '../statistics.ts';
-import { foundPool, openInternet, sitesInSync, sizeOf, startMember, untilInSync } from './pool.ts';
+import { foundPool, openInternet, sizeOf, startMember, untilInSync } from './pool.ts';
 import type { Site } from './pool.ts';
 
 const goalSites = 20;
 const goalMbPerDay = 5;
 const dayMs = 86_400_000;
-/** Each is a multiple of the intervals of the heartbeats on a link. */
-const windowMs = { now: 100_000, released: 60_000 };
+/** A multiple of the intervals of the heartbeats on a link. */
+const windowMs = 100_000;
 /** By then, the copies of a new edge are written everywhere, and reported. */
 const settleMs = 15_000;
 /** What the canary adds to a heartbeat and its echo: its last change, the request for it, and the figures of the delay. */
@@ -35,23 +34,16 @@ interface Reading {
 export async function runTrafficBench(context: BenchContext): Promise<object> {
   const sites = sizeOf(context, goalSites);
   const now = await inPool(context, sites, {}, (setting) => measureQuiet(context, setting));
-  const missing = releasedMissing(withClosedPools);
-  const released =
-    missing === undefined
-      ? await inPool(
-          context,
-          sites,
-          { program: releasedProgram(withClosedPools), settings: { peers: { through: ['hub'] } } },
-          (setting) => measureRegular(context, setting),
-        )
-      : { notMeasured: missing };
+  const released = await inPool(context, sites, { program: release.program() }, (setting) =>
+    measureQuiet(context, setting),
+  );
   const figure = `idle edge among ${sites} sites: MB a day`;
   return {
     registry: 'lab',
     quick: context.quick,
     sites,
     ...now,
-    released: { commit: withClosedPools.slice(0, 8), ...released },
+    released: { commit: release.name, ...released },
     goals: [goal(figure, { atMost: goalMbPerDay }, now.mbPerDay, sites >= goalSites)],
   };
 }
@@ -60,7 +52,7 @@ export async function runTrafficBench(context: BenchContext): Promise<object> {
 async function inPool<Figures>(
   context: BenchContext,
   sites: number,
-  version: { readonly program?: string; readonly settings?: object },
+  version: { readonly program?: string },
   measure: (setting: Setting) => Promise<Figures>,
 ): Promise<Figures> {
   await using stack = new AsyncDisposableStack();
@@ -80,16 +72,6 @@ async function inPool<Figures>(
   return await measure({ edge, router, others: sites - 1 });
 }
 
-/** An edge of the release may never learn of all sites, so the result says with how many it was in sync. */
-async function measureRegular({ signal }: BenchContext, { edge, router }: Setting) {
-  await edge.until((state) => sitesInSync(state) > 0, limitMs, 1_000);
-  await wait(settleMs, undefined, { signal });
-  const first = read(router);
-  await wait(windowMs.released, undefined, { signal });
-  const mbPerDay = round((bytesPerMs(first, read(router)) * dayMs) / 1e6, 1);
-  return { mbPerDay, sitesInSync: sitesInSync(await edge.state()) };
-}
-
 /**
  * Quiet streams have a few heartbeats in their first minute, and then one an hour. Each heartbeat shows as a new proof of
  * equality, so the bytes of the first ones give the price of the hourly ones.
@@ -107,7 +89,7 @@ async function measureQuiet({ signal }: BenchContext, { edge, router, others }: 
   let heartbeats = 0;
   let quietFrom = first;
   let hasChanged = false;
-  while (performance.now() - quietFrom.atMs < windowMs.now) {
+  while (performance.now() - quietFrom.atMs < windowMs) {
     if (quietFrom.atMs - first.atMs > limitMs) throw new Error('the streams do not become quiet');
     await wait(500, undefined, { signal });
     // One turn later, when the echoes and their acknowledgements have passed, too.

@@ -1,13 +1,11 @@
 // What the virtual machine is made of: a Debian image and our packages. What never changes is kept in the user's cache.
 
 import { hash } from 'node:crypto';
-import { readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cachedFile } from '../../../build/package/cache.ts';
-import { packServerFile } from '../../../build/package/headless/server-file.ts';
-import { headlessFolder } from '../../../build/package/linux/root.ts';
 import { runProgram } from '../../../build/package/programs.ts';
-import { thisMachine } from '../../../build/package/target.ts';
+import { lastRelease } from '../../support/released-program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -53,32 +51,16 @@ export async function buildPackage(
   );
 }
 
-/** Returns the package of a release, built by its own scripts with the npm packages of this checkout. */
-export function releasedPackage(commit: string): Promise<string> {
-  return cachedFile(`headless-${commit.slice(0, 12)}.deb`, async (work) => {
+/** Returns a package of the last release, built by its own scripts with the npm packages of this checkout. */
+export function releasedPackage(form: 'deb-headless' | 'server'): Promise<string> {
+  const name = `headless-${lastRelease.slice(0, 12)}.${form === 'server' ? 'run' : 'deb'}`;
+  return cachedFile(name, async (work) => {
     const sources = join(work, 'sources.tar');
-    await runProgram('git', ['archive', '--output', sources, commit], { cwd: root });
+    await runProgram('git', ['archive', '--output', sources, lastRelease], { cwd: root });
     await runProgram('tar', ['-xf', sources], { cwd: work });
     await symlink(join(root, 'node_modules'), join(work, 'node_modules'));
-    return buildPackage('deb-headless', join(work, 'package'), work);
+    return buildPackage(form, join(work, 'package'), work);
   });
-}
-
-/** Writes a server file with the program and the units of a release that had none, and returns it. */
-export async function releasedServerFile(commit: string, folder: string): Promise<string> {
-  const deb = await releasedPackage(commit);
-  const [system, program] = [join(folder, 'system'), join(folder, 'program')];
-  const file = join(folder, 'old.run');
-  await runProgram('dpkg-deb', ['--extract', deb, system]);
-  await rename(join(system, headlessFolder), program);
-  for (const ofDebian of ['usr/bin', 'usr/share/doc']) {
-    await rm(join(system, ofDebian), { recursive: true });
-  }
-  await rename(system, join(program, 'system'));
-  const version = (await runProgram('dpkg-deb', ['--field', deb, 'Version'])).trim();
-  const input = { root, version, target: thisMachine(), quick: true };
-  await writeFile(file, await packServerFile(program, input));
-  return file;
 }
 
 /** Unpacks a server file into `folder`, for `laterVersion`. Returns the program. */

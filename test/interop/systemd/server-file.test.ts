@@ -8,14 +8,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
 import { skipNote } from '../../support/missing.ts';
 import { registryUnavailable } from '../../support/registry.ts';
-import { fourth, releasedMissing } from '../../support/released-program.ts';
-import { buildPackage, releasedServerFile } from './artifacts.ts';
+import { releasedMissing, releasedVersion } from '../../support/released-program.ts';
+import { buildPackage, releasedPackage } from './artifacts.ts';
 import { eventually, startManagedMachine, type ManagedMachine } from './managed-machine.ts';
 import { limitMs, machineUnavailable } from './virtual-machine.ts';
 
 const skipped = skipNote(
   process.env.TEST_NIGHTLY === '1'
-    ? (machineUnavailable() ?? releasedMissing(fourth) ?? registryUnavailable('servicecenter'))
+    ? (machineUnavailable() ?? releasedMissing() ?? registryUnavailable('servicecenter'))
     : 'it needs TEST_NIGHTLY=1',
 );
 
@@ -40,7 +40,7 @@ describe.skipIf(skipped !== '')(`the server file${skipped}`, () => {
     stops.push(() => rm(folder, { recursive: true }));
     const files = {
       'new.run': process.env.SERVER_FILE ?? (await buildPackage('server', folder)),
-      'old.run': await releasedServerFile(fourth, folder),
+      'old.run': await releasedPackage('server'),
     };
     site = await startManagedMachine(files, (stop) => stops.unshift(stop), 'servicecenter');
   }, 4 * limitMs);
@@ -74,10 +74,10 @@ describe.skipIf(skipped !== '')(`the server file${skipped}`, () => {
     await expectWorking();
   });
 
-  it('goes back to an older file after an uninstallation, and is upgraded from it', async () => {
+  it('goes back to the last release after an uninstallation, and is upgraded from it', async () => {
     const before = await settingsAndKey();
     await shell('sudo sh /srv/old.run --uninstall --keep-copies && sudo sh /srv/old.run');
-    expect(await shell('syncer --version')).toBe('0.4.0');
+    expect(await shell('syncer --version')).toBe(releasedVersion);
     await expectWorking();
 
     const pid = await property('MainPID');

@@ -8,14 +8,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { setupLine } from '../../../proto/setup/setup-line.ts';
 import { call, copyIn, listen, namedServer, openCall, register } from '../../calls/calls.ts';
 import { skipNote } from '../../support/missing.ts';
-import { releasedMissing, third } from '../../support/released-program.ts';
+import { releasedMissing } from '../../support/released-program.ts';
 import { buildPackage, releasedPackage } from './artifacts.ts';
 import { eventually, startManagedMachine, type ManagedMachine } from './managed-machine.ts';
 import { limitMs, machineAddress, machineUnavailable } from './virtual-machine.ts';
 
 const skipped = skipNote(
   process.env.TEST_NIGHTLY === '1'
-    ? (machineUnavailable() ?? releasedMissing(third))
+    ? (machineUnavailable() ?? releasedMissing())
     : 'it needs TEST_NIGHTLY=1',
 );
 
@@ -62,7 +62,7 @@ describe.skipIf(skipped !== '')(`a Debian machine${skipped}`, () => {
     const folder = await mkdtemp(join(tmpdir(), 'syncer-package-'));
     packages = {
       'new.deb': await buildPackage('deb-headless', folder),
-      'old.deb': await releasedPackage(third),
+      'old.deb': await releasedPackage('deb-headless'),
     };
     return () => rm(folder, { recursive: true });
   }, 3 * limitMs);
@@ -162,11 +162,11 @@ describe.skipIf(skipped !== '')(`a Debian machine${skipped}`, () => {
     });
   });
 
-  describe('that runs 0.3.0', () => {
+  describe('that runs the last release', () => {
     useNewMachine();
 
     it('keeps its settings, key, tokens and copies in an upgrade', async () => {
-      const settings = `{ clusterName: lab-3, compatibility: 0.3.0, registry: { addresses: ["${site.lab.registry.url}"] } }`;
+      const settings = `{ clusterName: lab-3, compatibility: 0.4.0, registry: { addresses: ["${site.lab.registry.url}"] } }`;
       await install('old.deb');
       await shell(`echo '${settings}' | sudo tee /etc/syncer/syncer.yaml`);
       await shell('sudo systemctl enable --now syncer');

@@ -1,5 +1,5 @@
-// Upgrades a running site from the first release, downgrades it and upgrades it again with the same data, as described
-// in docs/guides/upgrade-and-backup.md. Consumers always find every provider, and the settings and decisions of people stay.
+// Upgrades a running site from the last release, which takes over again with the same data, as after a failed trial.
+// Consumers always find every provider, and the settings and decisions of people stay.
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ async function addresses(url: string): Promise<Pick<RegistryContent, 'instances'
   return { instances: instances.map((one) => ({ ...one, instanceId: one.endpoints.join() })) };
 }
 
-it('a site can be upgraded, downgraded, and upgraded again', async ({ skip }) => {
+it('a site is upgraded, goes back to the last release, and is upgraded again', async ({ skip }) => {
   const missing = releasedMissing();
   if (missing !== undefined) skip(missing);
   const released = releasedProgram();
@@ -35,9 +35,8 @@ it('a site can be upgraded, downgraded, and upgraded again', async ({ skip }) =>
     await sites.inSync(60_000);
   };
   await add('before');
-  // The released version gives copies a lease of ten minutes unless it is told to keep them.
   const config = join(here.dataDir, 'settings.yaml');
-  await writeFile(config, 'guard:\n  count: 21\nrules:\n  absence: keep\n');
+  await writeFile(config, 'guard:\n  count: 21\n');
   const flags = ['--config', config];
 
   /** Switches to a program, which must keep a setting and a pause from the previous one. Then ends the pause. */

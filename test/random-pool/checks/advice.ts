@@ -178,11 +178,7 @@ async function grant({ pool, site, syncer, condition: { subject } }: Case): Prom
     ),
   });
   site.undo = undefined;
-  decide(
-    site,
-    (await syncer.run(`move grant ${subject}${site.isReleased ? '' : ' --calls'}`)).isOk,
-    granted,
-  );
+  decide(site, (await syncer.run(`move grant ${subject} --calls`)).isOk, granted);
   // Not every former name is a predecessor.
   for (const name of names.slice(0, names.indexOf(subject))) {
     decide(site, false, ({ allowed }) => ({

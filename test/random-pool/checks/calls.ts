@@ -77,11 +77,7 @@ function changedPorts(
         origin,
       );
     const later = known.slice(index + 1).filter((one) => one.registry === registry);
-    // In the last release, a port does not follow its instance to another registry.
-    const isSame = (one: KnownPort): boolean =>
-      view.site.hasRunRelease
-        ? one.endpoint === endpoint
-        : portOf(one.endpoint) === portOf(endpoint);
+    const isSame = (one: KnownPort): boolean => portOf(one.endpoint) === portOf(endpoint);
     const isReused = !isListed && later.some((one) => one.port === port);
     // Nothing proves a renaming from before the pool was founded anew, so the copies came back as those of another site.
     const isOtherSite = !isListed && (origin.namesInOldPools ?? []).length > 0;
@@ -150,24 +146,17 @@ function wrongStatuses(
 function mayBeUp({ site, registry }: View, instance: Instance, origin: Site): boolean {
   const barriers = barriersBetween(origin, site, instance, registry);
   const hasEnded = instance.state !== 'running';
-  // In the last release, a pause stops all writes, and held copies keep their status.
-  if (site.isReleased && (barriers.pause !== 'no' || hasEnded)) return true;
   // The end of an instance has not been sent.
   return hasEnded && (barriers['export-pause'] !== 'no' || !isHealthy(origin));
 }
 
-/** Whether the application, a quarantine or the last release may have taken a copy out of service. */
+/** Whether the application or a quarantine may have taken a copy out of service. */
 function mayBeOut({ site, state }: View, instance: Instance): boolean {
   const peer = state?.peers?.peers.find(({ cluster }) => cluster === instance.registry);
   const mayBeQuarantined =
     peer?.link !== 'connected' &&
     (peer?.quarantined === true || !['keep', 'grace 1h'].includes(site.absence));
-  return (
-    instance.wasDown === true ||
-    instance.state === 'deregistered' ||
-    mayBeQuarantined ||
-    site.isReleased
-  );
+  return instance.wasDown === true || instance.state === 'deregistered' || mayBeQuarantined;
 }
 
 /** Whether a site can take its copies out of service. */

@@ -102,17 +102,13 @@ function againstImpact(model: Model, { site, found }: View): readonly Contradict
   const up = model.instances.filter((instance) =>
     found.some(({ endpoint, status }) => endpoint === instance.endpoint && status === 'UP'),
   );
-  // After a restart, the last release forgets the route to a site that it has not heard again.
-  const isForgotten = (origin: Site): boolean =>
-    site.isReleased && (site.recent.outage ?? site.recent.absence) === true && !isHealthy(origin);
   const hubs = model.sites.filter((one) => isMember(one) && !isEdge(one));
   return model.sites.flatMap((other) => {
     if (other === site) return [];
     // The second daemon of a move is a hub, too.
     const isOnlyHub =
       isMember(site) && hubs.length === 1 && hubs[0] === other && other.movingTo === undefined;
-    const isBehind = (origin: Site): boolean =>
-      isOnlyHub && origin !== site && isMember(origin) && !isForgotten(origin);
+    const isBehind = (origin: Site): boolean => isOnlyHub && origin !== site && isMember(origin);
     const left = up.filter(
       (one) => one.registry !== other.name && !isBehind(siteOf(model, one.site)),
     );

@@ -53,7 +53,7 @@ export async function viewOf(pool: Pool, daemon: Daemon): Promise<View> {
 
 function differencesIn(
   model: Model,
-  { site, registry }: Daemon,
+  { registry }: Daemon,
   found: readonly Found[],
 ): readonly Difference[] {
   return model.instances.flatMap((instance) => {
@@ -61,7 +61,7 @@ function differencesIn(
     const { settled, barriers } = expectationOf(model, instance, registry);
     const copies = found.filter(({ endpoint }) => endpoint === instance.endpoint);
     const calls = callsOf(model, instance, registry);
-    const kind = settled === 'either' ? undefined : compare(settled, instance, copies, calls, site);
+    const kind = settled === 'either' ? undefined : compare(settled, instance, copies, calls);
     if (kind === undefined) return [];
     const detail = `${describe(instance)} is ${kind} in the registry ${registry}`;
     const barrier = instance.state === 'running' ? barriers[0] : undefined;
@@ -74,7 +74,6 @@ function compare(
   { service, status }: Instance,
   [copy, second]: readonly Found[],
   { requested, working }: CallExpectation,
-  { isReleased }: Site,
 ): Difference['kind'] | undefined {
   if (settled === 'absent') return copy && 'stale';
   if (copy === undefined) return 'missing';
@@ -82,7 +81,7 @@ function compare(
   if (copy.service !== `default/${service}`) return 'changed';
   const isCalled = copy.address !== copy.endpoint;
   if (requested === (isCalled ? 'no' : 'yes')) return 'misaddressed';
-  if (isCalled && copy.status === (isReleased ? 'OUTOFSERVICE' : 'DOWN') && status === 'UP')
+  if (isCalled && copy.status === 'DOWN' && status === 'UP')
     return working === 'yes' ? 'out-of-service' : undefined;
   if (isCalled && copy.status === 'UP' && working === 'no') return 'in-service';
   return copy.status === status ? undefined : 'changed';

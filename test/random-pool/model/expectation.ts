@@ -52,7 +52,6 @@ export function expectationOf(model: Model, instance: Instance, registry: string
       removal !== 'no' ||
       origin.expulsion?.removesCopies === true ||
       site.recent.retired?.includes(origin.id) === true ||
-      origin.recent.releasedReboot === true ||
       mayTimeOut(model, origin, site),
     settled: isStuck || removal === 'maybe' ? 'either' : removal === 'yes' ? 'absent' : 'present',
   };

@@ -90,11 +90,10 @@ export interface Site {
   readonly machines: Machine[];
   /** The name of a machine, as last seen. */
   leader: string;
+  /** A machine still has the package of the last release. */
   isReleased: boolean;
   /** Until it joins again. */
   isLimited: boolean;
-  /** It has begun with the last release. */
-  readonly hasRunRelease: boolean;
   /** `unknown`: it was expelled, but the pool may have forgotten that. */
   membership: 'member' | 'uninvited' | 'expelled' | 'unknown';
   expulsion: { knownAt: string[]; readonly removesCopies: boolean } | undefined;
@@ -121,8 +120,6 @@ export interface Site {
     clockJump?: boolean;
     /** Instances have ended without a deregistration. */
     crash?: boolean;
-    /** The last release has started before all applications had registered again. */
-    releasedReboot?: boolean;
     newAddress?: boolean;
     /** Its names before a renaming that a fault may have kept from the others. */
     unheardNames?: string[];
@@ -182,7 +179,6 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     leader: id,
     isReleased: layout.isReleased === true,
     isLimited: layout.isLimited === true,
-    hasRunRelease: layout.isReleased === true,
     membership: layout.isUninvited === true ? 'uninvited' : 'member',
     expulsion: undefined,
     decisions,

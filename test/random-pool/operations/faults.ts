@@ -161,10 +161,7 @@ export const faults: Operations = {
     weight: 2,
     isLocal: true,
     choices: ({ site }) =>
-      when(
-        site.hasUsedCalls && !hasReplicas(site) && !site.isReleased,
-        values(['default', 'fixed', 'auto']),
-      ),
+      when(site.hasUsedCalls && !hasReplicas(site), values(['default', 'fixed', 'auto'])),
     async run(target) {
       const { real, syncer, value } = target;
       const advertise = { default: '', fixed: real.host.address }[value] ?? value;
@@ -253,8 +250,7 @@ export const faults: Operations = {
     choices(place) {
       const { site } = place;
       if (!hasReplicas(site)) return when(isHealthy(site));
-      // The last release waits for a person.
-      return when(!site.isReleased && canLoseData(place), values(Object.keys(damages)));
+      return when(canLoseData(place), values(Object.keys(damages)));
     },
     async run({ pool, real, value }) {
       await real.kill();
@@ -309,10 +305,7 @@ export const faults: Operations = {
       await wait(slowReturnMs);
       await registry.registerAgain(instances.slice(0, 1));
     },
-    apply(target) {
-      outage(target);
-      if (target.site.isReleased) target.site.recent.releasedReboot = true;
-    },
+    apply: outage,
   },
   repair: {
     weight: 8,

@@ -25,10 +25,7 @@ export const lockouts: Operations = {
   'wrong-reach': {
     weight: 2,
     choices: ({ model, site, machine }) =>
-      when(
-        model.hasManager && isMember(site) && !site.isReleased && !machine.hasLostKey,
-        values(wrong),
-      ),
+      when(model.hasManager && isMember(site) && !machine.hasLostKey, values(wrong)),
     async run({ pool, real, syncer, value }) {
       // What a person sets at the machine is not on trial.
       if (syncer === real.syncer) return 'refused';
@@ -49,7 +46,6 @@ export const lockouts: Operations = {
   'dismiss-trial': {
     requests: ['dismissTrial'],
     weight: 0.3,
-    choices: ({ site }) => when(!site.isReleased),
     run: async ({ syncer }) => ((await syncer.request('dismissTrial', {})) ? 'done' : 'unknown'),
   },
 };

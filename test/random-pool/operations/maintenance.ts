@@ -1,7 +1,7 @@
 // An operator stops, restarts, upgrades and backs up a syncer.
 
-import { syncerProgram } from '../../support/syncer-program.ts';
 import { hasReplicas, isHealthy, isRunning } from '../model/model.ts';
+import type { RealMachine } from '../pool/machine.ts';
 import {
   outage,
   when,
@@ -21,6 +21,13 @@ async function leave({ real, syncer }: RealTarget, words: string): Promise<Outco
   // It may still be leaving.
   await real.stop();
   return 'unknown';
+}
+
+async function installPackage(machine: RealMachine): Promise<void> {
+  if (!machine.isReleased) return;
+  await machine.stop();
+  machine.isReleased = false;
+  await machine.start();
 }
 
 export const maintenance: Operations = {
@@ -49,16 +56,18 @@ export const maintenance: Operations = {
   upgrade: {
     choices: ({ site }) => when(site.isReleased && site.machines.every(isRunning)),
     async run({ pool, site }) {
-      for (const machine of site.machines.map((one) => pool.machine(one))) {
-        await machine.stop();
-        machine.program = syncerProgram;
-        await machine.start();
-      }
+      for (const machine of site.machines) await installPackage(pool.machine(machine));
     },
     apply(target) {
       outage(target);
       target.site.isReleased = false;
     },
+  },
+  'upgrade-replica': {
+    choices: ({ site }) =>
+      when(site.isReleased && hasReplicas(site) && site.machines.every(isRunning)),
+    run: ({ real }) => installPackage(real),
+    apply: outage,
   },
   'back-up': {
     choices: ({ machine }) => when(!machine.hasLostKey),

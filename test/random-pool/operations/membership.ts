@@ -53,7 +53,7 @@ export const membership: Operations = {
     requests: ['invite', 'revokeInvitation'],
     weight: 0.5,
     choices: ({ model, site, machine }) =>
-      when(model.isClosed && isMember(site) && !site.isReleased && !machine.hasLostKey),
+      when(model.isClosed && isMember(site) && !machine.hasLostKey),
     mustBeRefused: ({ site }) => site.isLimited,
     async run({ pool, site, syncer }) {
       const { isOk, json } = await syncer.run('invite --uses 2');
@@ -123,9 +123,7 @@ export const membership: Operations = {
   rename: {
     requests: ['renameSite'],
     isExclusive: true,
-    // The last release cannot follow a renaming, and is not always known to the site that has to refuse it.
-    choices: ({ model, site }) =>
-      when(site.membership === 'member' && !model.sites.some(({ isReleased }) => isReleased)),
+    choices: ({ site }) => when(site.membership === 'member'),
     mustBeRefused: ({ model, site }) =>
       !model.isClosed || !isMember(site) || hasReplicas(site) || site.movingTo !== undefined,
     async run({ pool, site, syncer }) {

@@ -128,7 +128,7 @@ export const moves: Operations = {
     async run(target) {
       const expectPorts = target.pool.knownPorts.carryOver(target.site);
       const outcome = await end(target, 'finish');
-      if (outcome === 'done' && !target.site.isReleased) expectPorts();
+      if (outcome === 'done') expectPorts();
       return outcome;
     },
     apply({ site }) {

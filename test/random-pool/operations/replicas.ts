@@ -38,8 +38,7 @@ export const replicas: Operations = {
     isExclusive: true,
     choices(place) {
       const { model, site } = place;
-      // The last release does not refuse it.
-      if (isMoving(place)) return when(canInvite(place) && !site.isReleased);
+      if (isMoving(place)) return when(canInvite(place));
       // With replicas, `calls.advertise` would have to be a virtual address.
       if (site.hasAdvertised === true) return [];
       // The new machines have to reach the pool.

@@ -35,9 +35,8 @@ const invalid = [
   'tls.cert=missing.pem',
 ];
 
-/** In the last release, settings can take a site out of its pool, or rename it. */
 const keepsIdentity = ({ model, site, machine }: Place): boolean =>
-  model.isClosed && isMember(site) && !machine.hasLostKey && !site.isReleased;
+  model.isClosed && isMember(site) && !machine.hasLostKey;
 
 const set = ({ syncer }: RealTarget, assignments: string): Promise<Outcome> =>
   outcomeOf(syncer.run(`config set --yes ${assignments}`));

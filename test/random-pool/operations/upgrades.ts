@@ -2,16 +2,13 @@
 
 import { hasFault, hasReplicas, isHealthy, isMember } from '../model/model.ts';
 import { releases } from '../pool/releases.ts';
-import { outage, outcomeOf, values, when, type Operations, type Place } from './operation.ts';
-
-/** The released versions have none. */
-const hasStarter = ({ site }: Place): boolean => !site.isReleased;
+import { outage, outcomeOf, values, when, type Operations } from './operation.ts';
 
 export const upgrades: Operations = {
   'upgrade-from-afar': {
     requests: ['offerUpgrade', 'sendProgram', 'startUpgrade', 'confirmUpgrade'],
     weight: 1.5,
-    choices: (place) => when(hasStarter(place), values(['none', 'exits'])),
+    choices: () => values(['none', 'exits']),
     mustBeRefused: ({ site }) => site.movingTo !== undefined,
     async run({ pool, site, syncer, value }) {
       const file = await (await releases()).next(value as 'none' | 'exits');
@@ -41,7 +38,6 @@ export const upgrades: Operations = {
   'revoke-upgrade-key': {
     requests: ['revokeUpgradeKey'],
     weight: 0.3,
-    choices: (place) => when(hasStarter(place)),
     async run({ pool, site, syncer }) {
       const { spare, next } = await releases();
       if (!(await syncer.run(`upgrade revoke ${spare.publicKey} --yes`)).isOk) return 'unknown';
@@ -57,13 +53,8 @@ export const upgrades: Operations = {
   'offer-installer': {
     requests: ['offerInstaller'],
     weight: 0.3,
-    choices: (place) =>
-      when(
-        hasStarter(place) &&
-          place.model.isClosed &&
-          isMember(place.site) &&
-          !place.machine.hasLostKey,
-      ),
+    choices: ({ model, site, machine }) =>
+      when(model.isClosed && isMember(site) && !machine.hasLostKey),
     run: async ({ syncer }) =>
       outcomeOf(syncer.run(`invite --program ${await (await releases()).next('none')}`)),
   },

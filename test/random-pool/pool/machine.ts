@@ -10,9 +10,9 @@ import { exitCodes } from '../../../proto/errors.ts';
 import type { TestClock } from '../../support/clock/shared-clock.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../../support/daemon.ts';
 import type { Host } from '../../support/netns.ts';
-import { syncerProgram } from '../../support/syncer-program.ts';
+import { releasedVersion } from '../../support/released-program.ts';
 import { Console, type Recorder } from './console.ts';
-import { releases } from './releases.ts';
+import { releasedStarter, releases } from './releases.ts';
 
 /** etcd reserves 128 MB. */
 const diskSize = '512m';
@@ -43,7 +43,8 @@ export class RealMachine {
   hasMoved = false;
   /** The keys that a manager may have set wrongly. */
   readonly wrongKeys = new Set<string>();
-  program = syncerProgram;
+  /** Whether its package is that of the last release. */
+  isReleased = false;
   /** The last release ignores it, but serves framed streams to the others. */
   isFramed = false;
   env: Readonly<Record<string, string>> = {};
@@ -87,16 +88,16 @@ export class RealMachine {
 
   async start(...flags: string[]): Promise<void> {
     if (this.isStarted) return;
-    const { name, program, clockOffset, syncer } = this;
+    const { name, isReleased, clockOffset, syncer } = this;
     const faked = clockOffset === undefined ? [] : ['env', ...fakedTime(clockOffset)];
     const shown = [...Object.entries(this.env).map((entry) => entry.join('=')), ...faked, 'syncer'];
-    const version = program === syncerProgram ? '' : '  # the last release';
+    const version = isReleased ? '  # the last release' : '';
     this.#say(
       `${shown.join(' ')} daemon --config syncer.yaml --data-dir data ${[...flags, '&'].join(' ')}${version}`,
     );
-    const isFramed = this.isFramed && program === syncerProgram;
+    const isFramed = this.isFramed && !isReleased;
     const { starter, keysFile } = await releases();
-    const entry = program === syncerProgram ? starter : program;
+    const entry = isReleased ? await releasedStarter() : starter;
     const command = [
       ...['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...faked],
       ...[process.execPath, entry, 'daemon', '--config', path.join(this.#disk, 'syncer.yaml')],
@@ -199,7 +200,8 @@ export class RealMachine {
   }
 
   get #awaitsTrial(): boolean {
-    const file = path.join(this.syncer.dataDir, 'programs', manifest.version, 'next');
+    const packaged = this.isReleased ? releasedVersion : manifest.version;
+    const file = path.join(this.syncer.dataDir, 'programs', packaged, 'next');
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   }
 

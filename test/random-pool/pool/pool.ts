@@ -4,7 +4,6 @@
 import { startLabRegistry } from '../../../daemon/lab/lab.ts';
 import type { TestClock } from '../../support/clock/shared-clock.ts';
 import { createInternet, type Router } from '../../support/internet.ts';
-import { releasedProgram, third } from '../../support/released-program.ts';
 import { startSquid } from '../../support/squid.ts';
 import {
   endFaults,
@@ -111,7 +110,7 @@ export class Pool {
     machine.consumer = this.internet.addContainer(machine.host);
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
     machine.isFramed = this.model.isFramed;
-    if (site.isReleased) machine.program = releasedProgram(third);
+    machine.isReleased = site.isReleased;
     machine.onCrash = (reason, hadStarted) => {
       const modelled = site.machines.find((one) => one.name === name);
       if (modelled !== undefined) modelled.state = 'stopped';

@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { releasedProgram } from '../../support/released-program.ts';
 import {
   createKey,
   installTestPackage,
@@ -14,6 +15,13 @@ import {
 let made: ReturnType<typeof make> | undefined;
 
 export const releases = (): ReturnType<typeof make> => (made ??= make());
+
+let released: Promise<string> | undefined;
+
+export async function releasedStarter(): Promise<string> {
+  released ??= installTestPackage(path.join(tmpdir(), 'released'), releasedProgram());
+  return path.join(await released, 'daemon/starter.js');
+}
 
 async function make() {
   const folder = path.join(tmpdir(), 'releases');
@@ -30,6 +38,6 @@ async function make() {
     spare,
     /** Returns a server file with a version above all earlier ones. */
     next: async (defect: Defect, by = key) =>
-      signed(await laterVersion(installed, `0.5.${++count}`, defect), by),
+      signed(await laterVersion(installed, `9.0.${++count}`, defect), by),
   };
 }
