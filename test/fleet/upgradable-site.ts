@@ -18,6 +18,7 @@ import { startDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
 import { poll } from '../support/poll.ts';
 import { startRegistry } from '../support/registry.ts';
+import { releasedProgram, releasedVersion } from '../support/released-program.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { syncerProgram } from '../support/syncer-program.ts';
 import {
@@ -78,12 +79,23 @@ function killGroup({ pid }: ChildProcess): void {
   }
 }
 
-/** `absence` is the policy of `ops`. `onEnd` gets what has to be stopped, the latest first. */
-export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, absence = 'keep') {
+/**
+ * `onEnd` gets what has to be stopped, the latest first. `absence` is the policy of `ops`. With `released`, `lab` has the
+ * package of the last release, and these settings.
+ */
+export async function startUpgradableSite(
+  onEnd: (stop: () => unknown) => void,
+  absence = 'keep',
+  released?: object,
+) {
   const folder = await mkdtemp(path.join(tmpdir(), 'syncer-upgrade-'));
   onEnd(() => rm(folder, { recursive: true }));
   const at = (...names: string[]): string => path.join(folder, ...names);
   const installed = await installTestPackage(folder);
+  const packaged =
+    released === undefined
+      ? installed
+      : await installTestPackage(at('released'), releasedProgram());
   const key = await createKey(at('ops.key'));
   await writeFile(at('keys'), `${key.publicKey} ops\n`, { mode: 0o644 });
   const dataDir = at('data');
@@ -113,11 +125,14 @@ export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, 
     flags: ['--config', at('ops.yaml')],
   });
   onEnd(() => manager.stop('SIGKILL'));
-  await writeFile(at('lab.yaml'), JSON.stringify({ ...common, clusterName: 'lab', node: 'lab-1' }));
+  await writeFile(
+    at('lab.yaml'),
+    JSON.stringify({ ...common, ...released, clusterName: 'lab', node: 'lab-1' }),
+  );
   const service = new Service(
     [
       ...[
-        path.join(installed, 'daemon/starter.js'),
+        path.join(packaged, 'daemon/starter.js'),
         'daemon',
         '--config',
         at('lab.yaml'),
@@ -165,7 +180,7 @@ export async function startUpgradableSite(onEnd: (stop: () => unknown) => void, 
     for (const { registry } of [ops, lab])
       expect(judgeHistory(await readHistory(registry.url))).toEqual(blameless);
   }
-  await expectWorking(manifest.version);
+  await expectWorking(released === undefined ? manifest.version : releasedVersion);
 
   const report = async () =>
     (await manage('sites')).clusters.find(({ name }: any) => name === 'lab').report;
