@@ -1,11 +1,12 @@
-// What a release has stored: the data directories of two sites in one pool, and the contents of their registries.
+// What a release has stored: the data directories of two sites in one pool, the etcd of three syncers, and the contents
+// of their registries.
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { applicationAgent } from '../support/application.ts';
 
-/** A text, or a compressed database. */
+/** A text, or compressed bytes. */
 type StoredFile = string | { readonly brotli: string };
 
 export interface RegistryState {
@@ -31,9 +32,20 @@ export interface Fixture {
   readonly shanghai: StoredSite;
   /** The secrets of Beijing's tokens. A release with tokens also has a closed pool, which has expelled `lab-1`. */
   readonly tokens?: { readonly kept: string; readonly revoked: string };
+  /** Another Beijing, with three syncers and the same rule. It has copied two instances of Shanghai, and then paused it. */
+  readonly replicas: { readonly etcd: StoredSite['files']; readonly registry: RegistryState };
 }
 
 export const fixtureFolder = path.join(import.meta.dirname, '../fixtures/releases');
+
+export function encode(bytes: Buffer): StoredFile {
+  const isText = !bytes.includes(0) && Buffer.from(String(bytes)).equals(bytes);
+  return isText ? String(bytes) : { brotli: brotliCompressSync(bytes).toString('base64') };
+}
+
+export function decode(file: StoredFile): Buffer | string {
+  return typeof file === 'string' ? file : brotliDecompressSync(Buffer.from(file.brotli, 'base64'));
+}
 
 /** Leaves out what only a running daemon needs. */
 export function readFiles(dataDir: string): StoredSite['files'] {
@@ -41,24 +53,14 @@ export function readFiles(dataDir: string): StoredSite['files'] {
     .filter((entry) => entry.isFile() && !/^(?:lock|holder\.json)|\.log$|-shm$/.test(entry.name))
     .map(({ name }) => name);
   return Object.fromEntries(
-    names.map((name) => {
-      const bytes = readFileSync(path.join(dataDir, name));
-      const isText = !bytes.includes(0) && Buffer.from(String(bytes)).equals(bytes);
-      return [
-        name,
-        isText ? String(bytes) : { brotli: brotliCompressSync(bytes).toString('base64') },
-      ];
-    }),
+    names.map((name) => [name, encode(readFileSync(path.join(dataDir, name)))]),
   );
 }
 
 export function writeFiles(dataDir: string, files: StoredSite['files']): void {
   mkdirSync(dataDir, { mode: 0o700 });
-  for (const [name, file] of Object.entries(files)) {
-    const content =
-      typeof file === 'string' ? file : brotliDecompressSync(Buffer.from(file.brotli, 'base64'));
-    writeFileSync(path.join(dataDir, name), content, { mode: 0o600 });
-  }
+  for (const [name, file] of Object.entries(files))
+    writeFileSync(path.join(dataDir, name), decode(file), { mode: 0o600 });
 }
 
 export async function readLab(url: string): Promise<RegistryState> {

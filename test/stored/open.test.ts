@@ -5,13 +5,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'vitest';
 import { startLabRegistry } from '../../daemon/lab/lab.ts';
+import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { blameless, judgeHistory, readHistory } from '../support/checker/history.ts';
 import { startDaemon, type DaemonOptions } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
+import { startLoneEtcd } from '../support/lone-etcd.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { ensurePage } from '../web/page.ts';
-import { fillLab, fixtureFolder, readLab, writeFiles } from './fixture.ts';
+import { decode, fillLab, fixtureFolder, readLab, writeFiles } from './fixture.ts';
 import type { Fixture, RegistryState, StoredSite } from './fixture.ts';
 
 const patiently = { timeout: 60_000, interval: 250 };
@@ -51,11 +53,19 @@ async function open(
   };
 }
 
-it.for(readdirSync(fixtureFolder))('opens %s whole', async (file, context) => {
-  const { expect, onTestFinished } = context;
-  const stored = JSON.parse(readFileSync(path.join(fixtureFolder, file), 'utf8')) as Fixture;
+const releases = readdirSync(fixtureFolder);
+const read = (file: string) =>
+  JSON.parse(readFileSync(path.join(fixtureFolder, file), 'utf8')) as Fixture;
+
+function temporaryFolder({ onTestFinished }: TestContext): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'syncer-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
+  return folder;
+}
+
+it.for(releases)('opens the data directories of %s whole', async (file, context) => {
+  const { expect } = context;
+  const [stored, folder] = [read(file), temporaryFolder(context)];
   ensurePage();
   const ui = `127.0.0.1:${await freePort()}`;
   const beijing = await open(context, path.join(folder, 'beijing'), stored.beijing, {
@@ -113,4 +123,51 @@ it.for(readdirSync(fixtureFolder))('opens %s whole', async (file, context) => {
     .toEqual([...instancesOf(stored.shanghai.registry), 'rest://10.1.0.3:80'].sort());
   expect(await beijing.instances()).toEqual(instancesOf(stored.beijing.registry));
   for (const { verdict } of [beijing, shanghai]) expect(await verdict()).toEqual(blameless);
+});
+
+it.for(releases)('opens the etcd of %s whole', { tags: 'etcd' }, async (file, context) => {
+  const { expect, onTestFinished } = context;
+  const [{ replicas, beijing }, folder] = [read(file), temporaryFolder(context)];
+  const member = await startLoneEtcd(path.join(folder, 'etcd'));
+  onTestFinished(() => member.stop());
+  const etcd = createEtcdClient({ endpoints: [member.clientUrl] });
+  onTestFinished(() => etcd.close());
+  const entries = Object.entries(replicas.etcd);
+  await etcd.commit(
+    [],
+    entries.map(([key, value]) => ({ type: 'put', key, value: decode(value) })),
+  );
+
+  // With an empty data directory, a replica knows only what etcd says.
+  const files = { 'settings.yaml': beijing.files['settings.yaml']! };
+  const dataDir = path.join(folder, 'beijing');
+  const replica = await open(
+    context,
+    dataDir,
+    { files, registry: replicas.registry },
+    {
+      flags: [
+        '--config',
+        path.join(dataDir, 'settings.yaml'),
+        '--mode',
+        'cluster',
+        '--etcd-addr',
+        member.clientUrl,
+      ],
+    },
+  );
+  // The first build kept a pause only at the replica that got the command.
+  const pause = file === '0.1.0-141988c.json' ? {} : { paused: true };
+  await expect.poll(replica.state, patiently).toMatchObject({
+    identity: { role: 'leader' },
+    peers: { peers: [{ cluster: 'shanghai', copies: 2, held: 0, ...pause }] },
+  });
+  await expect
+    .poll(
+      async () => JSON.parse((await replica.ask('replicas', 'status', '--json')).out),
+      patiently,
+    )
+    .toMatchObject({ mapping: { state: 'following', waiting: 0, unreadable: [] } });
+  expect(await replica.instances()).toEqual(instancesOf(replicas.registry));
+  expect(await replica.verdict()).toEqual(blameless);
 });

@@ -7,14 +7,16 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
-import { startLabRegistry } from '../../daemon/lab/lab.ts';
+import { startLabRegistry, type LabRegistry } from '../../daemon/lab/lab.ts';
+import { createEtcdClient } from '../../daemon/support/etcd/client.ts';
 import { startApplications } from '../support/application.ts';
 import { cleanEnvironment } from '../support/clean-environment.ts';
 import { copiesIn } from '../support/copies-in.ts';
 import { startDaemon } from '../support/daemon.ts';
+import { startLoneEtcd } from '../support/lone-etcd.ts';
 import { poll } from '../support/poll.ts';
 import { releasedProgram } from '../support/released-program.ts';
-import { fixtureFolder, readFiles, readLab, type Fixture } from './fixture.ts';
+import { encode, fixtureFolder, readFiles, readLab, type Fixture } from './fixture.ts';
 
 const [version = '', commit = ''] = process.argv.slice(2);
 const program = releasedProgram(commit);
@@ -25,13 +27,16 @@ await using stack = new AsyncDisposableStack();
 const folder = mkdtempSync(path.join(tmpdir(), 'syncer-'));
 stack.defer(() => rmSync(folder, { recursive: true }));
 
+/** The gossip port through which the next daemons join an open pool. */
+let joinPort = isClosed ? undefined : 9111;
+
 /** The ports are below those of other tests, because a daemon dials the addresses that it has stored. */
-async function startSite(cluster: string, port: number, settings?: object) {
-  const lab = await startLabRegistry({ port });
-  stack.defer(() => lab.close());
+async function startSite(cluster: string, port: number, settings?: object, ofSite?: LabRegistry) {
+  const lab = ofSite ?? (await startLabRegistry({ port }));
+  if (ofSite === undefined) stack.defer(() => lab.close());
   const applications = startApplications(lab.url);
   stack.defer(() => applications.stop());
-  const dataDir = path.join(folder, cluster);
+  const dataDir = path.join(folder, `${port}`);
   mkdirSync(dataDir, { mode: 0o700 });
   const file = path.join(dataDir, 'settings.yaml');
   if (settings !== undefined) {
@@ -41,17 +46,18 @@ async function startSite(cluster: string, port: number, settings?: object) {
   const daemon = await startDaemon({
     program,
     cluster,
-    node: `${cluster}-1`,
+    node: `${cluster}-${ofSite === undefined ? 1 : port}`,
     dataDir,
     registries: [lab.url],
     gossipPort: port + 1,
     rpcPort: port + 2,
-    ...(!isClosed && { join: ['127.0.0.1:9111'] }),
+    ...(joinPort !== undefined && { join: [`127.0.0.1:${joinPort}`] }),
     flags: settings === undefined ? [] : ['--config', file],
   });
   stack.defer(async () => void (await daemon.stop('SIGKILL')));
   return {
     daemon,
+    lab,
     async ask(line: string): Promise<Record<'code' | 'secret', string>> {
       const words = [program, ...line.split(' '), '--json', '--data-dir', dataDir];
       const env = cleanEnvironment();
@@ -70,10 +76,11 @@ async function startSite(cluster: string, port: number, settings?: object) {
   };
 }
 
-const beijing = await startSite('beijing', 9110, {
+const ofWizard = {
   ...(hasLevels && { compatibility: version }),
   rules: { export: [{ match: { service: 'private' }, action: 'exclude' }] },
-});
+};
+const beijing = await startSite('beijing', 9110, ofWizard);
 const shanghai = await startSite('shanghai', 9120);
 let tokens: Fixture['tokens'];
 if (isClosed) {
@@ -95,10 +102,35 @@ await shanghai.ask('pause beijing');
 await beijing.register('late', '10.1.0.3');
 await Promise.all([beijing.daemon.stop(), shanghai.daemon.stop()]);
 
+async function recordReplicas(): Promise<Fixture['replicas']> {
+  const member = await startLoneEtcd(path.join(folder, 'etcd'));
+  stack.defer(() => member.stop());
+  const etcd = createEtcdClient({ endpoints: [member.clientUrl] });
+  stack.defer(() => etcd.close());
+  joinPort = 9141;
+  const far = await startSite('shanghai', 9140);
+  const settings = { ...ofWizard, mode: 'cluster', cluster: { etcd: [member.clientUrl] } };
+  const first = await startSite('beijing', 9150, settings);
+  const others = await Promise.all(
+    [9160, 9170].map((port) => startSite('beijing', port, settings, first.lab)),
+  );
+  await first.register('orders', '10.1.0.1');
+  await far.register('billing', '10.2.0.1', '10.2.0.2');
+  await Promise.all([first.hasCopies(2), far.hasCopies(1)]);
+  await first.ask('pause shanghai');
+  await Promise.all([first, ...others].map(({ daemon }) => daemon.stop()));
+  const lasting = (await etcd.read('/')).entries.filter(({ lease }) => lease === '0');
+  return {
+    etcd: Object.fromEntries(lasting.map(({ key, value }) => [key, encode(Buffer.from(value))])),
+    registry: await readLab(first.lab.url),
+  };
+}
+
 const fixture: Fixture = {
   beijing: await beijing.stored(),
   shanghai: await shanghai.stored(),
   ...(tokens && { tokens }),
+  replicas: await recordReplicas(),
 };
 const name = `${version}-${commit.slice(0, 7)}.json`;
 writeFileSync(path.join(fixtureFolder, name), `${JSON.stringify(fixture, undefined, 1)}\n`);
