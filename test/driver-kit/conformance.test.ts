@@ -116,14 +116,18 @@ it.concurrent(
   },
 );
 
-it.concurrent.for(['driver-kit/template', 'examples/file-driver'])(
-  'runs %s as it was written with the first released kit',
+it.concurrent.for(['template', 'examples/file-driver'])(
+  'runs %s as it was written with the kit of the last release',
   { timeout: limitMs },
   async (path, { expect, onTestFinished, skip }) => {
     const missing = releasedMissing();
     if (missing !== undefined) skip(missing);
     const only = process.env.TEST_NIGHTLY === '1' ? '' : 'every field';
-    const { kept, results } = await conform(releasedFolder(path), onTestFinished, only);
+    const { kept, results } = await conform(
+      releasedFolder(`daemon/driver-kit/${path}`),
+      onTestFinished,
+      only,
+    );
     expect(brokenOf(results), JSON.stringify(brokenOf(results))).toEqual([]);
     expect(kept).toBeGreaterThan(only === '' ? 50 : 1);
   },

@@ -62,7 +62,7 @@ const starts = {
   kubernetes: kubernetesServer,
 };
 
-/** These sites begin with the first release and are upgraded. It cannot work with the others. */
+/** These sites begin with the last release and are upgraded. */
 const upgraded = ['servicecenter', 'eureka', 'consul'];
 /** Shorter than the lease of an application, so that a freeze is no reason to lose one. */
 const frozenMs = 8_000;

@@ -7,6 +7,7 @@ sites:
 steps:
   - { do: upgrade, at: oslo }
   - { do: upgrade-replica, at: lima, atFollower: true }
+  - { do: recover, at: lima }
   - { do: take-lead, at: lima, atFollower: true }
   - { do: recover, at: lima }
   - { do: upgrade, at: lima }
