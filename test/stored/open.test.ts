@@ -17,6 +17,7 @@ import { decode, fillLab, fixtureFolder, readLab, writeFiles } from './fixture.t
 import type { Fixture, RegistryState, StoredSite } from './fixture.ts';
 
 const patiently = { timeout: 60_000, interval: 250 };
+const firstBuild = '0.1.0-141988c.json';
 
 const instancesOf = ({ instances }: RegistryState): string[] =>
   instances.map(({ instance }) => instance.endpoints.join()).sort();
@@ -41,7 +42,9 @@ async function open(
     env: { SYNCER_CANARY_EVERY_SECONDS: '0' },
     ...options,
   });
-  onTestFinished(async () => void (await daemon.stop('SIGKILL')));
+  onTestFinished(async () => {
+    await daemon.stop('SIGKILL');
+  });
   onTestFailed(() => console.error(cluster, daemon.log.map(({ msg }) => msg).slice(-60)));
   const ask = (...words: string[]) => askSyncer(dataDir, words);
   return {
@@ -49,6 +52,17 @@ async function open(
     ask,
     state: async () => JSON.parse((await ask('status', '--json')).out) as State,
     instances: async () => instancesOf(await readLab(lab.url)),
+    /** Returns the addresses that consumers could not find at some moment. */
+    async gaps(): Promise<string[]> {
+      const present = new Map<string, string>();
+      return (await readHistory(lab.url)).flatMap(({ kind, instance }) => {
+        if (instance === undefined) return [];
+        const address = String(instance.endpoints);
+        if (kind === 'instance-removed') present.delete(instance.instanceId);
+        else present.set(instance.instanceId, address);
+        return [...present.values()].includes(address) ? [] : [address];
+      });
+    },
     verdict: async () => judgeHistory(await readHistory(lab.url)),
   };
 }
@@ -117,12 +131,23 @@ it.for(releases)('opens the data directories of %s whole', async (file, context)
       .poll(() => peerOf(site), patiently)
       .toMatchObject({ link: 'connected', copies, held: 0, provenEqualMs: expect.any(Number) });
   }
+  // The first build gave copies a lease of ten minutes. For a longer one, each is registered again while a stand-in serves.
+  const replaced = file === firstBuild ? 2 : 0;
+  for (const { verdict } of [beijing, shanghai])
+    await expect.poll(async () => (await verdict()).removed, patiently).toHaveLength(2 * replaced);
   // Shanghai gets `late`, but not `private`.
   await expect
     .poll(shanghai.instances, patiently)
     .toEqual([...instancesOf(stored.shanghai.registry), 'rest://10.1.0.3:80'].sort());
   expect(await beijing.instances()).toEqual(instancesOf(stored.beijing.registry));
-  for (const { verdict } of [beijing, shanghai]) expect(await verdict()).toEqual(blameless);
+  for (const { verdict, gaps } of [beijing, shanghai]) {
+    expect(await gaps()).toEqual([]);
+    expect(await verdict()).toMatchObject({
+      ...blameless,
+      twice: { length: replaced },
+      removed: { length: 2 * replaced },
+    });
+  }
 });
 
 it.for(releases)('opens the etcd of %s whole', { tags: 'etcd' }, async (file, context) => {
@@ -157,7 +182,7 @@ it.for(releases)('opens the etcd of %s whole', { tags: 'etcd' }, async (file, co
     },
   );
   // The first build kept a pause only at the replica that got the command.
-  const pause = file === '0.1.0-141988c.json' ? {} : { paused: true };
+  const pause = file === firstBuild ? {} : { paused: true };
   await expect.poll(replica.state, patiently).toMatchObject({
     identity: { role: 'leader' },
     peers: { peers: [{ cluster: 'shanghai', copies: 2, held: 0, ...pause }] },

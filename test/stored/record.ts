@@ -54,7 +54,9 @@ async function startSite(cluster: string, port: number, settings?: object, ofSit
     ...(joinPort !== undefined && { join: [`127.0.0.1:${joinPort}`] }),
     flags: settings === undefined ? [] : ['--config', file],
   });
-  stack.defer(async () => void (await daemon.stop('SIGKILL')));
+  stack.defer(async () => {
+    await daemon.stop('SIGKILL');
+  });
   return {
     daemon,
     lab,

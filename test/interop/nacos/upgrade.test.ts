@@ -80,7 +80,9 @@ it.skipIf(skipped !== '')(`a caller misses no instance during an upgrade${skippe
     flags: ['--sc-plugin', 'nacos'],
   };
   let daemon = await startDaemon({ ...options, program });
-  onTestFinished(async () => void (await daemon.stop('SIGKILL')));
+  onTestFinished(async () => {
+    await daemon.stop('SIGKILL');
+  });
   await expect.poll(missing, patiently).toEqual([]);
   expect(await found('persistent')).not.toContain(rejected);
 

@@ -22,7 +22,10 @@ it.skipIf(skipped !== '')(
   async ({ onTestFinished, onTestFailed }) => {
     const rules = { export: [{ match: { service: 'private' }, action: 'exclude' }] };
     const site = await startUpgradableSite(
-      (stop) => onTestFinished(async () => void (await stop())),
+      (stop) =>
+        onTestFinished(async () => {
+          await stop();
+        }),
       'keep',
       // With this key, only the data directory has the level. The release reads a lost one as 0.2.0.
       { initialCompatibility: '0.4.0', rules },
