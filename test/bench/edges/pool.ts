@@ -143,7 +143,7 @@ export async function startMember(
 }
 
 /** Returns how many other sites are connected, and have copies here. */
-export function sitesInSync({ peers }: State): number {
+function sitesInSync({ peers }: State): number {
   return peers?.peers.filter(({ link, copies }) => link === 'connected' && copies > 0).length ?? 0;
 }
 

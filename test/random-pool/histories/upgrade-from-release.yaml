@@ -6,7 +6,7 @@ sites:
   - { id: rome, isReleased: true, network: nat, hasCalls: true }
 steps:
   - { do: upgrade, at: oslo }
-  - { do: upgrade-replica, at: lima, atFollower: true }
+  - { do: upgrade-one-machine, at: lima, atFollower: true }
   - { do: recover, at: lima }
   - { do: take-lead, at: lima, atFollower: true }
   - { do: recover, at: lima }

@@ -63,11 +63,13 @@ export const maintenance: Operations = {
       target.site.isReleased = false;
     },
   },
-  'upgrade-replica': {
-    choices: ({ site }) =>
-      when(site.isReleased && hasReplicas(site) && site.machines.every(isRunning)),
+  'upgrade-one-machine': {
+    choices: ({ site }) => when(site.isReleased && site.machines.every(isRunning)),
     run: ({ real }) => installPackage(real),
-    apply: outage,
+    apply(target) {
+      outage(target);
+      target.site.isReleased = hasReplicas(target.site);
+    },
   },
   'back-up': {
     choices: ({ machine }) => when(!machine.hasLostKey),
