@@ -30,13 +30,10 @@ export function isOverride(key: string): boolean {
   );
 }
 
-/** Earlier versions refuse a backup with a key that they do not know, which would cost them their pauses. */
+/** Outages are found again without a backup. Version 0.5.0 would refuse one with `migrated`, which it does not know. */
 export function needsBackup(key: string): boolean {
-  const { migrated, outage, quarantined, successor, siteKey } = overrideKeys;
-  return (
-    isOverride(key) &&
-    ![migrated, outage, quarantined, successor, siteKey].some((one) => key.startsWith(one))
-  );
+  const { migrated, outage } = overrideKeys;
+  return isOverride(key) && key !== migrated && !key.startsWith(outage);
 }
 
 /** `value` is `undefined` if the override has ended. */

@@ -100,6 +100,18 @@ row('pauses', {
 
 it('a deleted state file is a loss, too', isRestored(rmSync));
 
+it('the second copy also restores quarantines, site keys and decisions on successors', async () => {
+  const before = await startImporter();
+  const overrides = [
+    ['quarantined/b', 'true'],
+    ['site-key/b', 'key-of-b'],
+    ['successor/b', 'independent'],
+  ] as const;
+  for (const [key, value] of overrides) before.store.putState(key, value);
+  const a = await before.restart(() => damage(before.stateFile));
+  expect([...(await a.store.loadState())]).toEqual(expect.arrayContaining([...overrides]));
+});
+
 it('without the second copy, status and activity say that the pauses are lost', async () => {
   const before = await paused();
   const a = await before.restart(() => {
