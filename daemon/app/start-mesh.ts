@@ -90,6 +90,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     mirrored: mirrored?.of,
     through: () => (site.isMirror ? [] : directory.resolve(config.peers.through)),
     successors: directory.successors,
+    isTooOld: (peer) => directory.isTooOld(peer),
     lookup: lookupSource(engine, cluster),
     moveFacts: (request, caller) => moveFacts(request, 'peer', caller),
     consumerNames: (request) => consumerNames(engine, cluster, request),
@@ -106,6 +107,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
   context.onStop('news for peers', engine.onChange(streams.review));
+  context.onStop('versions of peers', directory.onEvent(streams.review));
   let stopped: Promise<void> | undefined;
   /** Only the first call counts. */
   const stopReplication = (isLast: boolean, awayForMs?: number): Promise<void> =>

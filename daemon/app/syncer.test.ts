@@ -33,7 +33,7 @@ it.each(['pool', 'store'])(
     const begun: unknown[] = [];
     let stopping: Promise<void> | undefined;
     const syncer = createSyncer(configOf(loaded), {
-      version: '0.0.0',
+      version: '0.6.0',
       clock: systemClock,
       logs: new LogRing(),
       trials: openTrial(input, loaded, systemClock),

@@ -38,6 +38,7 @@ export const conditionTable = {
     'peer-overdue':         ['warning', 'degrades', 'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage' }],
     'peer-origin-unknown':  ['warning', 'degrades', 'registry-unknown', _,         'own', ['site']],
     'peer-foreign-version': ['warning', 'degrades', 'foreign',          _,         _,     ['diagnose']],
+    'peer-too-old':         ['warning', 'degrades', 'foreign',          _,         _,     ['sites']],
     'peer-key-changed':     ['warning', 'degrades', 'warning',          _,         'own', ['accept-key']],
     'peer-name-unproven':   ['warning', 'degrades', 'warning',          _,         'own', ['rules']],
     'peer-left':            ['info',    _,          'left',             'absence', _,     [_, 'retire'], { badge: 'site' }],

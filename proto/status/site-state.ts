@@ -65,7 +65,9 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
   const outward = new Map(streams.map((stream) => [stream.to, stream]));
   const members = Map.groupBy(state.members?.members ?? [], ({ cluster }) => cluster);
   const peers = new Map(state.peers?.peers.map((peer) => [peer.cluster, peer]));
-  const foreign = conditions.filter(having('siteState', 'foreign'));
+  const foreign = conditions
+    .filter(having('siteState', 'foreign'))
+    .filter(({ subject }) => subject !== state.identity?.cluster);
   const names = new Set([...peers.keys(), ...foreign.map(({ subject }) => subject)]);
   const relayOf = (name: string): string | undefined => {
     const relay = peers.get(peers.get(name)?.relay ?? '');
@@ -94,6 +96,7 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
     const isStale = facts.conditions.some(having('siteState', 'unknown'));
     const isOpen =
       isConnected &&
+      kind !== 'foreign' &&
       (kind !== 'unknown' || (isWaiting && isCrossing && !isStale)) &&
       !peer.originReason.startsWith('unreachable');
     const arrives = isOpen && isCrossing && !isPaused && kind !== 'refused';

@@ -123,7 +123,7 @@
   );
   const names = $derived(current === undefined ? [] : connectedNames(current));
   const olderSites = $derived(
-    current?.summary?.conditions.find(({ code }) => code === 'workstation-older-sites')?.text,
+    current?.summary?.conditions.find(({ code }) => code === 'peer-too-old')?.text,
   );
   const needsStart = $derived(isIdle || start.error !== undefined || crash !== undefined);
   const nextPage = $derived(

@@ -124,6 +124,7 @@ export function poolMember(name: string, site: string, more: Partial<Member> = {
       'syncer-cluster-port': '30192',
       'syncer-tls-enabled': 'false',
       'syncer-api': '1',
+      'syncer-version': '0.5.0',
     },
     roundTripMs: 1.5,
     sinceMs: startedMs,

@@ -62,7 +62,7 @@ export const joinCommand: CommandSpec = {
     const back = newAddress === undefined ? await afterRestart(session, client) : client;
     const state = back && (await stateOnceConnected(session, back));
     const connected = state === undefined ? [] : connectedNames(state);
-    const older = state?.summary?.conditions.find(({ code }) => code === 'workstation-older-sites');
+    const older = state?.summary?.conditions.find(({ code }) => code === 'peer-too-old');
     back?.close();
     const isConnected = connected.length > 0;
     if (session.json)

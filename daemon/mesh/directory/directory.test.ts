@@ -37,6 +37,25 @@ it('finds the hosts of a site, and reads the members again only after an event',
   expect(hostsOf('north')).toEqual(['10.2.0.1']);
 });
 
+it('refuses another site while a syncer that is too old runs there, and never a Go syncer', () => {
+  const running = (site: string, tags: PoolMember['tags']): PoolMember => {
+    const one = member(site, site);
+    return { ...one, status: 'alive', tags: { ...one.tags, ...tags } };
+  };
+  const members = [
+    running('west', { 'syncer-version': '0.4.0' }),
+    running('east', { 'syncer-version': '0.5.0' }),
+    running('go', { 'syncer-api': '0' }),
+  ];
+  const { directory, tell } = directoryWith({ members: () => members });
+  const refused = () => ['west', 'east', 'go'].filter((site) => directory.isTooOld(site));
+  expect(refused()).toEqual(['west']);
+
+  members[0] = running('west', { 'syncer-version': '0.5.0' });
+  tell({ type: 'member-updated', member: members[0] });
+  expect(refused()).toEqual([]);
+});
+
 it('leaves out private addresses that may lead to a machine of our own', () => {
   const edge = (one: PoolMember): PoolMember => ({ ...one, tags: withDialsOut(one.tags) });
   const own = member('own', '192.168.1.10');

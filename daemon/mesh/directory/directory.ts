@@ -15,7 +15,7 @@ import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
 import { Successors } from './successors.ts';
-import { announcesWorkstation, belongsToSite, readTags } from './tags.ts';
+import { announcesWorkstation, belongsToSite, isTooOld, readTags } from './tags.ts';
 import type {
   Admission,
   ImportPath,
@@ -74,6 +74,8 @@ export class Directory {
   #hosts: ReadonlyMap<string, readonly string[]> | undefined;
   /** Kept until a member or the roster changes. */
   #workstations: ReadonlySet<string> | undefined;
+  /** Asked for every frame, so it is kept until a member changes. */
+  #tooOld: ReadonlySet<string> | undefined;
 
   constructor(options: DirectoryOptions) {
     const { site, node, closedPool, clock } = options;
@@ -184,6 +186,16 @@ export class Directory {
     return roster?.isClosed !== true || roster.has(site);
   }
 
+  /** Whether another site runs a syncer that is too old. No instances cross to or from that site. */
+  isTooOld(site: string): boolean {
+    this.#tooOld ??= new Set(
+      this.syncers()
+        .filter(({ status, info }) => status === 'alive' && isTooOld(info))
+        .map(({ info }) => info.cluster),
+    );
+    return site !== this.site && this.#tooOld.has(site);
+  }
+
   /** Whether a key of the site that a member names has signed the announcement of this run. */
   isSigned(member: PoolMember): boolean {
     const signed = this.#linked.get(member.name)?.member;
@@ -237,6 +249,7 @@ export class Directory {
   follow(gossip: Pick<GossipPool, 'members' | 'onEvent'>): void {
     this.#gossiped = () => gossip.members();
     this.#hosts = undefined;
+    this.#tooOld = undefined;
     this.#workstations = undefined;
     for (const member of this.members()) this.#announced.set(member.name, member);
     gossip.onEvent((event) => this.#receive(event));
@@ -333,6 +346,7 @@ export class Directory {
     else this.#announced.set(name, now);
     if (event === undefined) return;
     this.#hosts = undefined;
+    this.#tooOld = undefined;
     this.#workstations = undefined;
     this.#events.emit(event);
     if (now !== undefined)

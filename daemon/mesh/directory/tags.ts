@@ -4,6 +4,7 @@
 import { longestAbsenceMs } from '../../model/records.ts';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
+import { compareVersions } from '../../../proto/versions.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
 
 const keys = {
@@ -54,9 +55,9 @@ export interface SyncerTags {
   readonly etcd?: string;
   /** Set if its etcd can use TLS: it has a key of a closed pool, and its version supports that. */
   readonly etcdTls?: boolean;
-  /** Missing if it is older than this tag. */
+  /** Missing for a Go syncer. */
   readonly version?: string;
-  /** Missing if it is older than this tag. */
+  /** Missing for a Go syncer. */
   readonly claim?: ClaimTag;
   /** Missing if it is the member's address with `rpcPort`. */
   readonly rpcAddress?: string;
@@ -120,6 +121,14 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(keys.links in tags ? { hasLinks: true } : {}),
     ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
+}
+
+/** The oldest version of this syncer that can be in a pool with ours. */
+export const oldestVersion = '0.5.0';
+
+/** The first versions did not announce theirs. A Go syncer is never too old. */
+export function isTooOld({ api, version = '0' }: SyncerTags): boolean {
+  return api > 0 && compareVersions(version, oldestVersion) < 0;
 }
 
 /** Returns whether a member has this site name, without the cost of reading all its tags. */

@@ -34,6 +34,7 @@ export interface ExportStreamsOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
   /** False while another syncer may own our site name. Default: true. */
   readonly mayExport?: (() => boolean) | undefined;
   /** How many streams share the heartbeats of this syncer. */

@@ -2,8 +2,10 @@
 // export-feed.ts while the peer's window is open, so that a slow peer needs no more memory than its
 // window. The heartbeats are in outgoing-heartbeats.ts.
 
+import { pausedReason } from '../../model/health-reason.ts';
 import type { ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
+import { oldestVersion } from '../directory/tags.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
 import type {
@@ -43,6 +45,7 @@ export interface ExporterSessionOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
   readonly figures: StreamFigures;
   readonly port: ExporterPort;
   readonly policy: HeartbeatPolicy;
@@ -53,6 +56,9 @@ export interface ExporterSessionOptions {
   /** Checks the importer's Hello. Returns the error if it is refused. */
   admit(hello: ImporterHello): StreamEnd | undefined;
 }
+
+/** The site that is too old shows these words in its own status. */
+const tooOldReason = `this syncer is too old for that site. Upgrade it to ${oldestVersion} or newer`;
 
 export class ExporterSession {
   #options: ExporterSessionOptions;
@@ -200,7 +206,11 @@ export class ExporterSession {
     this.#helloTimer?.cancel();
     this.#options.successors?.greeted(hello);
     const whole = source;
-    const isPaused = (): boolean => whole.isPausedFor?.(hello.cluster) === true;
+    const pauseReason = (): string | undefined => {
+      if (this.#options.isTooOld?.(hello.cluster) === true) return tooOldReason;
+      return whole.isPausedFor?.(hello.cluster) === true ? pausedReason : undefined;
+    };
+    const isPaused = (): boolean => pauseReason() !== undefined;
     source = source.offerFor?.(hello.cluster) ?? source;
     this.#options = { ...this.#options, source };
     // A window smaller than a frame would block the stream.
@@ -210,7 +220,7 @@ export class ExporterSession {
       hello.position?.epoch === source.epoch ? hello.position.revision : undefined;
     this.#heartbeats = new OutgoingHeartbeats(this.#options, {
       peer: hello.cluster,
-      isPaused,
+      pauseReason,
       heardMs: () => this.#heardMs,
       isFull: () => this.#isFull,
       hasSentAll: () => this.#feed?.isDone === true,

@@ -32,6 +32,7 @@ export interface ImportStreamOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
   readonly logger: Logger;
   /** The mirror that is tried first, if any. */
   readonly mirror?: string | undefined;

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPausedReason } from '../../../proto/status/health.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
-import type { ImportSink, PeerHeartbeat } from '../../model/records.ts';
+import type { ExportHealth, ImportSink, PeerHeartbeat } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';
 import type {
@@ -48,6 +48,7 @@ export interface ImporterSessionOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
   readonly figures: StreamFigures;
   readonly port: ImporterPort;
   readonly policy: HeartbeatPolicy;
@@ -75,6 +76,8 @@ export class ImporterSession {
   #sequence = 0;
   #heardMs: number;
   #isAccepted = false;
+  /** Whether the peer was too old at any time of this session. Its records are dropped from then on. */
+  #wasTooOld = false;
   #noCalls: PeerHeartbeat['noCalls'];
   /** The last report that was sent to the exporter, and when, monotonic. */
   #echo: { readonly reported: readonly unknown[]; readonly atMs: number } | undefined;
@@ -193,6 +196,7 @@ export class ImporterSession {
       this.#receiveHello(frame);
     } else {
       if (this.#state !== 'streaming') throw new FrameError(`'${frame.type}' before Hello`);
+      if (this.#refusesVersion()) return;
       switch (frame.type) {
         case 'snapshot-begin':
           this.#isBeatOutdated = true;
@@ -269,7 +273,11 @@ export class ImporterSession {
     figures.roundTripMs = beat.roundTripMs;
     figures.clockOffsetMs = beat.clockOffsetMs;
     const { position, clockOffsetMs, roundTripMs } = beat;
-    const health = withRepeated(beat.health, this.#lastBeat?.health);
+    const told = withRepeated(beat.health, this.#lastBeat?.health);
+    // An unknown state proves no absence, and the end of a move would remove copies.
+    const health: ExportHealth = this.#refusesVersion()
+      ? { state: 'unknown', reason: 'its syncer is too old', registryNames: told.registryNames }
+      : told;
     const measured = { clockOffsetMs, roundTripMs, provenEqual, receivedAtMs };
     if (policy.detectsSilence) {
       if (beat.intervalMs === undefined) this.#quiet = undefined;
@@ -317,9 +325,17 @@ export class ImporterSession {
     port.send(echo);
   }
 
+  #refusesVersion(): boolean {
+    return (this.#wasTooOld ||= this.#options.isTooOld?.(this.#options.sink.cluster) === true);
+  }
+
   /** Ends the stream if a refused export is to be asked for again. Returns whether it did. */
   #endsRefusal(): boolean {
-    const { clock, limits } = this.#options;
+    const { clock, limits, sink, isTooOld } = this.#options;
+    if (this.#wasTooOld && isTooOld?.(sink.cluster) === false) {
+      this.#end({ code: 'lost', reason: 'it was upgraded, and its export is asked for again' });
+      return true;
+    }
     const refusedMs = this.#incoming.refusedMs ?? Infinity;
     if (clock.monotonicMs() - refusedMs < limits.refusedForMs) return false;
     this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });

@@ -30,6 +30,7 @@ export interface MirrorOptions {
   readonly limits: ReplicationLimits;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
   /** Returns the export of a site, or why we do not pass it on. */
   followed(site: string): Followed | StreamEnd;
 }

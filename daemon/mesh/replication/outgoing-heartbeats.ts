@@ -4,7 +4,7 @@
 import { isPausedReason } from '../../../proto/status/health.ts';
 import { repeatedAnswer } from '../../model/call-consent.ts';
 import { bucketOf } from '../../model/digest.ts';
-import { isRegistryFailure, pausedReason } from '../../model/health-reason.ts';
+import { isRegistryFailure } from '../../model/health-reason.ts';
 import type { ImportReport } from '../../model/import-report.ts';
 import type { ExportHealth, ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -33,7 +33,8 @@ interface HeartbeatStream {
   /** When the last frame of the importer arrived, monotonic. */
   heardMs(): number;
   isFull(): boolean;
-  isPaused(): boolean;
+  /** Returns why no records are sent, during a pause. */
+  pauseReason(): string | undefined;
   /** Whether the importer has been sent the whole export. */
   hasSentAll(): boolean;
   send(beat: HeartbeatContent): void;
@@ -167,7 +168,8 @@ export class OutgoingHeartbeats {
   /** The health that the heartbeats carry. */
   get #health(): ExportHealth {
     const { ready, health } = this.#options.source;
-    if (this.#stream.isPaused()) return duringPause(health);
+    const reason = this.#stream.pauseReason();
+    if (reason !== undefined) return duringPause(health, reason);
     // A mirror that starts during a pause of the origin has nothing else to pass on.
     if (!ready) return isPausedReason(health.reason) ? health : beforeFirstRead(health);
     return this.#quiet?.carried(health) ?? health;
@@ -258,12 +260,12 @@ function beforeFirstRead({ reason, registryNames }: ExportHealth): ExportHealth 
 }
 
 /** An unknown state proves no absence. The end of a move would remove copies whose replacements have not been sent. */
-function duringPause(health: ExportHealth): ExportHealth {
+function duringPause(health: ExportHealth, reason: string): ExportHealth {
   const move = health.move?.retired === undefined ? health.move : undefined;
   return {
     ...health,
     state: 'unknown',
-    reason: pausedReason,
+    reason,
     canary: undefined,
     move,
     provenAfter: undefined,

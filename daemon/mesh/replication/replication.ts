@@ -83,6 +83,8 @@ export interface ReplicationOptions {
   readonly limits?: Partial<ReplicationLimits>;
   readonly versions?: VersionRange;
   readonly successors?: PredecessorDirectory | undefined;
+  /** Streams with such a site carry no records. They stay open, because a silent site would lose its copies. */
+  readonly isTooOld?: ((site: string) => boolean) | undefined;
 }
 
 export interface Replication {
@@ -133,7 +135,7 @@ export function createReplication(options: ReplicationOptions): Replication {
   const versions = options.versions === undefined ? {} : { versions: options.versions };
   const streams = (): number => Math.max(peers.size, exports.openStreams);
   const { transport, mirrored, mayExport, successors, through = () => [] } = options;
-  const own = { node, registry, registryKind, successors };
+  const own = { node, registry, registryKind, successors, isTooOld: options.isTooOld };
   const common = { ...own, clock, limits, streams, onChange, ...versions };
   const mirror = mirrored && new Mirror({ ...common, followed: (name) => followed(name) });
   const retryNow = (name: string): void => {

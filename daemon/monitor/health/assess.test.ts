@@ -22,12 +22,32 @@ describe('conditions', () => {
     expect(codes({})).toEqual([]);
   });
 
-  it('warn of an older version only beside a limited member', () => {
-    const members = [poolMember('sh-1', 'shanghai')];
-    const pool = { standing: 'closed', sites: ['shanghai', 'lab'], expelled: [], expelledBy: '' };
-    const limited = { names: ['lab'], related: [] };
-    expect(codes({}, { members, pool })).toEqual([]);
-    expect(codes({}, { members, pool: { ...pool, limited } })).toEqual(['pool-limits-ignored']);
+  it.each<[Record<string, string>, HealthCode[]]>([
+    [{ 'syncer-api': '1' }, ['peer-too-old']],
+    [{ 'syncer-api': '1', 'syncer-version': '0.4.0' }, ['peer-too-old']],
+    [{ 'syncer-api': '1', 'syncer-version': '0.5.0-rc.1' }, ['peer-origin-unknown']],
+    [{ 'syncer-api': '1', 'syncer-version': '0.10.0' }, ['peer-origin-unknown']],
+    [{}, ['peer-origin-unknown']],
+  ])('of a syncer with the tags %j are %j', (more, expected) => {
+    const tags = { 'syncer-cluster-name': 'shanghai', 'syncer-rpc-port': '1', ...more };
+    const members = [poolMember('sh-1', 'shanghai', { tags })];
+    expect(codes({ peers: [peer({ originHealth: 'unknown' })] }, { members })).toEqual(expected);
+  });
+
+  it.each([
+    [
+      'shanghai',
+      'No instances cross to or from that site. The copies at both sites stay as they are.',
+    ],
+    ['beijing', 'Replicas of that version cannot work with this one.'],
+  ])('name the syncer of %s that is too old', (site, effect) => {
+    const tags = { ...poolMember('old', site).tags, 'syncer-version': '0.4.0' };
+    const found = assess(input({}, { members: [poolMember('old', site, { tags })] }));
+    const texts = found.flatMap(({ text, remedy }) => [text, remedy]);
+    expect(texts.map((text) => text && renderText(text, english, nowMs))).toEqual([
+      `${site} runs a version before 0.5.0 on old. ${effect}`,
+      'Upgrade old to version 0.5.0 or newer.',
+    ]);
   });
 
   it('say that another site takes nothing from here, beside that all of it is here', () => {

@@ -27,7 +27,7 @@ import {
 import { outageConditions } from './outage-conditions.ts';
 import { pauseConditions } from './pause-conditions.ts';
 import { linksBetween, peerConditions } from './peer-conditions.ts';
-import { poolConditions } from './pool-conditions.ts';
+import { poolConditions, tooOldConditions } from './pool-conditions.ts';
 import { privateCopiesConditions, withCause } from './route-conditions.ts';
 import { mappingConditions, storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
@@ -54,11 +54,18 @@ export function assess(input: HealthInput): readonly Condition[] {
   const refusedName = ownNameRefused(input);
   const replication = selfReplication(input.sync.registry);
   // The others do not answer a site that they have expelled, or whose name they refuse. That is not a problem of their own.
-  const peers =
+  const answering =
     (input.pool?.expelledBy ?? '') === '' && refusedName === undefined ? input.sync.peers : [];
+  // A site that is too old gets that one condition. While it is not connected, its copies need their countdown too.
+  const tooOld = tooOldConditions(input);
+  const peers = answering.filter(
+    ({ cluster, link }) =>
+      link !== 'connected' || !tooOld.some(({ subject }) => subject === cluster),
+  );
   return [
     ...registryConditions(input.sync),
     ...workstationConditions(input),
+    ...tooOld,
     ...peers.flatMap((peer) =>
       peerConditions(
         withoutCalled(peer, input),

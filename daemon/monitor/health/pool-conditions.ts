@@ -1,6 +1,7 @@
 // Problems of the pool: joining, names, members of our own site, invalid data from others.
 
 import { isBefore040 } from '../../../proto/compatibility.ts';
+import { isTooOld, oldestVersion } from '../../mesh/directory/tags.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
 import { condition, type Condition } from './condition.ts';
@@ -43,6 +44,21 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
         }),
       ),
   ];
+}
+
+/** Returns one condition for each site, also our own, that runs syncers which are too old. */
+export function tooOldConditions({ members = [], node, sync }: HealthInput): readonly Condition[] {
+  const others = members.filter(({ name }) => name !== node);
+  const old = others.flatMap(({ name, status, info }) =>
+    status === 'alive' && info !== undefined && isTooOld(info) ? { name, site: info.cluster } : [],
+  );
+  return [...Map.groupBy(old, ({ site }) => site)].map(([subject, syncers]) => {
+    const values = { nodes: syncers.map(({ name }) => name).join(', '), oldest: oldestVersion };
+    return condition('peer-too-old', {
+      subject,
+      values: { ...values, own: String(subject === sync.cluster) },
+    });
+  });
 }
 
 function expulsion({ pool }: HealthInput): readonly Condition[] {

@@ -34,6 +34,8 @@ export interface MemoryStreamOptions {
   readonly streams?: number;
   /** Whether gossip lists the exporter as alive. Default: false. */
   readonly isWatched?: () => boolean;
+  /** Answers for both ends: the importer asks with the name of the exporter, and the reverse. */
+  readonly isTooOld?: (site: string) => boolean;
   readonly importerLogger?: Logger;
   readonly importerVersions?: VersionRange;
   readonly exporterVersions?: VersionRange;
@@ -64,7 +66,8 @@ export class MemoryStream {
     const { clock, sink, source } = options;
     const limits = { ...defaultLimits, ...options.limits };
     const streams = (): number => options.streams ?? 1;
-    const common = { clock, limits, streams, registry: '', onChange: () => undefined };
+    const { isTooOld } = options;
+    const common = { clock, limits, streams, isTooOld, registry: '', onChange: () => undefined };
     this.importStream = new ImportStream({
       logger: options.importerLogger ?? silentLogger,
       ...common,
