@@ -145,9 +145,7 @@ export const errorTable = {
   'invite.not-found': { grpc: 'NOT_FOUND', exit: 'notFound' },
   'invite.replica-away': { grpc: 'UNAVAILABLE', exit: 'unavailable' },
   'invite.still-open': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
-  'invite.older-sites': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   // Only versions that lack this code get it. With this status they print its text, and do not call it a bug.
-  'invite.too-old': { grpc: 'UNIMPLEMENTED', exit: 'unavailable' },
   'invite.too-many-tries': { grpc: 'RESOURCE_EXHAUSTED', exit: 'temporary' },
   'invite.other-site': { grpc: 'UNAUTHENTICATED', exit: 'permission' },
   'invite.unreachable': { grpc: 'UNAVAILABLE', exit: 'unavailable' },

@@ -11,7 +11,6 @@ import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from '../move/record.ts';
 import { siteFlagsOf } from '../move/retired-flags.ts';
 import type { StartContext } from './start-context.ts';
-import { isBefore040 } from '../../proto/compatibility.ts';
 
 /** The other sites keep the copies for this long, whatever their absence policy. */
 const restartMs = 120_000;
@@ -63,13 +62,7 @@ function findObstacle({ config }: StartContext, parts: ControlParts, name: strin
   const isMoving = engine.status().moves?.some(({ from, to }) => [from, to].includes(pool.site));
   if (isMoving === true || readMoveRecord(config.dataDir).current !== undefined)
     return { why: 'moving' };
-  // An older site would withdraw what it offers by name, and keep the copies under the old name.
-  const older = site.directory
-    .syncers()
-    .filter(({ info }) => isBefore040(info))
-    .map(({ info }) => info.cluster);
-  const sites = roster.siteNames.filter((one) => older.includes(one)).join(', ');
-  return sites === '' ? undefined : { why: 'older', sites };
+  return undefined;
 }
 
 async function updateSettings(

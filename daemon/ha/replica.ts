@@ -28,7 +28,6 @@ import { createOperations, type ClusterOperations } from './operations.ts';
 import { createReplicaCalls, type ReplicaCalls } from './replica-calls.ts';
 import { createElection, isReachable, type ReplicaElection } from './replica-election.ts';
 import { ReplicaPeers, type ReplicaIdentity } from './replica-peers.ts';
-import { followRetireEvents } from './replica-retire-events.ts';
 import { shareRules } from './site-rules.ts';
 import { followSingleSyncerOverrides } from './single-syncer-overrides.ts';
 import { answerStartingSingle } from './single-syncer-start.ts';
@@ -270,8 +269,6 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
 
     start(context) {
       const { pool, queries, membership, transport, engine, rules } = context;
-      // Anybody in the pool can send such an event, and every version with closed pools also writes to etcd.
-      if (options.closedPool === undefined) followRetireEvents(options, engine, pool);
       if (rules !== undefined) {
         shareRules({
           node,

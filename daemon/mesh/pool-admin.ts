@@ -224,7 +224,6 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   });
 
   if (pool !== undefined && ring !== undefined) {
-    pool.inviter.seenSyncers = () => directory.syncers().map(({ info }) => info);
     exchange = startExchange(pool, acquaintances, { ...parts, paths: parts.transport.paths });
     const otherSites = (): readonly string[] =>
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));

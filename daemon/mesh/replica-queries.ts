@@ -1,6 +1,6 @@
 // Queries between the syncers of one site. Gossip does not prove who sends, so a closed pool carries them over mutual TLS.
 
-import { status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { status, type handleUnaryCall } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../proto/control/error-transport.ts';
 import {
@@ -54,13 +54,12 @@ export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQue
   const method = { queryReplica: PoolServiceService.queryReplica };
   transport.serve({ members: (server) => server.addService(method, { queryReplica }) });
 
-  /** Returns `older` if a holder of our site's key answers that it lacks this method, as before 0.4.0. */
   const call = async (
     node: string,
     name: string,
     payload: Uint8Array,
     timeoutMs = defaultTimeoutMs,
-  ): Promise<Uint8Array | 'older' | undefined> => {
+  ): Promise<Uint8Array | undefined> => {
     const syncer = directory.syncers().find((one) => one.name === node);
     if (syncer === undefined) return undefined;
     const request = { name, payload: Buffer.from(payload), from: directory.node };
@@ -68,29 +67,22 @@ export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQue
     const credentials = transport.credentials(syncer.address, true, site);
     try {
       return (await callPool('queryReplica', request, { address, credentials, timeoutMs })).payload;
-    } catch (error) {
-      return (error as ServiceError).code === status.UNIMPLEMENTED ? 'older' : undefined;
+    } catch {
+      return undefined;
     }
   };
 
   return {
     answer(name, handler) {
       handlers.set(name, handler);
-      gossip.answer(name, async (query) => {
-        // The version in the sender's tags could be forged, too.
-        const needsGossip =
-          !roster.isClosed || (await call(query.from, '', Buffer.of())) === 'older';
-        return needsGossip ? handler(query) : undefined;
-      });
+      gossip.answer(name, (query) => (roster.isClosed ? undefined : handler(query)));
     },
 
     async query(name, payload, wishes) {
       if (!roster.isClosed) return gossip.query(name, payload, wishes);
       const answers = wishes.filterNodes.map(async (from) => {
         const answer = await call(from, name, payload, wishes.timeoutMs);
-        if (answer !== 'older') return answer === undefined ? [] : [{ from, payload: answer }];
-        const { responses } = await gossip.query(name, payload, { ...wishes, filterNodes: [from] });
-        return responses.filter((one) => one.from === from);
+        return answer === undefined ? [] : [{ from, payload: answer }];
       });
       return { responses: (await Promise.all(answers)).flat() };
     },

@@ -180,7 +180,6 @@ export function createTransport(
       parts.directory.reportClock(site, aheadMs),
     ),
     protocols: [linkProtocol, subscribeProtocol],
-    greets: () => config.mode === 'cluster' && parts.directory.seesOlder,
   };
   const transport = new Transport({ ...parts, closed });
   servePool({ ...parts, pool, transport });

@@ -170,7 +170,6 @@ export const conditionTable = {
     'pool-key-mismatch':   ['warning', 'degrades', _,         _,       _,     ['diagnose', { section: 'security' }]],
     'pool-refused-merge':  ['warning', 'degrades', _,         _,       _,     ['diagnose']],
     'pool-flood':          ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'pool-limits-ignored': ['warning', _,          _,         _,       _,     ['sites']],
     'member-cloned':       ['warning', _,          _,         _,       _,     ['sites']],
     'pool-local':          ['info',    _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
     'pool-garbage':        ['info',    _,          _,         _,       _,     []],
@@ -182,7 +181,6 @@ export const conditionTable = {
     'workstation-cut-off':     ['warning', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'cut_off' }],
     'workstation-connecting':  ['info',    _,          _,        _,       'own', [], { listing: 'usual' }],
     'workstation-connected':   ['info',    _,          _,        _,       'own', [_, 'sites'], { listing: 'usual' }],
-    'workstation-older-sites': ['info',    _,          _,        _,       _,     []],
   }),
 
   // The syncers of this site.

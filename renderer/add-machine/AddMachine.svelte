@@ -1,10 +1,8 @@
 <!-- Asks what a new machine is to be, and makes its invitation at a site that it can reach. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { isBefore040 } from '../../proto/compatibility.ts';
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { DaemonClient } from '../../proto/ipc/contract.ts';
-  import { syncerVersions } from '../../proto/status/fleet.ts';
   import { loginsIn } from '../../proto/text/registry-address.ts';
   import { withoutOuterBlanks, wordsOf } from '../../proto/text/typed-text.ts';
   import Choice from '../components/Choice.svelte';
@@ -52,14 +50,6 @@
     ),
   );
   const site = $derived(sites.find((one) => one.name === typed.site) ?? sites[0]);
-  const maxNamed = 5;
-  const older = $derived.by(() => {
-    const versions = syncerVersions(current);
-    return (current?.pool?.sites ?? []).filter(
-      (one) => versions.has(one) && isBefore040({ version: versions.get(one) ?? '' }),
-    );
-  });
-  const limited = $derived(wishes.limited && older.length === 0);
   const problem = $derived(nameProblem(name, current));
   const isComplete = $derived(
     name !== '' &&
@@ -88,9 +78,8 @@
     const inviter = at === target ? daemon : daemonAt(at);
     [isBusy, error] = [true, undefined];
     try {
-      // A daemon before 0.4.0 refuses this request, but would ignore the limit.
-      await inviter.invitations({});
-      made = { inviter, site: site.name, invitation: await inviter.invite({ addresses, limited }) };
+      const invitation = await inviter.invite({ addresses, limited: wishes.limited });
+      made = { inviter, site: site.name, invitation };
     } catch (thrown) {
       error = thrown;
     }
@@ -194,20 +183,11 @@
         </p>
       {/if}
       <label class="row wish">
-        <Switch
-          checked={limited}
-          disabled={older.length > 0}
-          onchange={(is: boolean) => (wishes.limited = is)}
-        />
+        <Switch checked={wishes.limited} onchange={(is: boolean) => (wishes.limited = is)} />
         <span>
           <span class="medium">{t('ui.add.limited')}</span>
           <span class="small quiet">
-            {older.length === 0
-              ? t('invitations.limited-about')
-              : t('ui.add.problem.older', {
-                  sites: older.slice(0, maxNamed).join(t('ui.app.list-separator')),
-                  more: older.slice(maxNamed).length,
-                })}
+            {t('invitations.limited-about')}
           </span>
         </span>
       </label>

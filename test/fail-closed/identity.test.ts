@@ -56,7 +56,7 @@ describe('queries between replicas', () => {
     const { transport, pool } = machines[node]!;
     const gossip = {
       answer: vi.fn<GossipPool['answer']>(),
-      query: vi.fn(async () => ({ acks: [], asked: 1, responses: [{ from: 'two', payload }] })),
+      query: vi.fn<GossipPool['query']>(),
     };
     const directory = directoryAt(node, machines);
     const queries = createReplicaQueries({ gossip, directory, transport, roster: pool.roster });
@@ -79,12 +79,5 @@ describe('queries between replicas', () => {
     expect(await third!.ask('one')).toEqual([]);
     expect(await first!.ask('other')).toEqual([]);
     expect([await first!.hear('two'), await first!.hear('other')]).toEqual([undefined, undefined]);
-  });
-
-  it('use gossip with a replica of an earlier version', async () => {
-    const [one, two, other] = await closedPool('a', 'a', 'b');
-    const { ask, hear } = queriesAt('one', { one, two, other });
-    expect(await ask('two')).toEqual([{ from: 'two', payload }]);
-    expect([await hear('two'), await hear('other')]).toEqual([payload, undefined]);
   });
 });

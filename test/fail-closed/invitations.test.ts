@@ -192,29 +192,7 @@ it('lets a limited member neither invite nor expel, and be no replica of its inv
   expect(await outcomeOf(() => b.pool.expel('a', false))).toBe('pool.limited');
 });
 
-it('admits either older versions or limited members, whichever comes first', async () => {
-  const [a] = await closedPool('a');
-  const joinAsOlder = (code: string) => {
-    const key = makeSiteKey();
-    const about = {
-      site: 'old',
-      node: 'old',
-      root: key.root,
-      consent: key.sign(consentText('old')),
-    };
-    const secret = Buffer.from(readCode(code).secret);
-    return outcomeOf(() => a.pool.inviter.admit({ ...about, secret, replica: false }, ''));
-  };
-  const limited = a.invite({ isLimited: true });
-  expect(await joinAsOlder(limited)).toBe('invite.too-old');
-  expect(await joinAsOlder(a.invite())).toBe('ok');
-  expect(await present(limited)).toBe('invite.older-sites');
-  a.pool.expel('old', false);
-  expect(await present(limited)).toBe('ok');
-  expect(await joinAsOlder(a.invite())).toBe('invite.too-old');
-});
-
-it('admits nobody with a limited invitation whose limit a downgrade has dropped', async () => {
+it('admits nobody with a limited invitation whose limit is lost', async () => {
   const [a] = await closedPool('a');
   const code = a.invite({ isLimited: true });
   const file = a.file('pool.json');

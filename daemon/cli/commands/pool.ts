@@ -89,7 +89,6 @@ async function preview(session: Session, code: string): Promise<number> {
   const result = await probeInvitation(code);
   const { validMs, ...facts } = result.detail;
   if (session.json) session.printJson(result);
-  else if (validMs === undefined) session.paragraph(t('cli.say.join-preview-unnamed', facts));
   else {
     const valid = formatDuration(Number(validMs), t);
     session.paragraph(t('cli.say.join-preview', { ...facts, valid }));

@@ -8,10 +8,7 @@ export interface LeaderEntry {
   readonly lease: string;
   /** Revision at which the key was created. Writes are guarded by it. */
   readonly createdRevision: number;
-  /**
-   * How long it may write after a renewal of its lease, at which it also reads its key. `undefined`
-   * for an older version, which only renews its lease and writes for `longValidityMs`.
-   */
+  /** How long it may write after a renewal of its lease. Without it, a successor assumes `longValidityMs`. */
   readonly validityMs?: number;
 }
 

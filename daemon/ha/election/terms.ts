@@ -145,11 +145,6 @@ export class Terms {
   async evict(leader: LeaderEntry): Promise<number | false | undefined> {
     const { lease } = leader;
     const isDead = lease === this.#deadLease;
-    if (!isDead && leader.validityMs === undefined) {
-      // A leader of an older version only renews its lease, so the lease has to be revoked.
-      await this.#etcd.revoke(lease);
-      return false;
-    }
     // Sent together, so that the next campaign need not wait for its lease.
     this.#ahead = this.#grant();
     const marker = { type: 'put', key: overKey, value: lease } as const;

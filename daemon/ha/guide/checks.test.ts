@@ -68,7 +68,6 @@ it.each<[string, Partial<SwitchFacts>]>([
   ['machines waiting joining c', withThird({ state: 'joining', readiness: undefined })],
   ['machines failed away c', withThird({ state: 'away', readiness: undefined })],
   ['machines failed too-many', { machines: ['b', 'c', 'd'].map((node) => machine(node)) }],
-  ['versions failed older c', withThird({ readiness: 'older' })],
   ['versions failed etcd-version c', withThird({ etcdVersion: '3.7.0' })],
   ['etcd failed no-etcd a', { etcd: { port: 1, programError: 'Not found.' } }],
   ['etcd failed other-etcd c', withThird({ etcdVersion: '' })],

@@ -20,7 +20,7 @@ export interface MachineFacts extends NewMachine {
   /** Why it did not answer, if the TLS handshake with it has failed. */
   readonly handshakeFailure?: string | undefined;
   /** Its answer. `older`: it does not know the question. `undefined`: it did not answer. */
-  readonly readiness: Readiness | 'older' | undefined;
+  readonly readiness: Readiness | undefined;
 }
 
 export interface SwitchFacts {
@@ -82,7 +82,6 @@ const findings: Record<
 
   versions: ({ version, etcd, machines }) =>
     machines.flatMap((one) => {
-      if (one.readiness === 'older') return [failed('older', one.node, one.version)];
       const own = etcd?.version;
       if (own !== undefined && one.etcdVersion !== '' && !areCompatible(own, one.etcdVersion)) {
         return [failed('etcd-version', one.node, `${one.etcdVersion} / ${own}`)];

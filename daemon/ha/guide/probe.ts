@@ -131,8 +131,7 @@ async function askMachine(
     callMachine(closedPool, machine, 'reportReadiness', { etcdPort }).then(
       (readiness) => ({ readiness }),
       (error: unknown) => ({
-        readiness:
-          (error as ServiceError).code === status.UNIMPLEMENTED ? ('older' as const) : undefined,
+        readiness: undefined,
         handshakeFailure: [grpcReason(error)].find(isHandshakeFailure),
       }),
     ),

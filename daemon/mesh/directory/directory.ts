@@ -224,11 +224,6 @@ export class Directory {
     return [...new Set(resolved)];
   }
 
-  /** Whether gossip may have a syncer of a version without links. */
-  get seesOlder(): boolean {
-    return this.#links?.seesOlder !== false;
-  }
-
   /** Returns the hosts of a site's syncers that certainly lead to that site. */
   hostsOf(site: string): readonly string[] {
     this.#hosts ??= routableHosts(this.syncers(), this.node, this.#options.named ?? []);

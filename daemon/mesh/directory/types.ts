@@ -80,8 +80,6 @@ export interface RoutingStatus {
   /** Whether other sites cannot connect to this syncer, so that everything goes over the link that it has dialled. */
   readonly dialsOut: boolean;
   readonly refusesRelay?: boolean;
-  /** Whether gossip has a syncer of a version without links. */
-  readonly seesOlder?: boolean;
   readonly links: readonly OpenLink[];
   /** The other sites to which there is a route over the links, by name. */
   readonly sites: ReadonlyMap<string, RoutedSite>;

@@ -16,7 +16,6 @@ export function buildRoutingStatus(
   return {
     dialsOut: self.dialsOut,
     refusesRelay: !self.relays && !self.dialsOut,
-    seesOlder: self.seesOlder,
     links: links
       .filter(({ isInUse }) => isInUse)
       .map(({ peer, direction, address, proxy, since }) => {

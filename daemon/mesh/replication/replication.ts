@@ -121,8 +121,6 @@ export interface Replication {
 /** How many streams the server may have open, including those without a Hello. */
 const openStreams = 512;
 const tooMany = `${openStreams} syncers follow this one, which is the most: use relays (peers.through)`;
-/** Only versions before 0.4.0 ask, and show this in their warning. */
-const exportsNothing = 'is a workstation and exports nothing: upgrade this site to 0.4.0';
 const defaultPushAfterMs = 10_000;
 
 /** Creates replication without starting it. */
@@ -279,7 +277,10 @@ export function createReplication(options: ReplicationOptions): Replication {
         gossipAddress: options.gossipAddress,
         onSubscribe: (caller, port) => {
           if (isWorkstation)
-            return { code: 'wrong-cluster', reason: `'${cluster}' ${exportsNothing}` };
+            return {
+              code: 'wrong-cluster',
+              reason: `'${cluster}' is a workstation and exports nothing`,
+            };
           return exports.openStreams < openStreams
             ? exports.open('pull', caller, port)
             : { code: 'duplicate', reason: tooMany };

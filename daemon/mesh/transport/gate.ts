@@ -14,7 +14,6 @@ const tlsHandshake = 22;
 /** Type, version and length of a TLS record. */
 const recordHeaderBytes = 5;
 const http1 = 'http/1.1';
-const greetAfterMs = 400;
 /** Beyond this many unauthenticated connections, the host with the most of them loses one. */
 const maxUnauthenticated = 64;
 /** How long an unauthenticated connection may stay open. */
@@ -28,8 +27,6 @@ export interface GateOptions {
   readonly trust: Trust;
   /** The ALPN names to offer beside that of gRPC. */
   readonly protocols: readonly string[];
-  /** Whether a caller that stays silent gets an answer: replicas of version 0.1.0 check like this that we are alive. */
-  greets(): boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -90,10 +87,7 @@ export class Gate {
 
   /** Takes a new connection. */
   admit(socket: Socket): void {
-    // Greeting all callers would cut off one behind a slow proxy before its first byte.
-    const timeout = this.#options.greets()
-      ? setTimeout(() => socket.end('\0'), greetAfterMs)
-      : setTimeout(() => socket.destroy(), handshakeTimeoutMs);
+    const timeout = setTimeout(() => socket.destroy(), handshakeTimeoutMs);
     socket.once('close', () => clearTimeout(timeout));
     socket.once('readable', () => {
       clearTimeout(timeout);

@@ -34,7 +34,7 @@ import type {
 
 export interface TransportOptions {
   /** Only in a closed pool. */
-  readonly closed?: Pick<GateOptions, 'trust' | 'protocols' | 'greets'> | undefined;
+  readonly closed?: Pick<GateOptions, 'trust' | 'protocols'> | undefined;
   /** In any other pool. Without them, nothing is encrypted. */
   readonly tls?: TlsFiles | undefined;
   readonly clock: Clock;

@@ -65,9 +65,9 @@ export class Invitations {
 
   /**
    * Returns the invitation of a secret that `root` brings from `address`. The same root may come again: the answer
-   * may have been lost. Throws `invite.…`, and for an older joiner only what 0.3.0 has a text for.
+   * may have been lost. Throws `invite.…`.
    */
-  find(secret: Uint8Array, root: RootId, address: string, isOlder = false): StoredInvitation {
+  find(secret: Uint8Array, root: RootId, address: string): StoredInvitation {
     const nowMs = this.#clock.monotonicMs();
     const attempts = this.#attempts.peek(address);
     const isRecent = attempts !== undefined && attempts.untilMs > nowMs;
@@ -85,7 +85,7 @@ export class Invitations {
       throw new SyncerError('invite.used', { site: named.join(', ') });
     }
     if (this.#isExpired(found)) {
-      const code = found.isRevoked === true && !isOlder ? 'invite.revoked' : 'invite.ended';
+      const code = found.isRevoked === true ? 'invite.revoked' : 'invite.ended';
       throw new SyncerError(code, { at: new Date(found.endsMs).toISOString() });
     }
     if (this.#expiry.isEarly(lifetimeOf(found))) throw new SyncerError('invite.unconfirmed');
@@ -207,7 +207,7 @@ function lifetimeOf({ madeMs, endsMs }: StoredInvitation): Lifetime {
   return { fromMs: madeMs, untilMs: endsMs };
 }
 
-/** A limited invitation has another hash, so that after a downgrade it admits nobody instead of a full member. */
+/** A limited invitation has another hash, so that it admits nobody if its limit is lost. */
 export function hashOf(secret: Uint8Array, { isLimited }: InvitationKind = {}): string {
   const plain = hash('sha256', secret, 'hex');
   return isLimited === true ? hash('sha256', `limited ${plain}`, 'hex') : plain;

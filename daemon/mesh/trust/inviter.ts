@@ -15,7 +15,6 @@ import type {
 import type { Clock } from '../../support/clock.ts';
 import { writeCode } from './code.ts';
 import { hashOf, shortId, type InvitationKind, type Invitations } from './invitations.ts';
-import { requireNoOlderSites, type SeenSyncer } from './older-sites.ts';
 import type { PoolContent } from './pool-file.ts';
 import type { Roster } from './roster.ts';
 import { clockToleranceMs, hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
@@ -59,8 +58,6 @@ export interface InvitingPool {
 }
 
 export class Inviter {
-  /** Returns none until the daemon has started. */
-  seenSyncers = (): readonly SeenSyncer[] => [];
   readonly #pool: InvitingPool;
   readonly #site: string;
   readonly #roster: Roster;
@@ -152,13 +149,10 @@ export class Inviter {
     if (root === undefined || !isNamed || !hasSigned(root, consentText(site), request.consent)) {
       throw new SyncerError('invite.unknown');
     }
-    const isOlder = request.knowsLimits !== true;
-    const invitation = this.#invitations.find(request.secret, root.id, address, isOlder);
+    const invitation = this.#invitations.find(request.secret, root.id, address);
     if (this.#roster.expelled.has(root.id)) throw new SyncerError('invite.used', { site });
     requireSimilarClock(request.nowMs ?? nowMs, nowMs);
     const { isForReplica = false, isByManager = false, isLimited = false } = invitation;
-    if (isOlder && (isLimited || this.#roster.limitedSites.length > 0))
-      throw new SyncerError('invite.too-old', { site });
     if (invitation.isForOwnSite === true && !(replica && site === this.#site))
       throw new SyncerError('invite.own-site-only', { site: this.#site });
     // A member would get the settings without using up the invitation.
@@ -184,7 +178,8 @@ export class Inviter {
       ...(isByManager && site === this.#site && { isByManager }),
       ...(request.workstation === true && !replica && { isWorkstation: true }),
       ...(isLimited && { isLimited }),
-      ...(!isOlder && { knowsLimits: true }),
+      // Version 0.5.0 invites no limited member while an absent site lacks this.
+      ...(request.knowsLimits === true && { knowsLimits: true }),
       ...this.#relationTo(root, request, invitation),
     });
     if (this.#roster.siteOf(root.id) === undefined) {
@@ -221,9 +216,7 @@ export class Inviter {
   }: InvitationKind): void {
     if (this.#isLimited && ![isForReplica, isForOwnSite, isForSuccessor].includes(true))
       throw new SyncerError('pool.limited', { site: this.#site });
-    if (isLimited !== true) return;
-    if (!this.#roster.isClosed) throw new SyncerError('invite.still-open');
-    requireNoOlderSites(this.#roster, this.#site, this.seenSyncers());
+    if (isLimited === true && !this.#roster.isClosed) throw new SyncerError('invite.still-open');
   }
 
   /** Returns the joiner's signature, without which the others would ignore an admission by a limited member. */

@@ -132,14 +132,11 @@ export async function locateInviter(
   return { inviter: { site, rpc: address, gossip: otherPort(address, gossip) } };
 }
 
-/**
- * Asks whom a code would join, without using it. An older syncer only proves that it has made the code. Throws
- * `invite.…`.
- */
+/** Asks whom a code would join, without using it. Throws `invite.…`. */
 export async function previewInvitation(
   typed: string,
   nowMs: number,
-): Promise<{ readonly address: string } & Partial<PreviewResponse>> {
+): Promise<{ readonly address: string } & PreviewResponse> {
   const invitation = readCode(typed);
   const { address, root, proxy } = await findInviter(invitation, nowMs, previewRetryMs);
   const to = {
@@ -154,7 +151,6 @@ export async function previewInvitation(
       ...(await callPool('preview', { secret: Buffer.from(invitation.secret) }, to)),
     };
   } catch (error) {
-    if ((error as ServiceError).code === status.UNIMPLEMENTED) return { address };
     throw callError(error as ServiceError, to);
   }
 }

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { requireNoOlderSites } from './older-sites.ts';
 import { renameStatements } from './rename.ts';
 import { Roster } from './roster.ts';
 import { makeSiteKey, type SiteKey } from './site-key.ts';
@@ -87,18 +86,4 @@ it.each<[string, readonly SignedText[], string]>([
     }),
     { numRuns: 5 },
   );
-});
-
-it('names the sites that are older, or are away and have joined with an older version', () => {
-  const roster = new Roster(hub.id, [
-    admit(hub, hub, 'hub'),
-    admit(hub, edge, 'edge'),
-    admit(hub, lab, 'lab', { knowsLimits: true }),
-  ]);
-  const upgraded = { cluster: 'edge', version: '0.4.0' };
-  expect(() => requireNoOlderSites(roster, 'hub', [])).toThrow(': edge.');
-  expect(() => requireNoOlderSites(roster, 'hub', [upgraded])).not.toThrow();
-  expect(() =>
-    requireNoOlderSites(roster, 'hub', [upgraded, { cluster: 'lab', version: '0.3.0' }]),
-  ).toThrow(': lab.');
 });

@@ -15,7 +15,7 @@ export function transportOf(
   pool: ClosedPool,
   { clock = systemClock, tokens = noTokens, protocols = [] as string[] } = {},
 ): Transport {
-  const closed = { trust: trustIn(pool, clock), protocols, greets: () => false };
+  const closed = { trust: trustIn(pool, clock), protocols };
   const transport = new Transport({ closed, clock, random, logger });
   servePool({ pool, transport, tokens, logger });
   return transport;

@@ -1,6 +1,5 @@
 // Problems of the pool: joining, names, members of our own site, invalid data from others.
 
-import { isBefore040 } from '../../../proto/compatibility.ts';
 import { isTooOld, oldestVersion } from '../../mesh/directory/tags.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
@@ -33,7 +32,6 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
     ...replicaConditions(input),
     ...(isWorkstation(input.sync) ? [] : goConditions(input)),
     ...expulsion(input),
-    ...ignoredLimits(input),
     ...input.problems
       // A closed pool is supposed to keep out members without its key.
       .filter(({ code }) => code !== 'key-mismatch' || input.pool?.standing !== 'closed')
@@ -64,16 +62,6 @@ export function tooOldConditions({ members = [], node, sync }: HealthInput): rea
 function expulsion({ pool }: HealthInput): readonly Condition[] {
   const by = pool?.expelledBy ?? '';
   return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
-}
-
-/** No older version is admitted beside a limited member, but a site can be downgraded. */
-function ignoredLimits({ pool, members = [] }: HealthInput): readonly Condition[] {
-  if (pool?.limited === undefined) return [];
-  const older = members.flatMap(({ info, status }) =>
-    status === 'alive' && info !== undefined && isBefore040(info) ? info.cluster : [],
-  );
-  const sites = (pool.sites ?? []).filter((site) => older.includes(site)).join(', ');
-  return sites === '' ? [] : [condition('pool-limits-ignored', { subject: '', values: { sites } })];
 }
 
 function joinConditions({

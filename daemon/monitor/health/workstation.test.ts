@@ -16,13 +16,6 @@ it.for([
   ['has lost its site', [member('hub', 'failed')], 60_000, 'degraded', ['cut-off']],
   ['hears only an expelled site', [member('out', 'alive')], 60_000, 'degraded', ['cut-off']],
   ['reaches its site', [member('hub', 'alive')], 60_000, 'alone', ['connected']],
-  [
-    'reaches an older site',
-    [member('hub', 'alive', '0.3.0')],
-    60_000,
-    'alone',
-    ['connected', 'older-sites'],
-  ],
 ] as const)('assesses a workstation that %s', ([, members, ageMs, overall, codes]) => {
   const facts = input(
     { peers: [], registry: { ...syncStatus().registry, kind: 'none' } },

@@ -5,12 +5,11 @@ import { isWorkstation } from '../../../proto/status/workstation.ts';
 import { openPortRemedy } from '../../mesh/directory/routes.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
-import { isBefore040 } from '../../../proto/compatibility.ts';
 
 /** For this long after its start, or after a site's admission, a workstation is still connecting. */
 const connectTimeoutMs = 10_000;
 
-/** Returns one condition about the connection if there is a site to connect to, and one about older sites. */
+/** Returns one condition about the connection if there is a site to connect to. */
 export function workstationConditions(input: HealthInput): readonly Condition[] {
   const { sync, pool, members = [], admissions, nowMs } = input;
   if (!isWorkstation(sync) || (pool?.expelledBy ?? '') !== '') return [];
@@ -28,16 +27,11 @@ export function workstationConditions(input: HealthInput): readonly Condition[] 
     (site) => nowMs - (admissions?.get(site)?.sinceMs ?? 0) < connectTimeoutMs,
   );
   const state = count > 0 ? 'connected' : isEarly ? 'connecting' : 'cut-off';
-  const older = sitesOf(syncers.filter(isBefore040));
-  const values = { sites: older.join(', '), count: older.length };
   const found = condition(`workstation-${state}`, {
     subject: '',
     values: { count, total: sites.length },
   });
   const remedy =
     state === 'cut-off' ? openPortRemedy(input.routes?.sites.values() ?? []) : undefined;
-  return [
-    remedy === undefined ? found : { ...found, remedy: textOf(remedy) },
-    ...(older.length === 0 ? [] : [condition('workstation-older-sites', { subject: '', values })]),
-  ];
+  return [remedy === undefined ? found : { ...found, remedy: textOf(remedy) }];
 }

@@ -5,18 +5,12 @@
 const ownBytes = 48 * 2 ** 20;
 /** The heap that an instance of usual size needs at most: after a restart, until its texts are shared again. */
 const bytesEach = 2_400;
-/** The limit of version 0.4.0. It is higher below 112 MB, where a site that it has admitted must not be refused now. */
-const released = { ownBytes: 32 * 2 ** 20, bytesEach: 3_000 };
 /** Small sites share this part beyond the capacity, so that a large one cannot shut them out. */
 const reserve = 0.1;
 
 /** Returns how many records fit into a heap of this size. A mirror keeps each of them twice. */
 export function capacityOf(heapBytes: number, isMirror: boolean): number {
-  const records = Math.max(
-    0,
-    (heapBytes - ownBytes) / bytesEach,
-    (heapBytes - released.ownBytes) / released.bytesEach,
-  );
+  const records = Math.max(0, (heapBytes - ownBytes) / bytesEach);
   return Math.floor(records / (isMirror ? 2 : 1));
 }
 

@@ -45,7 +45,7 @@ async function managedHub(given: typeof usual, gone: readonly SyncerEndpoint[] =
   const bind = promisify(server.bindAsync.bind(server));
   const address = `127.0.0.1:${await bind('127.0.0.1:0', ServerCredentials.createInsecure())}`;
   onTestFinished(() => server.forceShutdown());
-  const ops = { site: 'ops', node: 'ops', address, isAlive: true, version: given.version };
+  const ops = { site: 'ops', node: 'ops', address, isAlive: true };
   const channels = {
     roster: { has: (site: string) => site !== 'expelled' },
     presentName: (site: string) => (site === 'renamed' ? 'lab' : site),
@@ -67,7 +67,6 @@ it.each([
   ['it still has the former address', { known: 'hub:30191' }, false],
   ['it may only look', { role: 'viewer' }, false],
   ['it is still starting', { callsBack: false }, false],
-  ['it is too old to call back', { callsBack: false, version: '0.4.0' }, true],
 ] as const)('whether a manager is back if %s', async (_name, given, isBack) => {
   expect(await (await managedHub({ ...usual, ...given })).manager()).toBe(isBack);
 });

@@ -9,7 +9,6 @@ import {
   type CallBackRequest,
   type CallBackResponse,
 } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
-import { compareVersions } from '../../../../proto/versions.ts';
 import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { ManagedSites } from './managed-sites.ts';
@@ -62,18 +61,15 @@ export function reachOf(
     const { address = '' } = channels.syncers().find(({ node }) => node === own.node) ?? {};
     const nonce = randomUUID();
     managers.awaitedCallers.add(nonce);
-    const error = await new Promise<ServiceError | null>((resolve) => {
+    await new Promise<void>((resolve) => {
       const call = client.callBack({ node: own.node, address, nonce, sites }, (failure, answer) => {
         if (failure === null) awayForManager = answer.away;
-        resolve(failure);
+        resolve();
       });
       AbortSignal.timeout(2 * callBackMs).addEventListener('abort', () => call.cancel());
     });
     connection.close();
-    // A manager before 0.5.0 cannot call back, so the connection to it has to do.
-    const isOld =
-      error?.code === status.UNIMPLEMENTED && compareVersions(to.version ?? '0', '0.5.0') < 0;
-    if (managers.awaitedCallers.delete(nonce) && !isOld) throw new Error('it has not called');
+    if (managers.awaitedCallers.delete(nonce)) throw new Error('it has not called');
   };
 
   const manager = (sites: string[] = []): Promise<boolean> => {
