@@ -36,7 +36,7 @@ export class SyncerError extends Error {
     super(
       english(
         errorMessageKeys(code).text,
-        withPlainReason({ ...addedParameters[code], ...parameters }, english),
+        withPlainReason({ ...optionalParameters[code], ...parameters }, english),
       ),
       cause === undefined ? {} : { cause },
     );
@@ -63,12 +63,10 @@ export function wrongArgument(
 /** Names that remedies have in commands to copy. A shell would take one with blanks apart. */
 const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first']);
 
-/** Defaults for the parameters that older daemons do not send. */
-const addedParameters: Partial<Record<ErrorCode, MessageParameters>> = {
+/** Defaults for the parameters that only some causes of an error have. */
+const optionalParameters: Partial<Record<ErrorCode, MessageParameters>> = {
   'invite.unreachable': { proxy: 'unknown', cause: 'other' },
-  'invite.other-site': { proxy: 'none' },
   'manage.away': { cause: 'away' },
-  'pool.in-another': { failure: 'none' },
 };
 
 /** Returns what is wrong and what to do, in the translator's language. */
@@ -77,7 +75,7 @@ export function describeError(
   translate: Translate,
 ): { readonly text: string; readonly remedy: string } {
   const keys = errorMessageKeys(error.code);
-  const given = { ...addedParameters[error.code], ...error.parameters };
+  const given = { ...optionalParameters[error.code], ...error.parameters };
   const parameters = withPlainReason(redactValues(given), translate);
   const words = Object.entries(parameters).map(([name, value]) => [
     name,

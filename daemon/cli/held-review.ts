@@ -1,6 +1,5 @@
 // Prints cause and consequence of held removals, and where else they wait.
 
-import { unlessUnsupported } from '../../proto/actions/action.ts';
 import { maxServices } from '../../proto/actions/held.ts';
 import {
   answerText,
@@ -20,13 +19,12 @@ import type {
 } from '../../proto/gen/syncer/control/v1/held.ts';
 import type { Session } from './session.ts';
 
-/** Returns `undefined` if the daemon is too old for the request. */
 export async function fetchReview(
   session: Session,
   request: Pick<ReviewHeldRequest, 'cluster' | 'limit'>,
-): Promise<ReviewHeldResponse | undefined> {
+): Promise<ReviewHeldResponse> {
   const client = await session.connect();
-  return client.call('reviewHeld', { ...request, text: '', offset: 0 }).catch(unlessUnsupported);
+  return client.call('reviewHeld', { ...request, text: '', offset: 0 });
 }
 
 export function printReview(session: Session, review: ReviewHeldResponse): void {

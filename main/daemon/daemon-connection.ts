@@ -67,7 +67,7 @@ export function createDaemonConnection(settings: LinkSettings): DaemonConnection
     try {
       for await (const { sites } of handlers.watchManagedSites({}, signal)) publishManaged(sites);
     } catch {
-      // A daemon of an earlier version manages nothing. Any other failure also ends the stream of the state.
+      // The same failure ends the stream of the state, which reports it.
     }
     publishManaged(managed.map(asAway));
   };

@@ -23,11 +23,7 @@ export function accept(peer: string | undefined) {
       verb: t('health.action.accept'),
       isDangerous: true,
     }),
-    async plan({ daemon }: Site): Promise<Accepted> {
-      const found = await daemon.accept({ dryRun: true, peer });
-      // A daemon before 0.4.0 ignores `peer`, and would accept its own machine.
-      return peer === undefined ? found : { site: '', registry: '', peer: found.peer };
-    },
+    plan: ({ daemon }: Site): Promise<Accepted> => daemon.accept({ dryRun: true, peer }),
     describe(plan, t) {
       const lines = linesOf(plan, 'no', t);
       if (lines.length > 0) return { lines };

@@ -116,9 +116,3 @@ export function typedName(word: string, t: Translate): Summary['typed'] {
 export function codeOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
-
-/** For `catch`: an older daemon does not know the request. */
-export function unlessUnsupported(error: unknown): undefined {
-  if (codeOf(error) === 'control.unsupported') return undefined;
-  throw error;
-}

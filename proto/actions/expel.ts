@@ -22,7 +22,6 @@ export const expel = (name: string, removeCopies: boolean) =>
       verb: t('ui.expel.do'),
       isDangerous: true,
     }),
-    // A daemon of 0.2.0 would ignore a field for a dry run, and expel the site.
     async plan({ daemon }: Site): Promise<Plan> {
       const { pool, identity } = await daemon.state({});
       const own = identity?.cluster ?? '';

@@ -34,9 +34,6 @@ export const pause = ({ name, direction, untilMs: ownUntilMs }: Pause) =>
     async apply({ daemon }) {
       const untilMs = ownUntilMs && ownUntilMs + (await daemon.state({})).nowMs - Date.now();
       const state = await daemon.pause({ cluster: name, untilMs, direction });
-      // A daemon of an earlier version ignores the direction.
-      if (direction === 'both' && state.exportPaused !== true)
-        throw new SyncerError('request.export-not-pausable', { cluster: name, why: 'version' });
       return { ...state, untilMs };
     },
     report: (state, t) => ({

@@ -11,7 +11,7 @@ import type {
 import { fingerprint, isRecord } from '../rules/pairing.ts';
 import { isLoginKey, isSiteKey } from '../setup/site-keys.ts';
 import type { Translate } from '../text/translate.ts';
-import { codeOf, defineAction, unlessUnsupported, type Daemon, type Site } from './action.ts';
+import { codeOf, defineAction, type Daemon, type Site } from './action.ts';
 import {
   amountsOf,
   describeConsequences,
@@ -211,9 +211,9 @@ async function planSettings(site: Site, change: SettingsChange): Promise<Setting
   };
 }
 
-/** An older daemon has no preview, and neither has one that is down. */
+/** A daemon that is down has no preview. */
 function withoutPreview(error: unknown): undefined {
-  if (codeOf(error) !== 'control.not-running') unlessUnsupported(error);
+  if (codeOf(error) !== 'control.not-running') throw error;
 }
 
 function leftLines(left: SettingsPlan['left'], t: Translate): readonly string[] {

@@ -3,7 +3,7 @@
 import { missingText } from '../control/held-facts.ts';
 import type { ReviewHeldResponse } from '../gen/syncer/control/v1/held.ts';
 import { renderText } from '../status/health.ts';
-import { defineAction, unlessUnsupported, type Site } from './action.ts';
+import { defineAction, type Site } from './action.ts';
 
 export type Missing = Pick<ReviewHeldResponse, 'missing'>;
 
@@ -16,9 +16,9 @@ export const stopWaiting = () =>
       verb: t('health.action.stop-waiting'),
       isDangerous: true,
     }),
-    async plan({ daemon }: Site): Promise<Missing> {
+    plan({ daemon }: Site): Promise<Missing> {
       const request = { cluster: '', text: '', offset: 0, limit: 1 };
-      return (await daemon.reviewHeld(request).catch(unlessUnsupported)) ?? {};
+      return daemon.reviewHeld(request);
     },
     describe: ({ missing }, t) => ({
       lines: [missing ? renderText(missingText(missing), t, 0) : t('ui.held.missing.unknown')],

@@ -9,12 +9,6 @@ it('gives a directory one pipe on Windows, however it is spelled', () => {
   expect(onWindows('C:\\Data\\Other').path).not.toBe(onWindows('C:\\Data\\Syncer').path);
 });
 
-it('keeps the name that released versions give the pipe', () => {
-  expect(onWindows('C:\\ProgramData\\syncer')).toMatchObject({
-    aliases: ['\\\\.\\pipe\\syncer-20eac730eddb5f6f'],
-  });
-});
-
 it('admits operators to the system service only', () => {
   expect(onWindows('c:\\programdata\\SYNCER').operators?.kind).toBe('credentials-file');
   expect(onWindows('C:\\syncer').operators).toBeUndefined();

@@ -1,7 +1,6 @@
 // Derives the address of the control API from a data directory, the same way for the daemon and its clients.
 
 import { hash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve, win32 } from 'node:path';
 import {
@@ -27,8 +26,6 @@ export interface SocketAddress {
 interface PipeAddress {
   readonly kind: 'pipe';
   readonly path: string;
-  /** The names that versions before 0.2.0 use, which depend on how the directory is spelled. */
-  readonly aliases: readonly string[];
 }
 
 /** A socket that a group may open, or a file with a loopback port and its TLS credentials. */
@@ -66,7 +63,7 @@ export function controlAddress(
 
 /** Returns the address of a socket or pipe that a person named with `--socket`. */
 export function namedControlAddress(path: string): ControlAddress {
-  if (path.startsWith('\\\\.\\pipe\\')) return { kind: 'pipe', path, aliases: [] };
+  if (path.startsWith('\\\\.\\pipe\\')) return { kind: 'pipe', path };
   const absolute = resolve(path);
   return { kind: 'socket', path: absolute, directory: dirname(absolute) };
 }
@@ -77,21 +74,8 @@ export function grpcTarget(path: string): string {
 }
 
 function pipeOf(dataDirectory: string): PipeAddress {
-  const nameOf = (directory: string): string => `\\\\.\\pipe\\syncer-${shortHash(directory)}`;
-  const typed = win32.resolve(dataDirectory);
-  const path = nameOf(canonicalPath(typed, 'win32'));
-  const aliases = new Set([typed, spelledOnDisk(typed)].map(nameOf));
-  aliases.delete(path);
-  return { kind: 'pipe', path, aliases: [...aliases] };
-}
-
-function spelledOnDisk(directory: string): string {
-  try {
-    return realpathSync.native(directory);
-  } catch {
-    // It does not exist yet, or belongs to another user.
-    return directory;
-  }
+  const directory = canonicalPath(win32.resolve(dataDirectory), 'win32');
+  return { kind: 'pipe', path: `\\\\.\\pipe\\syncer-${shortHash(directory)}` };
 }
 
 function socketOf(dataDirectory: string): SocketAddress {

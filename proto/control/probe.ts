@@ -22,11 +22,7 @@ export async function probeControl(address: ControlAddress): Promise<ControlProb
       outcome === 'denied' && address.operators !== undefined && (await isUnlisted(path));
     return { outcome: isStopped ? 'absent' : outcome, path };
   }
-  for (const name of [path, ...address.aliases]) {
-    const outcome = await probePipe(name);
-    if (outcome !== 'absent') return { outcome, path: name };
-  }
-  return { outcome: 'absent', path };
+  return { outcome: await probePipe(path), path };
 }
 
 function probeSocket(path: string): Promise<ControlProbe['outcome']> {

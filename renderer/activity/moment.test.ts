@@ -9,7 +9,7 @@ it('means the same moment in every time zone', () => {
   expect(toField(momentOf(link) ?? 0)).toBe(field);
 });
 
-it('takes links of earlier versions, and nothing for what is no time', () => {
+it('takes links without a time zone, and nothing for what is no time', () => {
   expect(momentOf('2026-12-22T10:05')).toBe(new Date('2026-12-22T10:05').getTime());
   expect(momentOf('yesterday')).toBeUndefined();
   expect(toLink('')).toBe('');

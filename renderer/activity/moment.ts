@@ -2,7 +2,7 @@
 
 const minuteMs = 60_000;
 
-/** Returns the moment of a link. Links of earlier versions have no time zone, and mean the reader's. */
+/** Returns the moment of a link. Without a time zone, it means the reader's. */
 export function momentOf(link: string): number | undefined {
   const ms = new Date(link).getTime();
   return Number.isNaN(ms) ? undefined : ms;

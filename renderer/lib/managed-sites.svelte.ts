@@ -9,7 +9,7 @@ import { keepEqual } from './keep-equal.ts';
 import { whileVisible } from './visibility.ts';
 
 const retryMs = 1_000;
-/** A daemon of an earlier version refuses the request until it is upgraded. */
+/** A daemon that has refused the request will hardly accept it a moment later. */
 const refusedRetryMs = 30_000;
 
 /** Only changes are sent, so a connected site was seen for as long as the daemon was heard. */

@@ -33,15 +33,13 @@ export interface Route {
 /** Returns the route of a fragment; an unknown page is the overview. */
 export function parseRoute(fragment: string): Route {
   const [path = '', search = ''] = fragment.replace(/^#\/?/, '').split('?');
-  // The page of a site has replaced those of its two links, and reads their queries.
-  const wanted = path === 'link' ? 'site' : path;
   const { at, node: _node, ...query } = Object.fromEntries(new URLSearchParams(search));
   // The wizard sets up this machine. Its steps are also sections of the settings.
   if (path === 'wizard' && at) return { page: 'settings', query: { section: query.step ?? '' } };
   if (path === 'all-sites' && at) return { page: 'overview', query: {} };
   // The page of a service has replaced the panel beside the matrix.
   if (path === 'services' && query.row) return { page: 'service', query: { row: query.row } };
-  const page = [...pages, ...otherPages].find((name) => name === wanted) ?? 'overview';
+  const page = [...pages, ...otherPages].find((name) => name === path) ?? 'overview';
   return { page, query };
 }
 

@@ -21,11 +21,7 @@ export interface FollowedSyncers {
 export function followSyncers(): FollowedSyncers {
   const { daemon } = getHost();
   const resource = new Resource<SiteSyncers>(async () => {
-    // A daemon of an older version has no guided way.
-    const setup = await daemon.replicaSetup({}).catch((error: unknown) => {
-      if ((error as { code?: string }).code === 'control.unsupported') return undefined;
-      throw error;
-    });
+    const setup = await daemon.replicaSetup({});
     return { setup, cluster: await daemon.cluster({}) };
   });
 

@@ -35,7 +35,7 @@ export function servicesMeant<Row extends Named>(
   return having((given, part) => given === '' || given.toLowerCase() === part.toLowerCase());
 }
 
-/** If there is one service, its row has sources and rules. `row` is the id by which earlier versions named it. */
+/** If there is one service, its row has sources and rules. */
 export async function loadServices(
   daemon: Pick<DaemonClient, 'serviceMatrix'>,
   query: Route['query'],
@@ -51,10 +51,9 @@ export async function loadServices(
     strict: true,
   };
   const withId = async (id: string) => (await daemon.serviceMatrix({ ...all, id })).rows;
-  const { name = '', row = '' } = query;
-  if (name === '') return row === '' ? [] : withId(row);
-  // An older daemon only knows `text`.
-  const { rows } = await daemon.serviceMatrix({ ...all, name, text: name, compact: true });
+  const { name = '' } = query;
+  if (name === '') return [];
+  const { rows } = await daemon.serviceMatrix({ ...all, name, compact: true });
   const meant = servicesMeant(rows, query);
   const [only, second] = meant;
   return only === undefined || second !== undefined ? meant : withId(only.id);

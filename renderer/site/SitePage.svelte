@@ -46,11 +46,7 @@
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
   const own = $derived(current?.identity?.cluster ?? '');
-  /** Earlier versions had a page per direction, `#/link?from=…&to=…`. */
-  const name = $derived(
-    router.get('name') ||
-      ([router.get('from'), router.get('to')].find((end) => end !== '' && end !== own) ?? own),
-  );
+  const name = $derived(router.get('name') || own);
   const isOwn = $derived(name === own);
   const site = $derived(
     current &&

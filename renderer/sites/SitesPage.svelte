@@ -48,8 +48,7 @@
   const sites = $derived(
     current === undefined ? [] : withReports(siteStates(current, isOutdated), fleet.sites),
   );
-  /** Addresses of earlier versions name one site as `cluster`. */
-  const text = $derived(router.get('text') || router.get('cluster'));
+  const text = $derived(router.get('text'));
   const rows = $derived(listed(sites, text));
   const members = $derived(current?.members?.members ?? []);
   /** Members that are no syncer of any site that has a page. */

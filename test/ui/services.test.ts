@@ -84,12 +84,10 @@ it('keeps the columns in the order of their names while a site is silent', async
   expect(others).toEqual(others.toSorted());
 });
 
-it('opens a service from a link of an earlier version, and tries its addresses', async ({
-  open,
-}) => {
+it('opens a service from a link, and tries its addresses', async ({ open }) => {
   const { page, visit, complaints } = await open(
     'loaded',
-    'services?row=default|default|production|bank|refunds',
+    'service?app=bank&name=refunds&environment=production',
   );
   await page.getByRole('row', { name: /^shanghai.*6 copies.*bank\/refunds/ }).waitFor();
   await page.getByRole('button', { name: 'Try its addresses now' }).press('Enter');

@@ -47,7 +47,6 @@ export async function startControlServer(
   const bind = binder(server);
   await bind(grpcTarget(address.path));
   if (address.kind === 'socket') await closeToOthers(address);
-  else for (const alias of address.aliases) await bind(grpcTarget(alias));
   const { operators } = address;
   if (operators !== undefined) {
     // Syncing matters more, and administrators can still connect.

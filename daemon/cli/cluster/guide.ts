@@ -142,14 +142,6 @@ export async function joinedAsReplica(
   return hasArrived ? exitCodes.ok : exitCodes.unavailable;
 }
 
-/** Returns `undefined` for an older daemon. */
-export function setupOf(client: ControlClient): Promise<ReplicaSetup | undefined> {
-  return client.call('getReplicaSetup', {}).catch((error: unknown) => {
-    if (error instanceof SyncerError && error.code === 'control.unsupported') return undefined;
-    throw error;
-  });
-}
-
 export function printSetup(session: Session, setup: ReplicaSetup): void {
   const { t } = session;
   const { phase, machines, checks, failure, openInvitations } = setup;

@@ -43,9 +43,7 @@ const reviewCommand: CommandSpec = {
     const limit =
       numberOption(options, 'limit', maxServices) ?? (session.json ? maxServices : shownServices);
     const review = await fetchReview(session, { cluster: site, limit });
-    // A daemon of an earlier version knows only the list.
-    if (review === undefined) await listCommand.run?.(session, _args, options);
-    else if (session.json)
+    if (session.json)
       session.printJson({ ...(await client.call('listHeld', { cluster: site })), ...review });
     else {
       if (review.sites.length === 0) await printEmpty(session, 'cli.empty.held', options);

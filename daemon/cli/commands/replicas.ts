@@ -28,7 +28,7 @@ const statusCommand: CommandSpec = {
     const code =
       state.mode === 'cluster' && state.leader === undefined ? exitCodes.failure : exitCodes.ok;
     const notices = await rulesNotes(session, client);
-    const setup = state.mode === 'single' ? await setupOf(client) : undefined;
+    const setup = state.mode === 'single' ? await client.call('getReplicaSetup', {}) : undefined;
     if (session.json) session.printJson({ ...state, notices, setup });
     else {
       print(session, state);

@@ -62,10 +62,6 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   const file = textOption(options, 'program');
   const program = file === undefined ? undefined : await ServerFile.open(file);
   const client = await session.connect();
-  // A daemon before 0.4.0 refuses this request, but would ignore these fields and admit a full member.
-  if (uses > 1 || limited || ownSite) await client.call('listInvitations', {});
-  // Before an invitation is made that an older daemon would serve nothing for.
-  if (program !== undefined) await client.call('getUpgrade', {});
   const invitation = await client.call('invite', {
     forMs: validity === undefined ? undefined : durationFrom('--for', validity),
     addresses: [...wordsOf(textOption(options, 'addr') ?? '')],

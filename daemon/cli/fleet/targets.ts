@@ -24,15 +24,10 @@ export function targetName({ site, node }: Target): string {
   return node === undefined ? site : `${site}/${node}`;
 }
 
-/** An older daemon manages none. */
 export async function fetchManagedSites(session: Session): Promise<readonly ManagedSite[]> {
   const client = await session.connect();
-  try {
-    for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt)) {
-      return sites;
-    }
-  } catch (error) {
-    if (!(error instanceof SyncerError && error.code === 'control.unsupported')) throw error;
+  for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt)) {
+    return sites;
   }
   return [];
 }

@@ -102,16 +102,6 @@ it('suspects the proxy if another certificate comes through it', async () => {
   expect(remedyOf(error)).toContain(`the proxy ${proxy.address} may be inspecting TLS`);
 });
 
-it.each(locales)('describes the errors of an older daemon in %s', (locale) => {
-  const errors = [
-    new SyncerError('invite.unreachable', { reasons: 'hub:443 is silent' }),
-    new SyncerError('invite.other-site', { address: 'hub:443' }),
-  ];
-  for (const error of errors) {
-    expect(describeError(error, createTranslator(locale)).remedy).not.toContain('{');
-  }
-});
-
 it('names the MTU if a connection is accepted and stalls, and rpc.bind if it is refused', async () => {
   useProxyVariables('');
   const server = createServer((socket) => socket.on('error', () => undefined).resume());

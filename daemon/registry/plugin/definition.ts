@@ -47,20 +47,11 @@ type DriverCalls = Omit<
   'kind' | 'normalise' | 'losses' | 'renewBatchSize' | 'background'
 >;
 
-/** API 1 was released with these members, so a driver that names them must still compile. The syncer never reads them. */
-type IgnoredMembers = Optional<
-  Pick<
-    BuiltInFeatures,
-    'adoptInstance' | 'lastListedMs' | 'toolCopies' | 'replication' | 'consumersOf'
-  >
->;
-type Optional<T> = { [Name in keyof T]?: T[Name] | undefined };
-
 /**
  * An external driver. `awaited`, `consumerView`, `longestLeaseSeconds` and `writesPerCall` have no effect: the syncer does
  * not read them from a driver that has its own thread.
  */
-export type PluginDriver = Omit<DriverCalls & IgnoredMembers, 'builtIn'>;
+export type PluginDriver = Omit<DriverCalls, 'builtIn'>;
 
 /** Built-in drivers run in the syncer's own thread, so they can provide functions if `content` is not enough. */
 export type BuiltInDriver = DriverCalls & Partial<Pick<RegistryDriver, 'normalise' | 'losses'>>;
