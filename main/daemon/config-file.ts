@@ -54,7 +54,7 @@ const shown = z.object({
   driverOptions: z.array(z.custom<ConfigEntry>()).default([]),
 });
 
-/** What `syncer config set --json` and `config back --json` print. */
+/** What `syncer config set --json` and `config rollback --json` print. */
 const changed = z.object({
   version: z.string(),
   restartKeys: z.array(z.string()),
@@ -116,7 +116,7 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
     },
     applyConfig: ({ changes, expectedVersion }) => set(changes, ['--expect', expectedVersion]),
     async rollBackConfig({ expectedVersion }) {
-      return outcomeOf(await ask(changed, 'back', ['--expect', expectedVersion]));
+      return outcomeOf(await ask(changed, 'rollback', ['--expect', expectedVersion]));
     },
   };
 }

@@ -42,7 +42,7 @@ const commands: Readonly<
   'edit-rule': () => ['config', 'show'],
   'show-rules': () => ['config', 'show'],
   'add-rule': () => ['status'],
-  decide: (site) => ['held', 'list', '--cluster', site],
+  decide: (site) => ['held', 'list', '--site', site],
   ask: (subject) => ['why', subject],
   'ask-there': (_site, asked) => ['why', asked],
   'show-instances': (text) => ['instances', text],

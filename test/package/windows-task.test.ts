@@ -13,5 +13,7 @@ it('starts with the system, and has no trigger that would undo a stop', () => {
 });
 
 it('runs the daemon under the command that restarts it after a crash', () => {
-  expect(task).toContain(`service run --config "${configFile}" --data-dir "${dataDirectory}"`);
+  expect(task).toContain(
+    `system-service run --config "${configFile}" --data-dir "${dataDirectory}"`,
+  );
 });

@@ -58,7 +58,7 @@ export async function checkCluster(resources: string, target: PackageTarget): Pr
     for (const { dataDir } of replicas)
       await until('a replica starts no etcd', () => etcdOf(dataDir));
     // The command fails until the replica knows a leader.
-    const status = ['cluster', 'status', '--data-dir', path.join(folder, 'a')];
+    const status = ['replicas', 'status', '--data-dir', path.join(folder, 'a')];
     await until('the replicas elect no leader', () =>
       syncerAt(
         node,

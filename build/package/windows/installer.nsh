@@ -39,9 +39,9 @@ Var pid
 !macro customCheckAppRunning
   ${If} $installMode == "all"
   ${OrIf} ${isForAllUsers}
-    nsExec::Exec '"$INSTDIR\resources\node\node.exe" "$INSTDIR\resources\daemon\index.js" service stop'
+    nsExec::Exec '"$INSTDIR\resources\node\node.exe" "$INSTDIR\resources\daemon\index.js" system-service stop'
     Pop $0
-    ; Versions before 0.2.0 lack that command.
+    ; In case the installed program lacks that command, or has failed.
     !insertmacro syncerRun schtasks '/End /TN "${syncerTask}"'
   ${EndIf}
   !insertmacro IS_POWERSHELL_AVAILABLE

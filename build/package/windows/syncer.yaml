@@ -1,6 +1,6 @@
 # Settings of the syncer that starts with the system. What is not set keeps its default; `syncer config
 # show --config` with this file lists every key with its value and where it came from. A change is taken
-# after "syncer service stop" and "syncer service start".
+# after "syncer system-service stop" and "syncer system-service start".
 #
 # registry:
 #   addresses: [http://127.0.0.1:30100]

@@ -8,7 +8,7 @@ export function taskLines(application: string, state: string): readonly string[]
   return [
     '<?xml version="1.0" encoding="UTF-16"?>',
     '<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">',
-    // No repetition, which would undo a requested stop. `syncer service run` restarts a daemon that fails.
+    // No repetition, which would undo a requested stop. `syncer system-service run` restarts a daemon that fails.
     '<Triggers><RegistrationTrigger/><BootTrigger/></Triggers>',
     // LocalService: few rights on this machine, none on others.
     '<Principals><Principal id="daemon"><UserId>S-1-5-19</UserId></Principal></Principals>',
@@ -23,7 +23,7 @@ export function taskLines(application: string, state: string): readonly string[]
     '</Settings>',
     '<Actions Context="daemon"><Exec>',
     `<Command>${resources}\\node\\node.exe</Command>`,
-    `<Arguments>"${resources}\\daemon\\index.js" service run --config "${state}\\syncer.yaml" --data-dir "${state}"</Arguments>`,
+    `<Arguments>"${resources}\\daemon\\index.js" system-service run --config "${state}\\syncer.yaml" --data-dir "${state}"</Arguments>`,
     '</Exec></Actions>',
     '</Task>',
   ];

@@ -131,7 +131,7 @@ const runCommand: CommandSpec = {
 function required(options: OptionValues, name: string, argument: string): string {
   const value = textOption(options, name);
   if (value !== undefined) return value;
-  throw new SyncerError('request.missing-argument', { argument, command: 'service run' });
+  throw new SyncerError('request.missing-argument', { argument, command: 'system-service run' });
 }
 
 async function printStatus(session: Session, service: SystemService): Promise<ServiceState> {

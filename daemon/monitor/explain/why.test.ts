@@ -196,7 +196,7 @@ const situations: readonly Situation[] = [
     'payments',
     { instances: [found('shanghai', 'held')] },
     'shanghai no longer lists 1 instance of shop/payments 1.0.0. You decide whether the copies here are removed.',
-    'syncer held list --cluster shanghai',
+    'syncer held list --site shanghai',
   ],
   [
     'refused by the registry',

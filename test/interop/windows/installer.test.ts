@@ -132,7 +132,7 @@ describe.skipIf(reason !== undefined)(`the Windows installer${skipNote(reason)}`
     expect(installed).toContain('/Create /F /TN "ServiceCenter Syncer"');
     const task = await readFile(driveC('task.xml'), 'utf16le');
     expect(task).toContain('<Command>C:\\R&amp;D 程序\\Syncer\\resources\\node\\node.exe');
-    expect(task).toContain('service run --config "C:\\ProgramData\\syncer\\syncer.yaml"');
+    expect(task).toContain('system-service run --config "C:\\ProgramData\\syncer\\syncer.yaml"');
     expect((await readdir(data())).sort()).toEqual(['desktop.yaml', 'operators', 'syncer.yaml']);
 
     const removed = await execute('uninstall', '/allusers');
