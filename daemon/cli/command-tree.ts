@@ -14,7 +14,7 @@ export function commandIn(root: Command, argv: readonly string[]): Command {
 }
 
 export function subcommand(command: Command, word: string): Command | undefined {
-  return command.commands.find((one) => one.name() === word || one.alias() === word);
+  return command.commands.find((one) => one.name() === word);
 }
 
 export function pathOf(command: Command): string {

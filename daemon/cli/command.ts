@@ -10,8 +10,6 @@ export interface OptionSpec {
   /** In commander's syntax: `--limit <number>`, `-w, --watch`. */
   readonly flags: string;
   readonly about: MessageKey;
-  /** A released spelling of the flag, which works but is not listed. */
-  readonly alias?: string;
   readonly choices?: readonly string[];
   /** It may be given several times. */
   readonly repeats?: boolean;
@@ -40,8 +38,6 @@ export type ActionOf = (
 
 export interface CommandSpec {
   readonly name: string;
-  /** A released name, which works but is not listed. */
-  readonly alias?: string | undefined;
   /** In commander's syntax: `<subject>`, `[site]`, `[ids...]`. */
   readonly arguments?: string;
   /** The allowed values of its argument. */
@@ -85,7 +81,7 @@ export interface CommandSpec {
 }
 
 /** What `syncer --help` lists of a command, which is known without its code. A test compares it with the spec. */
-export interface CommandEntry extends Pick<CommandSpec, 'name' | 'alias' | 'about'> {
+export interface CommandEntry extends Pick<CommandSpec, 'name' | 'about'> {
   readonly heading: MessageKey;
   /** What follows the name in the list: `[options] <site>`. Empty for a group. */
   readonly usage: string;

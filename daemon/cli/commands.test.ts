@@ -23,7 +23,7 @@ describe('the list of commands', () => {
     for (const { load, heading: _heading, ...listed } of commands) {
       const spec = await load();
       const usage = `${spec.run === undefined ? '' : '[options]'} ${spec.arguments ?? ''}`.trim();
-      expect(listed).toEqual({ name: spec.name, alias: spec.alias, about: spec.about, usage });
+      expect(listed).toEqual({ name: spec.name, about: spec.about, usage });
     }
   });
 
@@ -31,8 +31,8 @@ describe('the list of commands', () => {
     ['--help', []],
     ['--lang en status --help', ['status']],
     ['help keys', ['keys']],
-    ['help cluster', ['replicas']],
-    ['token withdraw --help', ['withdraw', 'token']],
+    ['help replicas', ['replicas']],
+    ['token revoke --help', ['token']],
   ])('loads only what “%s” names', async (line, expected) => {
     const loaded: string[] = [];
     const entries = commands.map((entry) => ({

@@ -29,12 +29,7 @@ export const commands: readonly CommandEntry[] = [
     ),
   ]),
   ...group('cli.help.group-inspect', [
-    entry(
-      'sites',
-      '[options]',
-      async () => (await import('./fleet/sites.ts')).sitesCommand,
-      'clusters',
-    ),
+    entry('sites', '[options]', async () => (await import('./fleet/sites.ts')).sitesCommand),
     entry(
       'services',
       '[options] [text]',
@@ -115,12 +110,7 @@ export const commands: readonly CommandEntry[] = [
       '[options]',
       async () => (await import('./commands/members.ts')).membersCommand,
     ),
-    entry(
-      'replicas',
-      '',
-      async () => (await import('./commands/replicas.ts')).replicasCommand,
-      'cluster',
-    ),
+    entry('replicas', '', async () => (await import('./commands/replicas.ts')).replicasCommand),
     entry('secure', '[options]', async () => (await import('./commands/pool.ts')).secureCommand),
     entry('keys', '', async () => (await import('./commands/keys.ts')).keysCommand),
     entry('managers', '', async () => (await import('./fleet/managers.ts')).managersCommand),
@@ -158,11 +148,8 @@ export const commands: readonly CommandEntry[] = [
       '[options] <file-or-url>',
       async () => (await import('./commands/import.ts')).importCommand,
     ),
-    entry(
-      'system-service',
-      '',
-      async () => (await import('./commands/service.ts')).serviceCommand(),
-      'service',
+    entry('system-service', '', async () =>
+      (await import('./commands/service.ts')).serviceCommand(),
     ),
     entry(
       'restart',
@@ -206,11 +193,6 @@ function group(heading: MessageKey, entries: readonly Ungrouped[]): readonly Com
   return entries.map((one) => ({ ...one, heading }));
 }
 
-function entry(
-  name: CommandName,
-  usage: string,
-  load: CommandEntry['load'],
-  alias?: string,
-): Ungrouped {
-  return { name, alias, usage, about: `cli.about.${name}`, load };
+function entry(name: CommandName, usage: string, load: CommandEntry['load']): Ungrouped {
+  return { name, usage, about: `cli.about.${name}`, load };
 }

@@ -43,11 +43,11 @@ it('shows the facts, decides by service, and names the sites that still wait', a
     sites: [{ cluster: 'shanghai', losing: 1 }],
   });
 
-  expect((await held('approve', '--cluster', 'shanghai', '--service', 'order')).code).toBe(
+  expect((await held('approve', '--site', 'shanghai', '--service', 'order')).code).toBe(
     exitCodes.notFound,
   );
   expect((await held('approve', '--all', '--service', 'orders')).code).toBe(exitCodes.usage);
-  const approved = await held('approve', '--cluster', 'shanghai', '--service', 'orders');
+  const approved = await held('approve', '--site', 'shanghai', '--service', 'orders');
   expect(approved.out).toContain('are held at wuhan (1)');
   expect(backend.orders).toEqual(['approve {"ids":["3f1c"]}']);
 });

@@ -99,10 +99,8 @@ async function buildRoot(
       return `${command.name()} ${usage}`.replace(' [options]', '').trimEnd();
     },
   });
-  for (const { name, alias, about, heading, load } of entries) {
-    const spec = words.some((word) => word === name || word === alias)
-      ? await load()
-      : { name, about, examples: [] };
+  for (const { name, about, heading, load } of entries) {
+    const spec = words.includes(name) ? await load() : { name, about, examples: [] };
     root.commandsGroup(parts.t(heading)).addCommand(build(spec, parts, done));
   }
   // Again, so that it is in the last group.
@@ -152,7 +150,6 @@ function refuseFlagAsValue(root: Command, argv: readonly string[]): void {
 
 function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) => void): Command {
   const command = dress(new Command(spec.name), parts).description(parts.t(spec.about));
-  if (spec.alias !== undefined) command.alias(spec.alias);
   if (spec.arguments !== undefined) {
     const list = spec.arguments.split(' ').map((name) => new Argument(name));
     if (spec.argumentChoices !== undefined) list[0]?.choices([...spec.argumentChoices]);
@@ -163,7 +160,7 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
   }
   const { run } = spec;
   if (run === undefined) return command;
-  for (const option of optionsOf(spec)) addOption(command, option, parts.t);
+  for (const option of optionsOf(spec)) command.addOption(optionFrom(option, parts.t));
   for (const flags of retiredFlagsOf(spec)) {
     const retired = new Option(flags).hideHelp();
     const notice = parts.t('cli.say.retired-flag', { flag: `--${retired.name()}` });
@@ -229,18 +226,6 @@ export function optionsOf(spec: CommandSpec): readonly OptionSpec[] {
 function retiredFlagsOf({ options = [], retiredFlags = [] }: CommandSpec): readonly string[] {
   const takesConfig = options.some(({ about }) => about === 'cli.option.config');
   return takesConfig ? [...retiredFlags, '--compatibility <version>'] : retiredFlags;
-}
-
-function addOption(command: Command, spec: OptionSpec, t: Translate): void {
-  const option = optionFrom(spec, t);
-  command.addOption(option);
-  if (spec.alias === undefined) return;
-  const former = new Option(spec.flags.replace(/--\S+/, spec.alias)).hideHelp();
-  command
-    .addOption(former)
-    .on(`option:${former.name()}`, (value?: string) =>
-      command.setOptionValue(option.attributeName(), value ?? true),
-    );
 }
 
 function optionFrom(spec: OptionSpec, t: Translate): Option {

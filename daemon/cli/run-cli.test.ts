@@ -86,7 +86,7 @@ it('lets the running daemon judge its file, because it has variables of its own'
   const expects = { key: 'config.expects.some-value', parameters: {} } as const;
   const wrong = { code: 'config.missing-value', key: 'guard.count', parameters, expects } as const;
   judged.mockReturnValue({ problems: [wrong], restartKeys: [] });
-  for (const words of [['check'], ['back'], ['set', 'guard.share=0.5']]) {
+  for (const words of [['check'], ['rollback'], ['set', 'guard.share=0.5']]) {
     const { code, error } = await run(['config', ...words]);
     expect(code).toBe(exitCodes.config);
     expect(error).toContain('guard.count has no value (own.yaml:1)');
@@ -184,7 +184,7 @@ it('ends a pause by the daemon’s clock, because that of a laptop may be wrong'
 it.each(['held', 'activity', 'members', 'instances', 'services'])(
   'says that no site has the name if %s finds nothing',
   async (command) => {
-    const { code, out } = await run([command, '--cluster', 'shangai']);
+    const { code, out } = await run([command, '--site', 'shangai']);
     expect(code).toBe(0);
     expect(out).toContain('No site is called shangai. Known sites: beijing, shanghai');
   },
@@ -196,7 +196,7 @@ it('shows what consumers find of each service', async () => {
 
 const readers = [
   ['status'],
-  ['clusters'],
+  ['sites'],
   ['services'],
   ['instances'],
   ['explain', 'payments'],
@@ -270,7 +270,7 @@ describe('commands that change something', () => {
   it.each([
     [['pause', 'shanghai'], 'pause shanghai'],
     [['resume'], 'resume all'],
-    [['held', 'approve', '--cluster', 'shanghai'], 'approve {"cluster":"shanghai"}'],
+    [['held', 'approve', '--site', 'shanghai'], 'approve {"cluster":"shanghai"}'],
     [['held', 'keep', '3f1c', '--for', '1h'], 'keep {"ids":["3f1c"]} until'],
     [['force-leave', 'sh-1', '--prune'], 'force-leave sh-1 prune'],
     [['leave'], 'leave'],
@@ -299,7 +299,7 @@ describe('what goes wrong', () => {
     [['status', '--data-dir', '--json'], exitCodes.usage, 'syncer status needs --data-dir <'],
     [['pause', 'nowhere'], exitCodes.notFound, 'There is no site nowhere'],
     [['held', 'keep', '3f1c', '3f1d'], exitCodes.notFound, 'There is no held removal 3f1d'],
-    [['held', 'approve', '--cluster', 'shangai'], exitCodes.notFound, 'no site shangai'],
+    [['held', 'approve', '--site', 'shangai'], exitCodes.notFound, 'no site shangai'],
     [['diff', '--except', 'held,x'], exitCodes.usage, 'except cannot be x'],
     [['diff', '--except', 'x'], exitCodes.usage, '--except cannot be x'],
     [['config', 'set'], exitCodes.usage, 'syncer config set needs'],

@@ -49,9 +49,6 @@ describe('words', () => {
 });
 
 it.each([
-  ['clusters', 'sites'],
-  ['held list --cluster shanghai', 'held list --site shanghai'],
-  ['services --cluster=nowhere', 'services --site nowhere'],
   [
     'config show --sc-addr 10.0.0.1:30100 --sc-plugin eureka',
     'config show --registry-addr 10.0.0.1:30100 --registry-kind eureka',

@@ -158,7 +158,7 @@ it(
     const site = await startSite('replica', { mode: 'cluster', cluster: { etcd: [url], etcdTls } });
     // In cluster mode, a mapping reaches SQLite only after etcd has it.
     await untilMapped(site);
-    expect(await syncer('cluster', 'status', '--data-dir', site.dataDir)).toMatchObject({
+    expect(await syncer('replicas', 'status', '--data-dir', site.dataDir)).toMatchObject({
       leader: site.node,
     });
   },

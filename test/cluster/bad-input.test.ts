@@ -71,11 +71,11 @@ async function start(
   return daemon;
 }
 
-/** Waits until `syncer cluster` prints this, and returns its exit code. */
+/** Waits until `syncer replicas` prints this, and returns its exit code. */
 function says({ dataDir }: TestDaemon, words: RegExp): Promise<number> {
   return poll(
     async () => {
-      const { out, error, code } = await askSyncer(dataDir, ['cluster']);
+      const { out, error, code } = await askSyncer(dataDir, ['replicas']);
       expect(out.replaceAll(/\s+/g, ' ') + error).toMatch(words);
       return { code };
     },

@@ -1,4 +1,4 @@
-// `syncer cluster migrate` as people run it, between a state file and a real etcd: in both directions,
+// `syncer replicas migrate` as people run it, between a state file and a real etcd: in both directions,
 // killed halfway and run again, beside a running daemon, and refused where necessary.
 // @module-tag etcd
 
@@ -59,7 +59,7 @@ interface Run {
 }
 
 const command = (target: string): readonly string[] => [
-  ...['cluster', 'migrate', target],
+  ...['replicas', 'migrate', target],
   ...['--cluster-name', 'beijing', '--etcd-addr', member.clientUrl],
 ];
 
@@ -114,10 +114,10 @@ function isRest(outcome: Record<string, unknown>, there: number, count: number):
   expect(outcome.written).toBe(puts);
 }
 
-describe('syncer cluster migrate', () => {
+describe('syncer replicas migrate', () => {
   it('reports what it would do, without doing it', async () => {
     await fill(range(0, 10));
-    const run = await migrate('etcd', ['--plan']);
+    const run = await migrate('etcd', ['--dry-run']);
     expect(run).toMatchObject({ code: 0, error: '' });
     expect(run.out).toContain('10 mappings to write, 0 mappings to remove, 0 unchanged');
     expect(run.out).toContain('--mode cluster');

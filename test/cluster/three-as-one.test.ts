@@ -102,7 +102,7 @@ describe('a site of three', () => {
     'looks like one cluster to another site, which continues with another replica without a snapshot',
     { tags: 'posix' },
     async () => {
-      const { out } = await askSyncer(far.dataDir, ['clusters', '--json']);
+      const { out } = await askSyncer(far.dataDir, ['sites', '--json']);
       const { clusters } = JSON.parse(out) as { clusters: { name: string; replicas: object[] }[] };
       const sizes = Object.fromEntries(
         clusters.map(({ name, replicas }) => [name, replicas.length]),

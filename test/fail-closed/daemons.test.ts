@@ -134,7 +134,7 @@ it(
     expect(await ending('token', 'create', '--name', 'new', '--role', 'viewer')).toBe(
       '74 store.unwritable',
     );
-    expect(await ending('token', 'withdraw', 'script')).toBe('74 store.not-durable');
+    expect(await ending('token', 'revoke', 'script')).toBe('74 store.not-durable');
     expect(await ending('pause', 'stolen')).toBe('74 store.not-durable');
     expect(await ending('expel', 'stolen', '--yes')).toBe('74 store.not-durable');
     expect(await ending('withdraw', '--yes')).toBe('74 store.not-durable');
@@ -169,7 +169,7 @@ it(
       .poll(async () => (await stateOf(waiting)).registry?.state, patience)
       .toBe('answering');
     await startSite('a', other, { flags, node: 'other' });
-    const clusterAt = (dataDir: string) => json<ClusterState>(dataDir, 'cluster', 'status');
+    const clusterAt = (dataDir: string) => json<ClusterState>(dataDir, 'replicas', 'status');
     await expect.poll(async () => (await clusterAt(other)).leader, patience).toBe('other');
     expect(await clusterAt(waiting)).toMatchObject({ mode: 'cluster', role: 'follower' });
   },

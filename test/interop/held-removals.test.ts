@@ -84,7 +84,7 @@ it.skipIf(missing !== undefined)(
     await eventually(() => ask(beijing.daemon, 'held')).toMatch(
       /30 removals from guangzhou wait.*The registry of guangzhou was down from.*It now lists no instance. 3 services would lose.*are held at shanghai \(30\)/,
     );
-    expect(await ask(beijing.daemon, 'held', 'approve', '--cluster', 'guangzhou')).toContain(
+    expect(await ask(beijing.daemon, 'held', 'approve', '--site', 'guangzhou')).toContain(
       'are held at shanghai (30)',
     );
     await eventually(() => ask(beijing.daemon, 'activity', '--incidents')).toContain(

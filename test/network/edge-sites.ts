@@ -62,7 +62,7 @@ export async function addReplicas([first, ...others]: readonly [
   Machine,
   ...Machine[],
 ]): Promise<void> {
-  const { codes } = await askJson<{ codes: string[] }>(first, 'cluster invite');
+  const { codes } = await askJson<{ codes: string[] }>(first, 'replicas invite');
   await Promise.all(others.map((other, index) => askJson(other, `join ${codes[index]}`)));
   await askJson(first, 'cluster switch --wait 3m');
 }

@@ -33,11 +33,11 @@ export function ask<Answer>(dataDir: string, ...words: string[]): Promise<Answer
   );
 }
 
-/** Waits until `syncer cluster status` at a replica says this. */
+/** Waits until `syncer replicas status` at a replica says this. */
 export async function statusSays(site: ReplicaSite, node: string, words: string): Promise<void> {
   await poll(
     async () => {
-      const { out } = await askSyncer(dataDirOf(site, node), ['cluster', 'status']);
+      const { out } = await askSyncer(dataDirOf(site, node), ['replicas', 'status']);
       expect(out.replaceAll(/\s+/g, ' ')).toContain(words);
       return true;
     },
@@ -58,7 +58,7 @@ export async function secure(
   };
 }
 
-/** Returns what `syncer cluster status --json` shows, at a fraction of its cost. */
+/** Returns what `syncer replicas status --json` shows, at a fraction of its cost. */
 export async function stateOf(site: ReplicaSite, node: string): Promise<ClusterState> {
   const client = await connectControl(controlAddress(dataDirOf(site, node)), { version: 'test' });
   try {

@@ -22,10 +22,7 @@ export const migrateCommand: CommandSpec = {
     'syncer replicas migrate etcd --dry-run --etcd-addr http://10.0.0.5:2379',
     'syncer replicas migrate sqlite --data-dir /var/lib/syncer --json',
   ],
-  options: [
-    { flags: '--dry-run', alias: '--plan', about: 'cli.option.migrate-plan' },
-    ...configOptions,
-  ],
+  options: [{ flags: '--dry-run', about: 'cli.option.migrate-plan' }, ...configOptions],
   ownDataDir: true,
   exits: ['config', 'notFound', 'temporary', 'io'],
   async run(session, [target = ''], options) {

@@ -84,7 +84,7 @@ async function command(name: string, script: string): Promise<void> {
 
 async function upgrade(...argv: string[]): Promise<{ code: number; out: string; error: string }> {
   let [out, error] = ['', ''];
-  const code = await runCli(['cluster', 'upgrade', ...argv], {
+  const code = await runCli(['replicas', 'upgrade', ...argv], {
     out: (text) => (out += text),
     error: (text) => (error += text),
     environment: {

@@ -23,7 +23,7 @@ export const activityCommand: CommandSpec = {
   options: [
     { flags: '--incidents', about: 'cli.option.incidents' },
     { flags: '--changes', about: 'cli.option.recorded-changes' },
-    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
+    { flags: '--site <name>', about: 'cli.option.cluster' },
     { flags: '--service <name>', about: 'cli.option.service' },
     { flags: '--instance <id>', about: 'cli.option.instance' },
     { flags: '--action <word>', about: 'cli.option.action' },

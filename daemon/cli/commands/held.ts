@@ -19,7 +19,7 @@ import { numberOption } from '../paging.ts';
 import type { Session } from '../session.ts';
 
 const selectionOptions: readonly OptionSpec[] = [
-  { flags: '--site <name>', alias: '--cluster', about: 'cli.option.held-cluster' },
+  { flags: '--site <name>', about: 'cli.option.held-cluster' },
   { flags: '--service <name>', about: 'cli.option.held-service' },
   { flags: '--all', about: 'cli.option.held-all' },
   ...planOptions,
@@ -33,7 +33,7 @@ const reviewCommand: CommandSpec = {
   about: 'cli.about.held-review',
   examples: ['syncer held', 'syncer held review --site shanghai --limit 100'],
   options: [
-    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
+    { flags: '--site <name>', about: 'cli.option.cluster' },
     { flags: '--limit <rows>', about: 'cli.option.limit' },
   ],
   list: true,
@@ -56,7 +56,7 @@ const listCommand: CommandSpec = {
   name: 'list',
   about: 'cli.about.held-list',
   examples: ['syncer held list', 'syncer held list --site shanghai'],
-  options: [{ flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' }],
+  options: [{ flags: '--site <name>', about: 'cli.option.cluster' }],
   list: true,
   async run(session, _args, options) {
     const client = await session.connect();

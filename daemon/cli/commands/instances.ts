@@ -17,7 +17,7 @@ export const instancesCommand: CommandSpec = {
     'syncer instances --sort since --desc --limit 20',
   ],
   options: [
-    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
+    { flags: '--site <name>', about: 'cli.option.cluster' },
     {
       flags: '--state <state>',
       about: 'cli.option.instance-state',

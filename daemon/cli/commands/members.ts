@@ -16,7 +16,7 @@ export const membersCommand: CommandSpec = {
       about: 'cli.option.member-status',
       choices: ['alive', 'leaving', 'left', 'failed'],
     },
-    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
+    { flags: '--site <name>', about: 'cli.option.cluster' },
   ],
   list: true,
   async run(session, _args, options) {

@@ -93,7 +93,7 @@ describe('syncer replicas', () => {
   it.each(['en', 'zh-CN'])(
     'shows the leader and the state of each replica, within 80 columns, %s',
     async (lang) => {
-      const { code, out } = await run('cluster', 'status', '--lang', lang);
+      const { code, out } = await run('replicas', 'status', '--lang', lang);
       expect(code).toBe(exitCodes.ok);
       for (const word of ['syncer011', 'syncer012', 'syncer013', '3.4.23', '7']) {
         expect(out).toContain(word);
@@ -113,11 +113,11 @@ describe('syncer replicas', () => {
       spare: { type: 'already' },
       leaderlessMs: undefined,
     };
-    const { code, out } = await run('cluster');
+    const { code, out } = await run('replicas');
     expect(code).toBe(exitCodes.failure);
     expect(out).toContain('beijing has no leader');
     expect(out).toContain('waits for two');
-    expect(JSON.parse((await run('cluster', '--json')).out)).not.toHaveProperty('leader');
+    expect(JSON.parse((await run('replicas', '--json')).out)).not.toHaveProperty('leader');
   });
 
   it('says why nobody leads, in both languages, and so does the state', async () => {
@@ -129,11 +129,11 @@ describe('syncer replicas', () => {
       leaderlessMs: 60_000,
     };
     const words = 'No replica of beijing leads: etcd has no quorum: 1 of 3 members answers.';
-    const { code, out } = await run('cluster');
+    const { code, out } = await run('replicas');
     expect(code).toBe(exitCodes.failure);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(words);
-    expect(JSON.parse((await run('cluster', '--json')).out)).toMatchObject({ trouble: words });
-    expect((await run('cluster', '--lang', 'zh-CN')).out).toContain('3 个成员中有 1 个应答');
+    expect(JSON.parse((await run('replicas', '--json')).out)).toMatchObject({ trouble: words });
+    expect((await run('replicas', '--lang', 'zh-CN')).out).toContain('3 个成员中有 1 个应答');
     expect((await run('status')).out.replaceAll(/\s+/g, ' ')).toContain(words);
     const state = viewState(backend);
     expect(state.summary?.overall).toBe('degraded');
@@ -151,7 +151,7 @@ describe('syncer replicas', () => {
       ],
       problem: { code: 'waits-for-single', single: 'syncer011' },
     };
-    const { out } = await run('cluster');
+    const { out } = await run('replicas');
     expect(out).toMatch(/^syncer011 .* alive +single /m);
     expect(out).toMatch(/^syncer012 .* alive +follows /m);
     expect(out).toMatch(/^x .* left +– /m);
@@ -163,16 +163,16 @@ describe('syncer replicas', () => {
       spare: { type: 'members', answering: 2, members: 3 },
       mapping: { ...healthy.mapping, unreadable: ['/servicecenter-syncer/v1/mappings/x'] },
     };
-    const { out } = await run('cluster', 'status');
+    const { out } = await run('replicas', 'status');
     expect(out).toContain('No machine may fail now: 2 of 3 etcd members answer');
-    expect(JSON.parse((await run('cluster', '--json')).out)).toMatchObject({ oneMayFail: false });
+    expect(JSON.parse((await run('replicas', '--json')).out)).toMatchObject({ oneMayFail: false });
     expect(out).toContain('1 mapping in etcd is unreadable');
   });
 
   it('says in words what is wrong with the mapping in etcd', async () => {
     view = { ...healthy, mapping: { ...healthy.mapping, state: 'away' } };
-    expect((await run('cluster')).out).toContain('outdated, because etcd does not answer.');
-    expect((await run('cluster', '--lang', 'zh-CN')).out).not.toContain('away');
+    expect((await run('replicas')).out).toContain('outdated, because etcd does not answer.');
+    expect((await run('replicas', '--lang', 'zh-CN')).out).not.toContain('away');
   });
 
   it.each([
@@ -184,8 +184,8 @@ describe('syncer replicas', () => {
     [undefined, 'none', [], 'It is not known yet whether'],
   ] as const)('says whether etcd is encrypted: %s, %s', async (encrypted, reason, nodes, words) => {
     view = { ...healthy, encryption: { encrypted, reason, nodes } };
-    expect((await run('cluster')).out.replaceAll('\n', ' ')).toContain(words);
-    const { etcd } = JSON.parse((await run('cluster', '--json')).out) as {
+    expect((await run('replicas')).out.replaceAll('\n', ' ')).toContain(words);
+    const { etcd } = JSON.parse((await run('replicas', '--json')).out) as {
       etcd: { encrypted?: boolean; encryptedText: string };
     };
     expect(etcd.encrypted).toBe(encrypted);
@@ -195,7 +195,7 @@ describe('syncer replicas', () => {
   });
 
   it('prints the whole state for scripts', async () => {
-    const { out } = await run('cluster', 'status', '--json');
+    const { out } = await run('replicas', 'status', '--json');
     expect(JSON.parse(out)).toMatchObject({
       mode: 'cluster',
       cluster: 'beijing',
@@ -210,21 +210,21 @@ describe('syncer replicas', () => {
   });
 
   it('hands the lead over, and takes replicas out', async () => {
-    expect((await run('cluster', 'transfer-leader')).out).toContain('syncer012 is now the leader');
-    expect((await run('cluster', 'replace', 'syncer013')).code).toBe(exitCodes.ok);
-    expect((await run('cluster', 'forget', 'syncer013', '--json')).out).toContain('syncer013');
+    expect((await run('replicas', 'transfer-leader')).out).toContain('syncer012 is now the leader');
+    expect((await run('replicas', 'replace', 'syncer013')).code).toBe(exitCodes.ok);
+    expect((await run('replicas', 'forget', 'syncer013', '--json')).out).toContain('syncer013');
     expect(backend.orders).toEqual(['remove syncer013 and rejoin', 'remove syncer013 for good']);
   });
 
   it('says why not', async () => {
     refusal = new SyncerError('cluster.still-alive', { node: 'syncer012' });
-    const refused = await run('cluster', 'forget', 'syncer012');
+    const refused = await run('replicas', 'forget', 'syncer012');
     expect(refused.code).toBe(exitCodes.failure);
     expect(refused.error).toContain('syncer012 is still running');
-    expect((await run('cluster', 'forget')).code).toBe(exitCodes.usage);
+    expect((await run('replicas', 'forget')).code).toBe(exitCodes.usage);
     backend.replicas = undefined;
-    expect((await run('cluster', 'status')).out).toContain('is a single syncer');
-    const alone = await run('cluster', 'transfer-leader');
+    expect((await run('replicas', 'status')).out).toContain('is a single syncer');
+    const alone = await run('replicas', 'transfer-leader');
     expect(alone.code).toBe(exitCodes.failure);
     expect(alone.error).toContain('--mode cluster');
   });

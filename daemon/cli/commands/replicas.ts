@@ -10,7 +10,6 @@ import {
   cancelCommand,
   inviteReplicasCommand,
   printSetup,
-  setupOf,
   switchCommand,
 } from '../cluster/guide.ts';
 import { migrateCommand } from '../cluster/migrate.ts';
@@ -74,7 +73,6 @@ const forgetCommand: CommandSpec = {
 
 export const replicasCommand: CommandSpec = {
   name: 'replicas',
-  alias: 'cluster',
   about: 'cli.about.replicas',
   examples: [],
   subcommands: [

@@ -40,25 +40,25 @@ describe('syncer system-service', () => {
     const stopped = await run(host, 'service');
     expect(stopped.code).toBe(69);
     expect(stopped.out).toMatch(/is stopped\.\nConfiguration: \/etc\/syncer\/syncer.yaml/);
-    const started = await run(host, 'service start --json');
+    const started = await run(host, 'system-service start --json');
     expect(JSON.parse(started.out)).toMatchObject({ registered: true, state: 'running' });
-    expect((await run(host, 'service status')).code).toBe(0);
-    const { code, out } = await run(host, 'service stop', 'zh-CN');
+    expect((await run(host, 'system-service status')).code).toBe(0);
+    const { code, out } = await run(host, 'system-service stop', 'zh-CN');
     expect([code, out]).toEqual([0, expect.stringContaining('已停止')]);
   });
 
   it('says how to enable a unit that does not start with the system', async () => {
-    const { out } = await run(systemdHost('inactive', 'disabled'), 'service status');
+    const { out } = await run(systemdHost('inactive', 'disabled'), 'system-service status');
     expect(out).toContain('systemctl enable syncer');
   });
 
   it('allows the account that used sudo', async () => {
-    const { out } = await run(systemdHost('active', 'enabled'), 'service allow');
+    const { out } = await run(systemdHost('active', 'enabled'), 'system-service allow');
     expect(out).toBe('alice may manage the daemon after the next login.\n');
   });
 
   it('says that there is none', async () => {
-    await expect(run(fakeHost('darwin'), 'service start')).rejects.toMatchObject({
+    await expect(run(fakeHost('darwin'), 'system-service start')).rejects.toMatchObject({
       code: 'service.not-installed',
       exitCode: 66,
     });
@@ -77,7 +77,7 @@ describe('syncer system-service uninstall', () => {
 
   it('changes nothing unasked, and then runs the script of the server file', async () => {
     const host = machine([uninstaller, dataPath('/var/lib/syncer', 'state.db')]);
-    const line = 'service uninstall --keep-copies --purge --json';
+    const line = 'system-service uninstall --keep-copies --purge --json';
     const answer = { purge: true, copies: 'keep' };
     const asked = await run(host, line);
     expect([asked.code, JSON.parse(asked.out)]).toEqual([1, { ...answer, done: false }]);
@@ -93,12 +93,12 @@ describe('syncer system-service uninstall', () => {
     [' --purge', '--purge'],
   ])('leaves a Debian package to dpkg%s', async ([flag, action]) => {
     const host = machine([], 'some-syncer');
-    expect((await run(host, `service uninstall --yes${flag}`)).code).toBe(0);
+    expect((await run(host, `system-service uninstall --yes${flag}`)).code).toBe(0);
     expect(host.commands.at(-1)).toBe(`/usr/bin/dpkg ${action} some-syncer`);
   });
 
   it('needs no daemon on a machine that was never set up', async () => {
-    const { code, out } = await run(machine([uninstaller]), 'service uninstall --yes');
+    const { code, out } = await run(machine([uninstaller]), 'system-service uninstall --yes');
     expect([code, out]).toEqual([0, expect.not.stringContaining('copies')]);
   });
 
@@ -109,7 +109,7 @@ describe('syncer system-service uninstall', () => {
       { code: 'service.needs-root', exitCode: 77 },
     ],
   ] as const)('refuses what it cannot uninstall (%#)', async ([host, error]) => {
-    await expect(run(host, 'service uninstall --purge --yes')).rejects.toMatchObject(error);
+    await expect(run(host, 'system-service uninstall --purge --yes')).rejects.toMatchObject(error);
     expect(host.commands.join()).not.toContain(uninstaller);
   });
 

@@ -94,7 +94,6 @@ export function serviceCommand(hostOf: (environment: Host['environment']) => Hos
 
   return {
     name: 'system-service',
-    alias: 'service',
     about: 'cli.about.system-service',
     examples: ['syncer system-service status'],
     subcommands: [status, action('start'), action('stop'), allow, uninstall, runCommand],

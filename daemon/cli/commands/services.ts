@@ -22,10 +22,7 @@ export const servicesCommand: CommandSpec = {
     'syncer services --sort health',
     'syncer services orders --sort foreign --desc',
   ],
-  options: [
-    { flags: '--site <name>', alias: '--cluster', about: 'cli.option.cluster' },
-    ...pageOptions,
-  ],
+  options: [{ flags: '--site <name>', about: 'cli.option.cluster' }, ...pageOptions],
   list: true,
   async run(session, [text = ''], options) {
     const client = await session.connect();

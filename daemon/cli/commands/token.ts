@@ -75,7 +75,6 @@ const listCommand: CommandSpec = {
 
 const withdrawCommand: CommandSpec = {
   name: 'revoke',
-  alias: 'withdraw',
   arguments: '<name>',
   about: 'cli.about.token-withdraw',
   examples: ['syncer token revoke grafana'],

@@ -166,7 +166,6 @@ function setAt(
 
 export const backCommand: CommandSpec = {
   name: 'rollback',
-  alias: 'back',
   oneDaemon: true,
   about: 'cli.about.config-back',
   examples: [

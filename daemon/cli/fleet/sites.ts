@@ -22,7 +22,6 @@ import { fetchManagedSites } from './targets.ts';
 
 export const sitesCommand: CommandSpec = {
   name: 'sites',
-  alias: 'clusters',
   about: 'cli.about.sites',
   examples: ['syncer sites', 'syncer sites --json'],
   list: true,

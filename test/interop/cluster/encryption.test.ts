@@ -135,11 +135,11 @@ describe('the etcd of a closed pool', () => {
     expect(await waysIn(site, one, certificateOf(site, two))).toEqual(['peer https']);
   });
 
-  it('lets `cluster migrate` and `cluster replace` work', async () => {
-    const plan = await ask(fileOf(one), 'cluster', 'migrate', 'sqlite', '--plan');
+  it('lets `replicas migrate` and `replicas replace` work', async () => {
+    const plan = await ask(fileOf(one), 'replicas', 'migrate', 'sqlite', '--dry-run');
     expect(plan).toHaveProperty('plan');
     const before = await etcdPid(site, three);
-    await ask(fileOf(one), 'cluster', 'replace', three);
+    await ask(fileOf(one), 'replicas', 'replace', three);
     await poll(async () => (await etcdPid(site, three)) !== before || undefined, 120_000);
     await settled(site, true);
   });
@@ -223,7 +223,7 @@ describe('the etcd of a closed pool', () => {
     const proof = await guide.watchNothingGoes();
     await stop(lost, 'SIGKILL');
     remove(fileOf(lost));
-    await ask(fileOf(by), 'cluster', 'forget', lost);
+    await ask(fileOf(by), 'replicas', 'forget', lost);
     await start(lost);
     await invite(lost, fileOf(by));
     await settled(site, true);

@@ -1,4 +1,4 @@
-// Faults of the etcd of a site with three replicas, and the commands of `syncer cluster`. Real
+// Faults of the etcd of a site with three replicas, and the commands of `syncer replicas`. Real
 // daemons, real etcd processes, and a second site that must notice nothing.
 
 import { execFile } from 'node:child_process';
@@ -29,10 +29,10 @@ interface Run {
   readonly error: string;
 }
 
-/** Runs `syncer cluster …` against one of the replicas. */
+/** Runs `syncer replicas …` against one of the replicas. */
 async function syncer(node: string, ...words: readonly string[]): Promise<Run> {
   const { dataDir } = site.machines.get(node)!;
-  const argv = [syncerProgram, 'cluster', ...words, '--data-dir', dataDir, '--lang', 'en'];
+  const argv = [syncerProgram, 'replicas', ...words, '--data-dir', dataDir, '--lang', 'en'];
   try {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, argv);
     return { code: 0, out: stdout, error: stderr };

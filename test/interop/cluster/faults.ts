@@ -169,9 +169,9 @@ export function machineFaults(stage: Stage): Readonly<Record<string, Fault>> {
   };
 }
 
-/** Runs `syncer cluster` at a replica. Tries again while nobody leads, for example after the previous round. */
+/** Runs `syncer replicas` at a replica. Tries again while nobody leads, for example after the previous round. */
 async function ask({ site }: Stage, node: string, ...words: readonly string[]): Promise<void> {
   const { dataDir } = site.machines.get(node)!;
-  const command = [process.execPath, syncerProgram, 'cluster', ...words, '--data-dir', dataDir];
+  const command = [process.execPath, syncerProgram, 'replicas', ...words, '--data-dir', dataDir];
   await poll(() => promisify(execFile)(command[0]!, command.slice(1)), 60_000, 1_000);
 }

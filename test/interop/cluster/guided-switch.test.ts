@@ -33,7 +33,7 @@ const run = (node: string, ...words: string[]) => askSyncer(dataDirOf(site, node
 const askAt = <Answer>(node: string, ...words: string[]): Promise<Answer> =>
   ask<Answer>(dataDirOf(site, node), ...words);
 const setupNow = async (): Promise<ReplicaSetup> =>
-  (await askAt<{ setup: ReplicaSetup }>(first, 'cluster', 'status')).setup;
+  (await askAt<{ setup: ReplicaSetup }>(first, 'replicas', 'status')).setup;
 
 /** Starts a machine whose site and registry come from its file alone. */
 async function start(node: string, settings?: object): Promise<void> {
@@ -63,7 +63,7 @@ function startFar(): Promise<TestDaemon> {
 /** Does nothing if both are there already. */
 async function inviteBoth(): Promise<void> {
   if ((await setupNow()).machines.length === 2) return;
-  const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
+  const { codes } = await askAt<{ codes: string[] }>(first, 'replicas', 'invite');
   expect(codes).toHaveLength(2);
   const joins = await Promise.all([second, third].map((node, at) => run(node, 'join', codes[at]!)));
   for (const { code, out, error } of joins) {
@@ -231,13 +231,13 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
   }, 120_000);
 
   it('refuses the switch before the machines are there, and a code at a site that works', async () => {
-    const early = await run(first, 'cluster', 'switch');
+    const early = await run(first, 'replicas', 'switch');
     expect(early.code).toBe(1);
     expect(early.error).toContain('no machine has been invited');
 
-    const { codes } = await askAt<{ codes: string[] }>(first, 'cluster', 'invite');
+    const { codes } = await askAt<{ codes: string[] }>(first, 'replicas', 'invite');
     expect((await askSyncer(far.dataDir, ['join', codes[0]!])).code).not.toBe(0);
-    expect(await askAt(first, 'cluster', 'cancel')).toEqual({ dismissed: [], unreached: [] });
+    expect(await askAt(first, 'replicas', 'cancel')).toEqual({ dismissed: [], unreached: [] });
     expect((await run(second, 'join', codes[0]!)).code).toBe(77);
   });
 
@@ -245,7 +245,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     await inviteBoth();
     expect(readFileSync(fileOf(second), 'utf8')).toContain(hookSecret);
     await unnoticed(async () => {
-      const cancelled = await askAt(first, 'cluster', 'cancel');
+      const cancelled = await askAt(first, 'replicas', 'cancel');
       expect(cancelled).toEqual({ dismissed: [second, third], unreached: [] });
       await poll(
         async () => ((await setupNow()).phase === 'alone' ? true : undefined),
@@ -269,7 +269,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     const marker = path.join(dataDirOf(site, first), 'switch.json');
     installEtcd(`test -e '${marker}' && exit 1; exec etcd "$@"`);
     const longestMs = await unnoticed(async () => {
-      const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
+      const outcome = await run(first, 'replicas', 'switch', '--wait', '2m');
       expect(outcome.out + outcome.error).toContain('The last switch was undone');
       expect(outcome.code).toBe(1);
     });
@@ -332,7 +332,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     const hidden = await farSite.applications.service({ serviceName: 'private' });
     const longestMs = await unnoticed(async () => {
       const instance = await farSite.applications.instance(hidden, { endpoints: [privateAt] });
-      const outcome = await run(first, 'cluster', 'switch', '--wait', '2m');
+      const outcome = await run(first, 'replicas', 'switch', '--wait', '2m');
       expect(outcome.out + outcome.error).toContain('beijing has three syncers now');
       await settled(site, true);
       await farSite.applications.remove(hidden, instance);
@@ -342,7 +342,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
       expect(JSON.stringify(await readHistory(site.registry.url))).not.toContain(privateAt);
     }
     expect((await run(third, 'token', 'list')).out).toContain('dashboard');
-    expect(await askAt(third, 'cluster', 'status')).toMatchObject({ notices: [] });
+    expect(await askAt(third, 'replicas', 'status')).toMatchObject({ notices: [] });
     await mappingsAgree(site);
   });
 
@@ -371,7 +371,7 @@ describe('from one syncer to three', { timeout: 600_000 }, () => {
     await configure('guard.count=1000', 'guard.share=1');
     await run(first, 'pause', 'shanghai');
 
-    expect((await run(first, 'cluster', 'switch', '--wait', '2m')).code).toBe(0);
+    expect((await run(first, 'replicas', 'switch', '--wait', '2m')).code).toBe(0);
     // The pool has added the site to the names of machines that it had admitted before.
     const leader = (await settled(site, true)).leader!.replace(`-${site.cluster}`, '');
     expect((await run(leader, 'status')).out).toMatch(/paused/i);

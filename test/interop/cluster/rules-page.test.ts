@@ -125,7 +125,7 @@ it(
     await page.keyboard.press('Enter');
     await endpointsAt(farSite).not.toContain(payments);
 
-    expect(await askSyncer(dataDirOf(leader), ['cluster', 'transfer-leader'])).toMatchObject({
+    expect(await askSyncer(dataDirOf(leader), ['replicas', 'transfer-leader'])).toMatchObject({
       code: 0,
     });
     // Registered after all that the new leader could export by mistake.

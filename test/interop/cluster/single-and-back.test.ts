@@ -47,7 +47,7 @@ async function startAlone(): Promise<TestDaemon> {
 async function ask(...words: readonly string[]): Promise<string> {
   const { dataDir } = site.machines.get('syncer012')!;
   const argv = [syncerProgram, ...words, '--json', '--lang', 'en', '--data-dir', dataDir];
-  // `cluster status` ends with 1 while nobody leads, but prints the same.
+  // `replicas status` ends with 1 while nobody leads, but prints the same.
   return promisify(execFile)(process.execPath, argv).then(
     ({ stdout }) => stdout,
     (thrown: unknown) => (thrown as { stdout: string }).stdout,
@@ -71,7 +71,7 @@ async function isNotSucceeded(): Promise<void> {
     // Longer than an election and the lease of the leader's key.
     await wait(8_000);
     expect(leaderOf(site)).toBeUndefined();
-    const { trouble } = JSON.parse(await ask('cluster', 'status')) as { trouble: string };
+    const { trouble } = JSON.parse(await ask('replicas', 'status')) as { trouble: string };
     expect(trouble).toMatch(/^syncer011 of this site runs as a single syncer/);
   } finally {
     alone.signal('SIGCONT');
@@ -79,11 +79,11 @@ async function isNotSucceeded(): Promise<void> {
   await goesOn(guide, 'after-it-was-not-heard');
 }
 
-/** Runs `syncer cluster migrate` for the data directory of the single syncer. */
+/** Runs `syncer replicas migrate` for the data directory of the single syncer. */
 async function migrate(target: 'etcd' | 'sqlite'): Promise<Record<string, unknown>> {
   const { dataDir } = site.machines.get('syncer011')!;
   const { stdout } = await promisify(execFile)(process.execPath, [
-    ...[syncerProgram, 'cluster', 'migrate', target, '--json', '--data-dir', dataDir],
+    ...[syncerProgram, 'replicas', 'migrate', target, '--json', '--data-dir', dataDir],
     ...['--cluster-name', site.cluster, '--etcd-addr', etcd.clientUrl],
   ]);
   return JSON.parse(stdout) as Record<string, unknown>;

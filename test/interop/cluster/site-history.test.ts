@@ -67,7 +67,7 @@ it('is continued by the next leader', { timeout: 900_000 }, async () => {
   await askSyncer(dirOf(first), ['pause', 'shanghai']);
   await historyHas(dirOf(first), 'connected', 'paused');
 
-  await askSyncer(dirOf(first), ['cluster', 'transfer-leader']);
+  await askSyncer(dirOf(first), ['replicas', 'transfer-leader']);
   await historyHas(dirOf(await nextLeader(site, first)), 'connected', 'paused', 'paused');
   await poll(
     async () => {

@@ -112,7 +112,7 @@ it.concurrent.for(['all at once', 'one by one'])(
         await second.stop();
         startOurs(second);
         await expect
-          .poll(() => ours[1]?.ask('cluster', 'status'), { timeout: 180_000, interval: 1_000 })
+          .poll(() => ours[1]?.ask('replicas', 'status'), { timeout: 180_000, interval: 1_000 })
           .toMatch(/Go syncers of this site still run\s+\(north-3\)/);
         expect(logs()).not.toContain('are adopted');
         await third.stop();
