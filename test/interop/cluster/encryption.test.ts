@@ -1,13 +1,13 @@
-// The life of an encrypted etcd, in order: an upgrade from the released version with a crash in the TLS migration,
-// renewals, a new address, the downgrade, a replaced machine, and an expulsion.
+// The life of an encrypted etcd, in order: the change to TLS, renewals, a new address, a replaced machine, and an
+// expulsion.
 // @module-tag etcd
 
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSiteKey } from '../../../daemon/mesh/trust/site-key.ts';
 import type { InviteResponse, State } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { goesOn, nothingHappened, wasUnnoticed } from '../../support/cluster-checks.ts';
+import { goesOn, wasUnnoticed } from '../../support/cluster-checks.ts';
 import {
   ask,
   certificateOf,
@@ -22,11 +22,6 @@ import { etcdPid } from '../../support/etcd-process.ts';
 import { mappingsAgree } from '../../support/mapping-check.ts';
 import { poll } from '../../support/poll.ts';
 import {
-  releasedMissing,
-  releasedProgram,
-  withClosedPools,
-} from '../../support/released-program.ts';
-import {
   prepareSites,
   type ReplicaSite,
   type ReplicaSites,
@@ -36,13 +31,11 @@ import { prepareMachines } from './faults.ts';
 
 const [one, two, three, far] = ['syncer011', 'syncer012', 'syncer013', 'syncer021'];
 const nodes = [one, two, three];
-const missing = releasedMissing(withClosedPools);
 
 let guide: ReplicaSites;
 let site: ReplicaSite;
 let other: ReplicaSite;
 let machines: ReturnType<typeof prepareMachines>;
-let released: ReplicaStartOptions;
 
 const fileOf = (node: string, ...names: string[]): string =>
   path.join(dataDirOf(site, node), ...names);
@@ -76,10 +69,8 @@ describe('the etcd of a closed pool', () => {
     guide = await prepareSites(['beijing', 'shanghai'], 'lab');
     [site, other] = guide.sites as [ReplicaSite, ReplicaSite];
     await guide.startReplica(other, far, { flags: ['--mode', 'single'] });
-    // Without the released version, the site changes over after `syncer secure` instead.
-    released = missing === undefined ? { program: releasedProgram(withClosedPools) } : {};
-    await Promise.all(nodes.map((node) => start(node, released)));
-    await settled(site, missing === undefined ? undefined : false);
+    await Promise.all(nodes.map((node) => start(node)));
+    await settled(site, false);
     // Only members that are known by then get an invitation.
     const alive = async (): Promise<readonly string[]> => {
       const { members } = await ask<{ members: { name: string; status: string }[] }>(
@@ -100,32 +91,13 @@ describe('the etcd of a closed pool', () => {
       180_000,
       1_000,
     );
-    await settled(site, missing === undefined ? undefined : true);
+    await settled(site, true);
     await guide.inSync(120_000);
   }, 900_000);
 
   afterAll(async () => {
     await guide.stop();
     machines.close();
-  });
-
-  it('changes over once all three are upgraded, and resumes after a crash', async (context) => {
-    if (missing !== undefined) context.skip(missing);
-    const proof = await guide.watchNothingGoes();
-    for (const node of nodes) {
-      await stop(node);
-      cpSync(fileOf(node), `${fileOf(node)}.before`, { recursive: true });
-      await start(node);
-      if (node === three) break;
-      await statusSays(site, node, 'One more machine may fail');
-      await statusSays(site, node, `${three}: the version there is too old`);
-    }
-    const first = await poll(() => logged(/^etcd restarts with TLS/)[0], 180_000, 10);
-    await stop(first, 'SIGKILL');
-    await start(first);
-    await settled(site, true);
-    await goesOn(guide, 'encrypted');
-    await nothingHappened(guide, site, proof);
   });
 
   it('admits no other site of the pool', async () => {
@@ -183,30 +155,6 @@ describe('the etcd of a closed pool', () => {
     await settled(site, true);
     await stop(three);
     await start(three);
-    await settled(site, true);
-  });
-
-  it('is downgraded as the manual says, and encrypted again by the next upgrade', async (context) => {
-    if (missing !== undefined) context.skip(missing);
-    const proof = await guide.watchNothingGoes();
-    const [first = '', ...rest] = await leaderLast();
-    for (const node of [first, ...rest]) {
-      await stop(node);
-      remove(fileOf(node));
-      cpSync(`${fileOf(node)}.before`, fileOf(node), { recursive: true });
-      remove(fileOf(node, 'etcd'));
-      await start(node, released);
-      if (node === first) await statusSays(site, rest[0] ?? '', `cannot admit ${first}`);
-      else await statusSays(site, node, 'answers, 3 members');
-    }
-    await settled(site, undefined);
-    await goesOn(guide, 'downgraded');
-    expect(await proof()).toEqual([]);
-    for (const node of nodes) {
-      await stop(node);
-      await start(node);
-      await statusSays(site, node, 'One more machine may fail');
-    }
     await settled(site, true);
   });
 

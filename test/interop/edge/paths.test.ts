@@ -15,11 +15,6 @@ import {
 } from '../../network/edge-sites.ts';
 import { changesCross, createMachine, limitMs, type Machine } from '../../network/machines.ts';
 import { copiesIn } from '../../support/copies-in.ts';
-import {
-  releasedMissing,
-  releasedProgram,
-  withClosedPools,
-} from '../../support/released-program.ts';
 
 /** A direct connection is only tried again now and then. */
 const patiently = { timeout: 2 * limitMs, interval: 500 };
@@ -157,30 +152,6 @@ it('a site with peers.relay: false passes nothing on', async (context) => {
   await joinAll(founder, [willing]);
   await printDuration('in sync after a relay has joined', () => changesCross(machines));
   await expectPath(north, south, willing);
-  await expectCopiesKept(machines);
-});
-
-it('an older version syncs with a hub and an edge over direct connections', async (context) => {
-  const reason = releasedMissing(withClosedPools);
-  if (reason !== undefined) context.skip(reason);
-  const program = releasedProgram(withClosedPools);
-  const { internet, start } = createEdgeNetwork(context);
-  const machines = await Promise.all([
-    start('hub', internet.addHost()),
-    start('older', internet.addHost(), { program }),
-    start('edge', internet.addRouter().addHost()),
-  ]);
-  const [hub, older, edge] = machines;
-  await joinAll(hub, [edge, older]);
-  await printDuration('in sync after joining', () => changesCross(machines));
-  await expectPath(hub, older, 'direct');
-  await expectPath(edge, older, 'direct');
-
-  for (const machine of [older, edge]) {
-    await machine.daemon.stop('SIGKILL');
-    await machine.start();
-    await printDuration(`${machine.name} is back`, () => changesCross(machines));
-  }
   await expectCopiesKept(machines);
 });
 

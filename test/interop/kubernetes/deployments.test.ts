@@ -93,7 +93,8 @@ describe.skipIf(skipped !== '')(
     };
 
     beforeAll(async () => {
-      site = await startImportingSite({ controllers: true }, undo);
+      // The last release works with both versions that run here.
+      site = await startImportingSite({ controllers: true }, undo, { program: releasedProgram() });
       await site.restartSyncer({ program: releasedProgram(withClosedPools) });
       await provide(
         [...cases, ...early].map(({ name }) => name).filter((name) => !name.startsWith('new')),

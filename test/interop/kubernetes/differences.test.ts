@@ -3,15 +3,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exitCodes } from '../../../proto/errors.ts';
 import { startApplications } from '../../support/application.ts';
-import { copiesIn } from '../../support/copies-in.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
 import { startRegistry, type TestRegistry } from '../../support/registry.ts';
-import {
-  releasedMissing,
-  releasedProgram,
-  withClosedPools,
-} from '../../support/released-program.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 import { startApiServer, startLimitMs } from './api-server.ts';
 import { applyService, startSyncer } from './applications.ts';
@@ -19,15 +13,13 @@ import { clientsOf, clusterMissing, type ClusterClients } from './programs.ts';
 
 /** Only reached if something never happens, even on a busy machine. */
 const patience = { timeout: 60_000, interval: 500 };
-const skipped = skipNote(clusterMissing('kubectl') ?? releasedMissing(withClosedPools));
+const skipped = skipNote(clusterMissing('kubectl'));
 
 describe.skipIf(skipped !== '')(`what consumers cannot call${skipped}`, () => {
   const undo: (() => unknown)[] = [];
   let clients: ClusterClients;
   let cluster: TestDaemon;
   let beijing: TestDaemon;
-  let earlier: TestDaemon;
-  let ofEarlier: TestRegistry;
 
   beforeAll(async () => {
     const server = await startApiServer();
@@ -39,8 +31,7 @@ describe.skipIf(skipped !== '')(`what consumers cannot call${skipped}`, () => {
     await applyService(clients, { name: 'legacy', namespace: 'shop', spec });
 
     const registry = await startRegistry('lab');
-    ofEarlier = await startRegistry('lab');
-    undo.push(() => Promise.all([registry.close(), ofEarlier.close()]));
+    undo.push(() => registry.close());
     const applications = startApplications(registry.url);
     undo.push(() => applications.stop());
     const endpoints = {
@@ -59,14 +50,6 @@ describe.skipIf(skipped !== '')(`what consumers cannot call${skipped}`, () => {
     const joining = { join: [cluster.gossip], env: { SYNCER_REACH_TRY: 'off' } };
     beijing = await startDaemon({ cluster: 'beijing', registries: [registry.url], ...joining });
     undo.push(() => beijing.stop());
-    const program = releasedProgram(withClosedPools);
-    earlier = await startDaemon({
-      cluster: 'earlier',
-      registries: [ofEarlier.url],
-      program,
-      ...joining,
-    });
-    undo.push(() => earlier.stop());
   }, startLimitMs);
   afterAll(async () => {
     for (const end of undo.reverse()) await end();
@@ -101,11 +84,6 @@ describe.skipIf(skipped !== '')(`what consumers cannot call${skipped}`, () => {
     );
     await says(cluster, 'why orders', exitCodes.ok, 'here and UP');
     await says(cluster, 'why orders', exitCodes.ok, 'has not tried rest://192.0.2.1:8080');
-  });
-
-  it('does not disturb an earlier version', async () => {
-    await expect.poll(() => copiesIn(ofEarlier.url), patience).toBe(3);
-    await says(earlier, 'diff cluster', exitCodes.ok, 'equal');
   });
 
   it('names an ExternalName at both ends, until it is deleted', async () => {

@@ -30,7 +30,11 @@ export interface KubeObject {
 export type ImportingSite = Awaited<ReturnType<typeof startImportingSite>>;
 
 /** Starts everything but the syncer of the cluster. Each function in `undo` ends a part, the last one first. */
-export async function startImportingSite(options: ApiServerOptions, undo: (() => unknown)[]) {
+export async function startImportingSite(
+  options: ApiServerOptions,
+  undo: (() => unknown)[],
+  ofSouth: Pick<DaemonOptions, 'program'> = {},
+) {
   const server = await startApiServer(options);
   undo.push(() => server.close());
   const clients = await clientsOf(server);
@@ -40,7 +44,12 @@ export async function startImportingSite(options: ApiServerOptions, undo: (() =>
   const applications = startApplications(center.url);
   undo.push(() => applications.stop());
   const noProbes = { SYNCER_REACH_TRY: 'off' };
-  const south = await startDaemon({ cluster: 'south', registries: [center.url], env: noProbes });
+  const south = await startDaemon({
+    cluster: 'south',
+    registries: [center.url],
+    env: noProbes,
+    ...ofSouth,
+  });
   undo.push(() => south.stop());
   const dataDir = join(clients.folder, 'north');
   let north: TestDaemon | undefined;

@@ -35,7 +35,8 @@ describe.skipIf(skipped !== '')(
         .filter((name) => name.startsWith(start));
 
     beforeAll(async () => {
-      site = await startImportingSite({ controllers: true }, undo);
+      // The last release works with both versions that run here.
+      site = await startImportingSite({ controllers: true }, undo, { program: releasedProgram() });
       node = await startNode(site.server);
       undo.push(() => node.close());
       await site.restartSyncer({ program: releasedProgram(withClosedPools) });
