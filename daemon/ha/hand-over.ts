@@ -53,7 +53,7 @@ export function createHandOver(options: HandOverOptions) {
     leadership()?.prefer(to);
   };
 
-  /** Waits for no answer, because older versions give none. */
+  /** Waits for no answer. */
   const announce = (): void => {
     leaderChanges.noteRequest();
     const others = alive().filter(({ name }) => name !== node);

@@ -17,8 +17,8 @@ export interface ReplicaCalls {
   /** Returns the leader, if that is another replica and etcd confirms it. */
   otherLeader(): string | undefined;
   /**
-   * Returns what that replica itself knows. Rejects with a `SyncerError`, which is `control.unsupported` for an older
-   * version. By default it leaves half of the client's timeout for an answer from here.
+   * Returns what that replica itself knows. Rejects with a `SyncerError`. By default it leaves half of
+   * the client's timeout for an answer from here.
    */
   call<Name extends UnaryMethod>(
     node: string,

@@ -93,7 +93,7 @@ export function setupIn(content: Uint8Array, source: string, options: ImportOpti
         },
       }));
   const files = documents.flatMap((document) => [document, ...embeddedIn(document, source)]);
-  // 0.2.0 did not see the last kind, so that must not displace what it imported from the same input.
+  // The last kind only counts if the input has none of the others.
   const [first, ...others] = [
     ...ofReleases(true),
     ...nacosSyncIn(files, source, options),

@@ -18,7 +18,7 @@ export interface CallAnswer {
   /** `instanceDigest`. */
   readonly notListed: number[];
   readonly forbidden: number[];
-  /** Answers `RequestedCalls.kept`. 0.4.0 leaves out those that it exports, and earlier versions serve no others. */
+  /** Answers `RequestedCalls.kept`. */
   readonly kept?: { readonly served: number[]; readonly refused: number[] } | undefined;
   /** The lists are empty, and the last answer still holds. */
   readonly isRepeated: boolean;

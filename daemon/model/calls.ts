@@ -69,7 +69,7 @@ export interface GrantTable extends Pick<PortTable, 'rulesHash'> {
 
 /**
  * - `no-route`: no connection to the next site could be made, or it has broken.
- * - `no-gateway`: a site runs no gateway. It has not allowed any calls, has an older version, or is starting.
+ * - `no-gateway`: a site runs no gateway. It has not allowed any calls, or is starting.
  * - `no-relay`: a site between the two lacks `peers.relayCalls`.
  * - `not-allowed`: no rule lets this site call that instance now, or the consumer is outside `calls.from`.
  * - `not-listed`: its address is outside `calls.serve`.

@@ -16,7 +16,7 @@ export function decodeHealthReason(reason: string): HealthReason {
   return { code, detail };
 }
 
-/** The reason while a person has paused the export. Earlier versions show its detail, and keep their copies too. */
+/** The reason while a person has paused the export. */
 export const pausedReason = encodeHealthReason('paused', 'an operator there has paused the export');
 
 const failures: ReadonlySet<string | undefined> = new Set([

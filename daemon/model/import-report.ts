@@ -60,7 +60,6 @@ export function serviceDigest(serviceId: string): number {
   return hash52(serviceId) >>> 0;
 }
 
-/** An older syncer does not report these figures. */
 export interface ImportReport extends Partial<DifferenceFigures> {
   /** Copies of the origin's instances in the registry of the reporting site. */
   readonly copies: number;

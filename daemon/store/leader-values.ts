@@ -1,6 +1,5 @@
 // Values that the leader writes and every replica reads: the history of the sites (sync/measure/site-history.ts), and the
-// ports of calls (sync/routes/port-table.ts). They use the table of small values, so that the state file keeps its format
-// and an older version still opens it.
+// ports of calls (sync/routes/port-table.ts). They use the table of small values, so that the state file keeps its format.
 
 import type { StateStore, Store } from './ports.ts';
 

@@ -1,5 +1,5 @@
-// Finds the successors whose instances were copied here before this site knew whom they succeed, as when one of the two
-// ran 0.2.0 during the move. They inherit no import rules, which would remove or rename those copies without a plan.
+// Finds the successors whose instances were copied here before this site knew whom they succeed, as when a running site
+// gets its predecessors later. They inherit no import rules, which would remove or rename those copies without a plan.
 
 import type { Successions } from '../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../store/overrides.ts';

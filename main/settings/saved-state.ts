@@ -1,5 +1,4 @@
-// What the program remembers between its starts. It is not in the settings, which people export to other machines,
-// and which an older version sets aside if it finds an unknown key.
+// What the program remembers between its starts. It is not in the settings, which people export to other machines.
 
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';

@@ -1,5 +1,5 @@
-// Sends requests to a managed site, through the daemon of its manager. Each is wrapped in `Forward`, because an older daemon
-// would ignore a header, and carry out the request at its own site.
+// Sends requests to a managed site, through the daemon of its manager. Each is wrapped in `Forward`, because a daemon
+// that ignored a header would carry out the request at its own site.
 
 import { SyncerError } from '../errors.ts';
 import { ControlServiceService } from '../gen/syncer/control/v1/control.ts';

@@ -9,7 +9,7 @@ import {
 
 const timeoutMs = 5_000;
 
-/** Returns `undefined` if there is no answer: another program, a syncer before 0.2.0, or a refused certificate. */
+/** Returns `undefined` if there is no answer: another program, or a refused certificate. */
 export async function askGossipAddress(
   { host, port }: { readonly host: string; readonly port: number },
   credentials = ChannelCredentials.createInsecure(),

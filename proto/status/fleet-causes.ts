@@ -110,10 +110,8 @@ class PoolFacts {
         // Each site lists all others, and nearly all of these entries add nothing.
         if (peer.state === 'in-sync' && this.reports(peer.site)) continue;
         const absence = absences.find(({ subject }) => subject === peer.site);
-        // Sites before 0.5.0 have the time only in their conditions.
-        const { sinceMs = absence?.sinceMs } = peer;
         const isHandshake = absence?.remedy?.key === 'health.route-remedy.handshake';
-        this.#testimonies.get(peer.site)?.push({ ...peer, sinceMs, by, isHandshake });
+        this.#testimonies.get(peer.site)?.push({ ...peer, by, isHandshake });
       }
     }
     this.#members = Map.groupBy(evidence.members?.members ?? [], ({ cluster }) => cluster);

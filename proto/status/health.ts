@@ -46,7 +46,7 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
   return value?.$case === 'text' ? value.text : undefined;
 }
 
-/** What a daemon of an earlier version does not send, by the key of the text. */
+/** What a stored incident, or a daemon of version 0.5.0, may lack, by the key of the text. */
 export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.remedy.queue-backlog': { refused: 'no' },
   'reason.trial-undone': { fields: 'none' },

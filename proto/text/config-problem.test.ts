@@ -23,7 +23,7 @@ it('says in the language of the reader what a key may be', () => {
   expect(text).not.toContain('a whole number');
 });
 
-it('shows the English words of an earlier daemon', () => {
+it('shows the English words if there is no text to translate', () => {
   const { text } = describeConfigProblem(
     { ...problem, expects: undefined },
     createTranslator('en'),

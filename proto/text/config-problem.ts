@@ -23,7 +23,6 @@ export function parametersIn(
   nowMs: number,
 ): MessageParameters {
   const parameters = parametersOf(list, translate, nowMs);
-  // An earlier daemon only says it in English.
   if (expects === undefined) return parameters;
   return { ...parameters, expected: renderText(expects, translate, nowMs) };
 }

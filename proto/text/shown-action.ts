@@ -2,7 +2,7 @@
 
 import type { Activity } from '../gen/syncer/control/v1/control.ts';
 
-/** For scripts and earlier versions, the action of a replaced copy is `removed`. */
+/** In the store and for scripts, the action of a replaced copy is `removed`. */
 export function shownAction({ action, replaced }: Pick<Activity, 'action' | 'replaced'>): string {
   return replaced === true ? 'replaced' : action;
 }

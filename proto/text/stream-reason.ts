@@ -1,5 +1,5 @@
 // Translates the reasons that syncers give each other, such as why a stream has ended. They travel in English, because
-// earlier versions and logs show them as they are. The English texts in `link-reason` are those words exactly,
+// logs show them as they are. The English texts in `link-reason` are those words exactly,
 // except for the ones in `reworded`.
 
 import en from '../locales/en.json' with { type: 'json' };
@@ -7,7 +7,7 @@ import type { MessageKey, Translate } from './message-types.ts';
 
 type Name = keyof (typeof en)['link-reason'];
 
-/** The words that travel, where operators are shown plainer ones. Earlier versions recognise them, so they stay. */
+/** The words that travel, where operators are shown plainer ones. Other sites recognise them, so they stay. */
 const reworded: Partial<Record<Name, string>> = {
   dropped: 'no longer replicated with',
   quiet: 'nothing heard for {seconds} s',

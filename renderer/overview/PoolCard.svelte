@@ -62,7 +62,6 @@
   const mapping = $derived.by(() => {
     const { addresses = [], current = false } = pool.identity?.mappingEtcd ?? {};
     const inEtcd = addresses.length === 0 ? 'own' : 'etcd';
-    // Replicas before 0.5.0 do not say it.
     if (pool.identity?.mappingEtcd === undefined)
       return places.hasReplicas ? '' : t('ui.topology.mapping', { where: 'sqlite', addresses: '' });
     return t('ui.topology.mapping', {

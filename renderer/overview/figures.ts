@@ -23,7 +23,7 @@ export interface Delay {
   readonly worstMs: number;
   /** When that site was last measured. */
   readonly atMs: number | undefined;
-  /** An older syncer reports only a part of the delay. */
+  /** Only a part of the delay was measured. */
   readonly isLowerBound: boolean;
 }
 

@@ -11,7 +11,7 @@ import { isPreset } from '../../proto/setup/presets.ts';
 /** The value of a secret that is set. */
 export const hiddenJson = '"(hidden)"';
 
-/** Older daemons and external drivers describe no field. Then the value shows what kind it is. */
+/** External drivers describe no field. Then the value shows what kind it is. */
 export function kindOf({ key, valueJson, field }: ConfigEntry): ConfigField {
   const secret = valueJson === hiddenJson;
   if (field !== undefined) return { ...field, secret: field.secret || secret };

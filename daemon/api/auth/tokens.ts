@@ -47,7 +47,7 @@ type Kept = ContentOf<'tokens.json'>;
 const largestCount = 1_000;
 /** How many withdrawn tokens are remembered. */
 const maxWithdrawn = 10_000;
-/** A revoked upgrade key is stored and shared as a withdrawal with this id, which older versions keep too. */
+/** A revoked upgrade key is stored and shared as a withdrawal with this id. */
 const keyPrefix = 'upgrade key ';
 /** How exactly the last use is known. A lower value writes the file more often. */
 const usedWithinMs = 60_000;
@@ -297,7 +297,7 @@ function joined({ tokens, managers = [] }: Kept): TokenMap {
   return byHash([...tokens, ...managers]);
 }
 
-/** Without grants, the result is that of older versions, which compare it by its digest. */
+/** Replicas compare the result by its digest, so its format must not change. */
 function split(rows: readonly Token[]) {
   const managers = rows.filter(isGrant);
   return { tokens: rows.filter((row) => !isGrant(row)), ...(managers.length > 0 && { managers }) };

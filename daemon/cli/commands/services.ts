@@ -49,7 +49,6 @@ export const servicesCommand: CommandSpec = {
       {
         title: t('cli.column.found-here'),
         cell: ({ health, upInstances: up = 0, keptInstances: kept = 0, ...row }) => {
-          // An earlier daemon does not tell.
           if (health === undefined) return '–';
           const instances = Object.values(row.foreignInstances).reduce(
             (sum, count) => sum + count,

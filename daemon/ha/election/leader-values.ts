@@ -29,7 +29,7 @@ export function readLeader(
 export function readTerm(entry: Pick<EtcdEntry, 'key' | 'value'>): Term {
   const { node, epoch, lease, clear, ...validity } = readTermOf(entry);
   if (typeof lease !== 'string') throw new ForeignValue(entry.key);
-  // Older versions do not store it.
+  // A stored term may lack its validity.
   return { node, epoch, lease, clear: clear === true, ...validityOf(validity) };
 }
 

@@ -18,7 +18,7 @@ export type BootstrapResponse =
   | { readonly admission: Admission }
   | { readonly nothing: true };
 
-/** Fields beside those of the message, which older versions ignore. */
+/** Fields beside those of the message. */
 interface Envelope {
   /** Set if the sender's etcd is encrypted. */
   readonly tls?: true;
@@ -75,7 +75,7 @@ export function exchangeMessages(options: MessageOptions): Ask {
     try {
       if (!options.replicas().some(({ name }) => name === from)) return undefined;
       const { content, signer } = read(payload);
-      // So two replicas that were downgraded bootstrap a new etcd. Beside a third one, they would be a second cluster.
+      // So two replicas that have lost their keys bootstrap a new etcd. Beside a third one, they would be a second cluster.
       const isSurplus = 'founding' in content && options.replicas().length > maxMembers;
       if (signer === undefined && isEncrypted() && !isSurplus) return undefined;
       return write(await options.answer(content as BootstrapRequest, signer));

@@ -19,7 +19,7 @@ export interface MachineFacts extends NewMachine {
   readonly closedEtcdPort?: string | undefined;
   /** Why it did not answer, if the TLS handshake with it has failed. */
   readonly handshakeFailure?: string | undefined;
-  /** Its answer. `older`: it does not know the question. `undefined`: it did not answer. */
+  /** Its answer. `undefined`: it did not answer. */
   readonly readiness: Readiness | undefined;
 }
 

@@ -119,7 +119,7 @@ export class Directory {
       ...(roster?.workstations ?? []),
       ...announced.map(({ info }) => info.cluster),
     ]);
-    // An older version that runs with a registry again cannot tell the roster.
+    // A member may run with a registry again before the roster says so.
     for (const one of syncers) {
       if (one.status === 'alive' && !announcesWorkstation(one)) names.delete(one.info.cluster);
     }

@@ -61,7 +61,7 @@ export interface SiteRoute {
   readonly isUnknown?: boolean;
   /** Whether its export comes over a connection to its own address. */
   readonly isDirect: boolean;
-  /** In a closed pool: whether its version has no links, and can only be reached at its address. */
+  /** In a closed pool: whether it has no links, and can only be reached at its address. */
   readonly isOlder: boolean;
   /** Only known of the sites at the other end of our links. */
   readonly refusesRelay: boolean;

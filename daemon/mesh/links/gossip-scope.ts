@@ -15,7 +15,7 @@ export interface GossipScopeOptions {
 }
 
 export class GossipScope {
-  /** Addresses at which a version without links has answered. */
+  /** Addresses at which a syncer without links has answered. */
   readonly older = new Set<string>();
   /** Whether a member has said that it can dial us, or none can be asked. */
   isDecided = false;

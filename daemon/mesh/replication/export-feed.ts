@@ -154,7 +154,7 @@ export class ExportFeed {
     };
     const reason = source.health.reason || 'the registry was not trusted';
     const isHealthy = job.healthy && source.health.state === 'healthy';
-    // Without the kind of the registry, a site up to 0.4.0 would change the status of some copies.
+    // Without the kind of the registry, the importer cannot tell the status of some copies.
     const { registryNames } = source.health;
     const health = isHealthy
       ? source.health

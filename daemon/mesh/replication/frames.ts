@@ -25,7 +25,6 @@ export interface ImporterHello {
   readonly position: Position | undefined;
   readonly windowBytes: number;
   readonly wantedCluster: string;
-  /** Missing from earlier versions. */
   readonly predecessors?: readonly string[] | undefined;
 }
 
@@ -117,7 +116,6 @@ export interface ExporterHello {
   readonly position: Position;
   /** Whether other sites can be followed through this one. */
   readonly relays: boolean;
-  /** Missing from earlier versions. */
   readonly predecessors?: readonly string[] | undefined;
 }
 

@@ -31,7 +31,7 @@ export interface ReplicationLimits {
    * ends about 0.1 ms. A pool that would need more is large (`isLargePool`).
    */
   readonly beatsPerSecond: number;
-  /** Whether the tunnels of a small pool do without gRPC too (`framed/`). That costs a second handshake with 0.2.0. */
+  /** Whether the tunnels of a small pool do without gRPC too (`framed/`). */
   readonly isAlwaysFramed: boolean;
   /**
    * Every nth heartbeat of an idle stream has digests, which cost 2 KB and a comparison of 256

@@ -132,7 +132,7 @@ export class OutgoingHeartbeats {
       report: follower.report && byOurClock(follower.report, offsetMs),
       provenEqualMs: follower.provenEqualMs && follower.provenEqualMs + offsetMs,
     }));
-    // Earlier versions do not say since when.
+    // A stored pause may lack its beginning.
     figures.pausedSinceMs =
       report?.paused === true
         ? (figures.report?.pausedSinceMs ?? figures.pausedSinceMs ?? clock.nowMs())

@@ -96,7 +96,7 @@ export function createPeerCalls(options: PeerCallsOptions) {
           ? await pullFramed(current, address, signal)
           : undefined;
       signal.throwIfAborted();
-      // gRPC serves earlier versions, and reports why a site refuses us.
+      // gRPC serves small pools, and reports why a site refuses us.
       return (
         framed ??
         (await call(peer, address, (client) => pullOver(current, address, client, signal)))

@@ -15,7 +15,7 @@ const siteHeader = 'syncer-cluster-bin';
 const timeHeader = 'syncer-time-ms';
 
 export type RpcAnswer =
-  /** Versions before 0.2.0 tell neither their name nor their time. The offset is their clock minus ours. */
+  /** The offset is their clock minus ours. */
   | { readonly kind: 'answered'; readonly cluster?: string; readonly clock?: ClockOffset }
   | { readonly kind: 'silent' }
   /** The TLS handshake failed, or the other end does not serve replication to us. */

@@ -32,7 +32,7 @@ const lingerMs = 2_000;
 
 /** What is known of one member, by its site and RPC address. */
 interface Destination extends Endpoint {
-  /** As it was last announced. Missing if it never was, like an older version. */
+  /** As it was last announced. Missing if it never was. */
   member?: Announced;
   route?: TunnelRoute | undefined;
   /** What the last direct attempt has shown. It is forgotten when the member or we have moved. */

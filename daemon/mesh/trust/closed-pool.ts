@@ -106,7 +106,7 @@ export class ClosedPool {
   /** Returns the name in the pool of the syncer with this configured name. Gossip would evict one of two with the same. */
   nodeName(configured: string): string {
     const { node, asked } = this.#names;
-    // The new site of a move takes the node name of the old one, and 0.2.0 has signed no succession for that.
+    // The new site of a move takes the node name of the old one, and a stored roster may have no succession for that.
     const isInherited = asked === `${configured}-new`;
     const isTaken = !isInherited && this.roster.isNodeOfOther(this.site, configured);
     return configured === asked || isTaken ? node : configured;

@@ -31,7 +31,7 @@ export interface Exchange {
   stop(): void;
 }
 
-/** Pause between two exchanges with a random member. Older versions that nobody can dial learn of changes this late. */
+/** Pause between two exchanges with a random member. A member without links that nobody can dial learns of changes this late. */
 const intervalMs = 4_000;
 const timeoutMs = 5_000;
 /** How many members we forward new statements to, so that the number of informed members multiplies at each step. */

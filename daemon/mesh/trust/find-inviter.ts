@@ -89,7 +89,7 @@ async function fetchRoot(
   const here = new Date(nowMs).toISOString();
   if (nowMs < from.getTime() || nowMs > to.getTime())
     throw new SyncerError('invite.clock', { here, from: from.toISOString(), to: to.toISOString() });
-  // The roots of versions before 0.4.0 begin in 2020.
+  // Some stored roots only begin in 2020.
   const { validFromDate: rootFrom } = new X509Certificate(root.bytes);
   if (nowMs < rootFrom.getTime())
     throw new SyncerError('invite.before-root', { here, from: rootFrom.toISOString() });

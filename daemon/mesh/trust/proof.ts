@@ -8,7 +8,7 @@ import { isGenuine, readStatement, type SignedText, type Statement } from './sta
 /** Of the new statements from one unproven source. Each costs three checks of a signature. The rest comes next time. */
 const maxStatements = 32;
 
-/** Returns our admission, which earlier versions expect first, and what it rests on. */
+/** Returns our admission, which comes first, and what it rests on. */
 export function ownProof({ roster, root }: ClosedPool): SignedText[] {
   const proof = new Set<Statement>();
   const add = (statement: Statement | undefined): void => {

@@ -23,8 +23,7 @@ const payloadSchema = z.discriminatedUnion('kind', [
     /** The hash of the invitation, from which an inviter that was restored from a backup learns that it is used. */
     invitation: z.string().max(64).optional(),
     /**
-     * The root's signature under `successionText`: its site takes the place of the signer's. It is a part of an admission,
-     * because earlier versions pass on no other kinds of statements.
+     * The root's signature under `successionText`: its site takes the place of the signer's.
      */
     succession: z.string().max(200).optional(),
     /** It is a replica that a manager has invited, and so may be that manager's own machine. */

@@ -145,7 +145,7 @@ export function failureTexts({
   site,
   detail,
 }: CallFailure): Record<'failure' | 'remedy', Text> {
-  // It has no code of its own, because earlier versions take an unknown one for `not-allowed`.
+  // A failed handshake has no code of its own on the wire.
   if (code === 'no-route' && isHandshakeFailure(detail)) {
     return {
       failure: textOf('calls.handshake', { site, detail }),

@@ -293,7 +293,7 @@ function notShared(
   return notTakenThere(facts, service) ?? (limited && offeredToSome(limited));
 }
 
-/** Has the code `here`, as in earlier versions. */
+/** Has the code `here`, on which scripts rely. */
 function offeredToSome(known: KnownService): Answer {
   const { rule } = known;
   const { to, except } = audienceOf(known.offeredTo);

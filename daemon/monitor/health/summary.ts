@@ -178,7 +178,7 @@ function delay(sync: SyncStatus, nowMs: number): readonly Text[] {
   // The slowest median counts: an average over several streams would hide it.
   const medianMs = Math.max(...medians);
   const old = oldDelay(measured.find(({ lag }) => lag.p50Ms === medianMs)?.lag, nowMs);
-  // Earlier versions at the other end report only a part of the delay.
+  // Without a margin of error, a figure is only a part of the delay.
   const isWhole = measured.every(({ lag }) => lag.p50ErrorMs !== undefined);
   return [
     textOf(isWhole ? 'health.sentence.delay' : 'health.sentence.delay-least', {

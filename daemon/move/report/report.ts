@@ -54,7 +54,7 @@ export async function moveReport(
     const stream = sources.importStatuses().find(({ cluster }) => cluster === site);
     const isSlow = stream?.via !== 'push' && tellsCallers(stream?.registryKind ?? '');
     const timeoutMs = isSlow ? callersTimeoutMs : shortTimeoutMs;
-    // An earlier version does not know the request, and some sites cannot be dialled. The report says what is unknown then.
+    // Some sites cannot be dialled. The report says what is unknown then.
     return sources.moveFacts(site, asked, timeoutMs).catch(() => undefined);
   };
   const [oldFacts, newFacts] = await Promise.all([

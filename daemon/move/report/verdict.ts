@@ -82,7 +82,7 @@ function unseen({ from, oldFacts, isLeftOut }: Findings): MoveObstacle[] {
   return Object.entries(placeObstacles).flatMap(([code, kind]) => {
     const all = places.flatMap((place) => (place.kind === kind ? place.name : []));
     const names = all.filter((name) => name === '' || ![name, `${code}:${name}`].some(isLeftOut));
-    // Earlier versions only count their blind spots.
+    // Facts without places only count their blind spots.
     const unnamed = kind === 'blind-spot' && all.length === 0 ? (oldFacts?.blindSpots ?? 0) : 0;
     return about(from, code, names.length + unnamed, names);
   });

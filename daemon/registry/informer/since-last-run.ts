@@ -10,7 +10,7 @@ import type { ServerHistory } from './source.ts';
 
 export type Kept = Pick<RegistryChange, 'kept' | 'doubted' | 'unbroken'>;
 
-/** Stored among the markers. Earlier versions take it for the oldest registration, of an instance that has left. */
+/** Stored among the markers. */
 const historyPattern = /^(\d+):(\S*): history$/;
 
 export function historyMarker({ run, position = 0 }: ServerHistory): string {

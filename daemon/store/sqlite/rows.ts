@@ -136,7 +136,7 @@ export function operationWriter(database: Database): OperationWriter {
       case 'append-audit': {
         const { timeMs, action, cluster, service, instance, reason, ...details } = operation.entry;
         const attributed: AttributedReason = { ...reason, ...details };
-        // The details are stored with the reason, where earlier versions ignore them.
+        // The details are stored with the reason, so they need no column.
         const cell = writeReason(attributed);
         append.run(timeMs, action, cluster, service, instance, cell);
         return;

@@ -12,7 +12,7 @@ import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { Incidents } from './incidents.ts';
 
-/** Earlier versions fail on kinds that they do not know, and must still work after a roll-back. */
+/** Version 0.5.0 writes each kind under its own prefix. With another prefix here, it would store an incident twice. */
 const prefixes = ['incident/', 'incident-2/', 'incident-3/'] as const;
 const laterKinds: Readonly<Partial<Record<Incident['kind'], 1 | 2>>> = {
   origin: 1,
@@ -221,7 +221,7 @@ export class DecisionLog {
       prefixes.some((prefix) => key.startsWith(prefix)) ? [decodeIncident(value)] : [],
     );
     if (new Set(stored.map(({ id }) => id)).size === stored.length) return stored;
-    // After a roll-back, the earlier version has used the ids of the kinds that it could not see.
+    // Stored incidents with different prefixes may share an id.
     for (const incident of stored) this.#store.deleteState(keyOf(incident));
     stored.sort((a, b) => a.id - b.id || a.fromMs - b.fromMs);
     const renumbered = stored.map((incident, index) => ({ ...incident, id: index + 1 }));

@@ -24,7 +24,7 @@ export function judgeLoss(
   if (peer?.provesAbsence !== true) return 'unknown';
   const removal = peer.removal(instanceRecordKey(origin));
   if (removal?.deregistered === true || removal?.proof === 'absence') return 'lost';
-  // Earlier versions do not say why. An export rule removes the service as well, and its instances count as withheld.
+  // Some removals do not say why. An export rule removes the service as well, and its instances count as withheld.
   const isExported = peer.service(origin.serviceId)?.record !== undefined;
   return isExported || (peer.health.withheld ?? 0) === 0 ? 'lost' : 'explained';
 }

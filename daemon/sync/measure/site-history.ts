@@ -23,7 +23,7 @@ import {
 
 const trackPrefix = 'states/';
 const samplePrefix = 'samples/';
-/** Followers add the figures that other sites report to them. Up to 0.2.0, they do not pass those on to the leader. */
+/** Followers add the figures that other sites report to them. */
 const outwardPrefix = 'outward/';
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

@@ -62,7 +62,7 @@ export class PeerClock {
 
   /**
    * Whether a change can be as old as its date says: not younger than its arrival, and no older than our ignorance of it.
-   * A peer cannot correct a date from an earlier run or another replica, and earlier versions correct none.
+   * A peer cannot correct a date from an earlier run or another replica.
    */
   isPossible({
     originTimeMs,

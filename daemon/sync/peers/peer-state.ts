@@ -381,7 +381,7 @@ export class PeerState implements ImportSink {
   #setHealth(health: ExportHealth): boolean {
     const { state, reason, move, unexported, registryNames } = this.#health;
     const code = reason === health.reason ? undefined : this.healthCode;
-    // Up to 0.4.0, a syncer that has just started omits the kind of its registry.
+    // A heartbeat may omit the kind of the registry, which decides the status of some copies.
     const omitsKind = registryNames !== undefined && health.registryNames === undefined;
     this.#health = omitsKind ? { ...health, registryNames } : health;
     if (isPausedReason(reason) && !isPausedReason(health.reason))

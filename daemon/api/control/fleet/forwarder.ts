@@ -144,7 +144,7 @@ export class Forwarder {
       const { role = '', needed = '' } = parameters;
       return new SyncerError('manage.role', { site, name, role, needed });
     }
-    // An older replica takes a manager for a replica without the token. A present version may only be starting.
+    // A syncer that is still starting gives both answers. An older one may lack the request.
     if (code === 'control.unsupported' || code === 'access.token') {
       return compareVersions(version, ownVersion) < 0
         ? new SyncerError('manage.too-old', { site, ownVersion })

@@ -170,7 +170,7 @@ export class ServiceCells {
 
 const nobody: ReadonlySet<string> = new Set();
 
-/** An older syncer only reports totals for our own export. They are enough if nothing at all is lacking. */
+/** Without details, the totals for our own export are enough if nothing at all is lacking. */
 function gapsOf(report: ImportReport, here: string): ReadonlyMap<string, Gaps> {
   const { coverage, differences, leftOut, unreachable, paused, refused = false } = report;
   if (coverage !== undefined) return new Map(coverage.origins.map((each) => [each.cluster, each]));

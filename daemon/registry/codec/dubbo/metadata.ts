@@ -28,7 +28,7 @@ export function announcedPorts(properties: StringMap): readonly string[] {
   return [...new Set((own + more).match(/(?<="port":\s*"?)\d+/g))];
 }
 
-/** Returns the announced ports that do not lead to a copy at `port`. Older syncers change ports without a note. */
+/** Returns the announced ports that do not lead to a copy at `port`. */
 export function stalePorts(properties: StringMap, port: number): readonly string[] {
   const noted = properties[dubboRewrittenPortsKey];
   if (noted !== undefined) return noted.split(',');

@@ -95,7 +95,7 @@ export function instanceAt(
   );
   if (numbers.length === 0) return found;
   const { [serviceProperty]: declared, ...others } = found.properties;
-  // One port with the name of its protocol needs no declaration, so the usual Service is exported as in earlier versions.
+  // One port with the name of its protocol needs no declaration.
   const isImplied = numbers.length === 1 && declared === `${numbers.join().replace('=', ':')}:0`;
   const properties = isImplied ? others : found.properties;
   return { ...found, properties: { ...properties, [portsProperty]: numbers.join(' ') } };

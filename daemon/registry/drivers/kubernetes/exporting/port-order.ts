@@ -73,7 +73,7 @@ export function portsByUse(
   };
   const [main] = ports.toSorted((left, right) => rankOf(left) - rankOf(right));
   if (main === undefined) return [];
-  // The others keep their order, from which older syncers derive their names. These syncers assume TCP.
+  // The others keep their order, from which existing copies have their names.
   const rest = ports.filter((port) => port !== main);
   const isTcp = ({ protocol }: ServicePort): boolean => protocol === 'TCP';
   return [main, ...rest.filter(isTcp), ...rest.filter((port) => !isTcp(port))];

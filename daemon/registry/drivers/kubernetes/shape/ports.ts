@@ -41,7 +41,7 @@ export interface Offer {
   readonly declaration: Declaration | undefined;
 }
 
-/** The numbers of a Service's ports by their `kind`, which is all that older syncers read: `http=8080 grpc=9090`. */
+/** The numbers of a Service's ports by their `kind`: `http=8080 grpc=9090`. */
 export const portsProperty = 'kubernetes-ports';
 
 /** The ports that callers expect for `http://orders` and `https://orders`. */

@@ -44,7 +44,7 @@ export interface SiteCalls {
 }
 
 export interface OutgoingCalls {
-  /** `allowed`, `partly`, `waiting` (for the other operator), `unsupported` (an older version, or behind a mirror), `unknown`. */
+  /** `allowed`, `partly`, `waiting` (for the other operator), `unsupported` (a Go syncer, or behind a mirror), `unknown`. */
   consent: string;
   /** `up`, `down`, `unknown` (not tried). */
   path: string;

@@ -369,10 +369,7 @@ export interface State {
   figures: Figures | undefined;
   peers: Peers | undefined;
   links: Links | undefined;
-  members:
-    | Members
-    | undefined;
-  /** Absent: an earlier version, which does not say. */
+  members: Members | undefined;
   pool:
     | Pool
     | undefined;
@@ -862,7 +859,7 @@ export interface ServiceRow {
   madeBy: string;
   nativeInstances: number;
   foreignInstances: { [key: string]: number };
-  /** As in `MatrixRow`, for this version alone. Absent: an earlier daemon. */
+  /** As in `MatrixRow`, for this version alone. */
   health?: string | undefined;
   upInstances?: number | undefined;
   keptInstances?: number | undefined;
@@ -891,7 +888,7 @@ export interface ListInstancesResponse {
   rows: InstanceRow[];
   total: number;
   nowMs: number;
-  /** Of `total`: those whose status is not UP. Absent: an earlier daemon. */
+  /** Of `total`: those whose status is not UP. */
   notUp?: number | undefined;
 }
 
@@ -1481,7 +1478,7 @@ export interface ListIncidentsRequest {
   limit: number;
   /** Leaves out `changes` and `configured`, in which nothing was wrong. */
   troubles: boolean;
-  /** Adds `configured` and `leader`, for which clients up to 0.2.0 have no words. */
+  /** Adds `configured` and `leader`. */
   allKinds?:
     | boolean
     | undefined;
@@ -1599,7 +1596,7 @@ export interface ConfigEntry {
   effective?:
     | string
     | undefined;
-  /** Absent: an earlier version, or an option of an external driver. */
+  /** Absent: an option of an external driver. */
   field:
     | ConfigField
     | undefined;

@@ -30,7 +30,7 @@ export interface ReviewHeldResponse {
   total: number;
   /** Also if nothing waits here. */
   elsewhere: HeldElsewhere[];
-  /** Sites that do not say what waits there: they are not connected, or run an earlier version. */
+  /** Sites that do not say what waits there: they are not connected. */
   unknownAt: string[];
   /** Absent if nothing is missing. */
   missing?: MissingHere | undefined;

@@ -36,7 +36,7 @@ export interface ReplicaSetup {
   stranded?:
     | boolean
     | undefined;
-  /** Absent in an open pool, and before 0.5.0. */
+  /** Absent in an open pool. */
   place?: SyncerPlace | undefined;
 }
 

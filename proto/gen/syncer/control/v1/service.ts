@@ -22,7 +22,7 @@ export interface ServiceUse {
   callers:
     | Callers
     | undefined;
-  /** Only of the sites that have told them. Older syncers do not. */
+  /** Only of the sites that have told them. */
   names: SiteNames[];
 }
 

@@ -415,7 +415,6 @@ export interface CallAnswer {
   forbidden: number[];
   /** The lists are left out, and the last answer still holds. */
   isRepeated: boolean;
-  /** Missing before 0.4.0, which only serves what it exports. */
   kept?: KeptInstances | undefined;
 }
 
@@ -606,13 +605,12 @@ export interface MoveFacts {
   /** Applications, or addresses where the registry has no name. */
   callerNames: string[];
   services: MoveServiceFacts[];
-  /** Absent before version 0.3.0. */
   content:
     | MoveContent
     | undefined;
   /** Empty unless the move is recorded there. */
   exclusions: MoveExclusion[];
-  /** Absent before version 0.4.0, and at a follower of the new site. */
+  /** Absent at a follower of the new site. */
   calls: MoveCalls | undefined;
 }
 
@@ -736,8 +734,8 @@ export interface Instance {
   dataCenterInfo: DataCenterInfo | undefined;
   version: string;
   /**
-   * The registry's names of fields that no copy gets, with commas. Not among the properties, because versions up to
-   * 0.2.0 would write it into their copies, and again with each change.
+   * The registry's names of fields that no copy gets, with commas. Not among the properties, because those are
+   * written into the copies.
    */
   notCopied?: string | undefined;
 }
