@@ -46,7 +46,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const { config, clock, random, loggerOf } = context;
   const { engine, site } = parts;
   const { cluster, node, registry, security, directory } = site;
-  const transport = createTransport(config, security, {
+  const transport = createTransport(security, {
     directory,
     tokens: site.auth.tokens,
     clock,

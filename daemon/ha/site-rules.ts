@@ -7,7 +7,6 @@ import { SyncerError } from '../../proto/errors.ts';
 import { keepLevel } from '../config/migration.ts';
 import {
   differingKeys,
-  hasRules,
   pickValues,
   stricterValues,
   type RuleValues,
@@ -29,7 +28,7 @@ import { epochKey } from './election/terms.ts';
 
 const rulesKey = 'rules';
 const reportPrefix = 'rules-differ/';
-/** How long a replica waits for the others to report. One that has not by then runs an older version, or is cut off. */
+/** How long a replica waits for the others to report. One that has not by then is cut off. */
 const reportTimeoutMs = 10_000;
 /** Once this many replicas have reported, the settings of a new one no longer count. */
 const initialReplicas = 3;
@@ -85,13 +84,10 @@ class SiteRulesSharing implements OverrideExtension, RuleSharing {
   }
 
   status(): ReturnType<RuleSharing['status']> {
-    const { overrides, node, single } = this.#options;
+    const { overrides, node } = this.#options;
     const others = this.#options.replicas().filter((name) => name !== node);
-    const hasAny = hasRules(this.#options.rules.values);
     return {
       otherFiles: others.filter((name) => (overrides.shared.get(reportPrefix + name) ?? '') !== ''),
-      oldReplicas:
-        this.#isOverdue && hasAny ? this.#unreported().filter((name) => name !== single()) : [],
       isUnreadable: this.#isUnreadable,
     };
   }

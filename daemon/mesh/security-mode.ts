@@ -170,7 +170,6 @@ function waitingSetup(
 
 /** Returns the transport of a setup, which does not listen yet. Throws `CertificateError`. */
 export function createTransport(
-  config: Config,
   { trusted: pool, tls }: PoolSetup,
   parts: SecurityModeOptions & { readonly random: Random; readonly directory: Directory },
 ): Transport {

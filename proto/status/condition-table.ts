@@ -248,7 +248,6 @@ export const conditionTable = {
     'config-doubted':       ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
     'config-unshared':      ['warning', _,          _,        _,       _,     ['settings', 'syncers'], { listing: 'pinned' }],
     'config-withheld':      ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
-    'config-old-replica':   ['warning', _,          _,        _,       _,     ['settings']],
     'config-differs':       ['info',    _,          _,        _,       _,     [_, 'rules']],
     'config-differs-there': ['info',    _,          _,        _,       _,     []],
   }),

@@ -240,13 +240,6 @@ describe('the first rules of a site', () => {
     const [a] = await site.three();
     expect(a.running.overrides.isCurrent).toBe(true);
   });
-
-  it('come with a warning about a replica that does not follow them', async () => {
-    site.alive.add('old');
-    const a = await site.machine('a', fileHiding('payments')).start();
-    await site.settle();
-    expect(a.conditions).toEqual(['config-old-replica']);
-  });
 });
 
 describe('the rules of a site', () => {

@@ -99,7 +99,7 @@ export class Machine {
     const tokens = new Tokens(dataDir, clock, logger);
     const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
     const parts = { ...directoryWith({}), clock, random: seededRandom(1), logger, tokens };
-    const transport = createTransport(loaded.config!, place, parts);
+    const transport = createTransport(place, parts);
     this.#run = { place, tokens, transport };
     this.#port ||= await freePort();
     await transport.listen({ host: '127.0.0.1', port: this.#port });

@@ -58,19 +58,13 @@ describe('the state at a follower', () => {
     expect(state.summary?.overall).toBe('degraded');
   });
 
-  it.each([
-    ['control.unsupported', 'runs an older version', 'info'],
-    ['control.no-answer', 'does not answer', 'warning'],
-  ] as const)(
-    'says that it lacks the view of the leader after %s',
-    async (code, words, severity) => {
-      const state = await atFollower(() =>
-        Promise.reject(new SyncerError(code, { address: 'a', seconds: 3 })),
-      );
-      expect(said(state, 'follower-view')).toContain(`the leader two ${words}`);
-      expect(state.summary?.conditions).toContainEqual(
-        expect.objectContaining({ code: 'follower-view', severity }),
-      );
-    },
-  );
+  it('warns that it lacks the view of a leader that does not answer', async () => {
+    const state = await atFollower(() =>
+      Promise.reject(new SyncerError('control.no-answer', { address: 'a', seconds: 3 })),
+    );
+    expect(said(state, 'follower-view')).toContain('the leader two does not answer');
+    expect(state.summary?.conditions).toContainEqual(
+      expect.objectContaining({ code: 'follower-view', severity: 'warning' }),
+    );
+  });
 });

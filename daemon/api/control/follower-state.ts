@@ -1,7 +1,6 @@
 // The state at a follower. Only the leader writes, measures delays and has the reports of all other sites, so the site's
 // part comes from there, and the machine's part from here.
 
-import { asSyncerError } from '../../../proto/errors.ts';
 import type { Condition, State, Summary } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { factsOf, having } from '../../../proto/status/conditions.ts';
@@ -30,29 +29,25 @@ async function withLeader(backend: ControlBackend): Promise<State> {
   if (replicaCalls === undefined || leader === undefined) return own;
   return replicaCalls.call(leader, 'getState', { strict: true }, leaderTimeoutMs).then(
     (leading) => mergeStates(own, leading),
-    (error: unknown) =>
-      withoutLeader(own, leader, asSyncerError(error).code === 'control.unsupported'),
+    () => withoutLeader(own, leader),
   );
 }
 
-function withoutLeader(own: State, subject: string, isOlder: boolean): State {
+function withoutLeader(own: State, subject: string): State {
   const { summary } = own;
   if (summary === undefined) return own;
   const { clause, ...note } = condition('follower-view', {
     subject,
-    values: { older: String(isOlder) },
+    // The text of version 0.5.0 needs this value.
+    values: { older: 'false' },
   });
-  const withNote = (severity: string) => [
-    ...summary.conditions,
-    { ...note, severity, incident: [] },
-  ];
-  const noted = { ...summary, conditions: withNote('info') };
-  if (isOlder) return { ...own, summary: noted };
   // Nobody here knows whether that leader still writes.
   const warned = {
     overall: own.registry?.state === 'answering' ? 'degraded' : summary.overall,
     sentence: summary.sentence.concat(clause ?? []),
-    conditions: withNote('warning').sort(worstFirst),
+    conditions: [...summary.conditions, { ...note, severity: 'warning', incident: [] }].sort(
+      worstFirst,
+    ),
   };
   return { ...own, summary: { ...summary, ...warned } };
 }

@@ -50,7 +50,7 @@ export interface RuleSharing {
   refresh(): Promise<void>;
   /** Stores them in etcd. Rejects like `refresh`, or if another replica was faster. */
   publish(site: SiteRules): Promise<void>;
-  status(): Pick<RulesStatus, 'otherFiles' | 'oldReplicas' | 'isUnreadable'>;
+  status(): Pick<RulesStatus, 'otherFiles' | 'isUnreadable'>;
 }
 
 export interface ActiveRulesOptions {
@@ -120,7 +120,7 @@ export class ActiveRules {
     const pending = this.#isPending(this.#latest) ? this.#record.pending : undefined;
     const { node = '', withheld = [] } = site?.awaited ?? {};
     return {
-      ...(this.#sharing?.status() ?? { otherFiles: [], oldReplicas: [], isUnreadable: false }),
+      ...(this.#sharing?.status() ?? { otherFiles: [], isUnreadable: false }),
       waiting: pending?.copies ?? 0,
       doubt: pending?.doubt,
       overridden: this.overridden,

@@ -113,8 +113,6 @@ export interface RulesStatus {
   readonly changedAt: string;
   /** Other replicas whose settings are overridden. */
   readonly otherFiles: readonly string[];
-  /** Replicas that do not follow the rules of the site. */
-  readonly oldReplicas: readonly string[];
   /** Services that are withheld until the rules of this former leader are known. */
   readonly withheld: { readonly node: string; readonly count: number } | undefined;
   /** Whether the rules of the site need a newer version. */

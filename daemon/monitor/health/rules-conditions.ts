@@ -4,7 +4,7 @@ import type { RulesStatus } from '../../config/live/types.ts';
 import { condition, type Condition } from './condition.ts';
 
 export function rulesConditions(rules: RulesStatus): readonly Condition[] {
-  const { doubt, unshared, overridden, otherFiles, oldReplicas, withheld, changedAt } = rules;
+  const { doubt, unshared, overridden, otherFiles, withheld, changedAt } = rules;
   const found: Condition[] = [];
   const subject = '';
   if (rules.isUnreadable) found.push(condition('config-too-new', { subject }));
@@ -16,9 +16,6 @@ export function rulesConditions(rules: RulesStatus): readonly Condition[] {
   }
   if (withheld !== undefined)
     found.push(condition('config-withheld', { subject, values: withheld }));
-  if (oldReplicas.length > 0) {
-    found.push(condition('config-old-replica', { subject: oldReplicas.join(', ') }));
-  }
   if (overridden.length > 0) {
     const values = { keys: overridden.join(', '), node: changedAt };
     found.push(condition('config-differs', { subject, values }));
