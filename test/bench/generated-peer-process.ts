@@ -69,6 +69,7 @@ async function play(cluster: string, index: number) {
       tls: false,
       clusterPort: 30_192,
       api: 1,
+      version: '0.6.0',
       holds: sampleOf([makeInstance(cluster, index)]),
     }),
   });

@@ -3,6 +3,7 @@
 
 import { Emitter } from '../../../proto/system/emitter.ts';
 import type { Member as MemberRecord } from '../../../proto/gen/syncer/link/v1/link.ts';
+import { isTooOld } from '../../model/oldest-version.ts';
 import type { Successions } from '../../model/succession.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
 import { expiringMap } from '../../support/expiring-map.ts';
@@ -15,7 +16,7 @@ import type { LinkedMember, MemberEvent } from './members.ts';
 import { routableHosts, withReached } from './addresses.ts';
 import { routesFrom } from './routes.ts';
 import { Successors } from './successors.ts';
-import { announcesWorkstation, belongsToSite, isTooOld, readTags } from './tags.ts';
+import { announcesWorkstation, belongsToSite, readTags } from './tags.ts';
 import type {
   Admission,
   ImportPath,

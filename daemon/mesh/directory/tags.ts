@@ -4,7 +4,6 @@
 import { longestAbsenceMs } from '../../model/records.ts';
 import { runIdTag, type PoolMember } from '../gossip/pool.ts';
 import { hostPort } from '../../support/address.ts';
-import { compareVersions } from '../../../proto/versions.ts';
 import { noRegistry } from '../../../proto/status/workstation.ts';
 
 const keys = {
@@ -121,14 +120,6 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(keys.links in tags ? { hasLinks: true } : {}),
     ...(tags[keys.dialsOut] === 'true' ? { dialsOut: true } : {}),
   };
-}
-
-/** The oldest version of this syncer that can be in a pool with ours. */
-export const oldestVersion = '0.5.0';
-
-/** The first versions did not announce theirs. A Go syncer is never too old. */
-export function isTooOld({ api, version = '0' }: SyncerTags): boolean {
-  return api > 0 && compareVersions(version, oldestVersion) < 0;
 }
 
 /** Returns whether a member has this site name, without the cost of reading all its tags. */

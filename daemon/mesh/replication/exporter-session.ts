@@ -3,9 +3,9 @@
 // window. The heartbeats are in outgoing-heartbeats.ts.
 
 import { pausedReason } from '../../model/health-reason.ts';
+import { oldestVersion } from '../../model/oldest-version.ts';
 import type { ExportSource } from '../../model/records.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
-import { oldestVersion } from '../directory/tags.ts';
 import { ExportFeed } from './export-feed.ts';
 import { frameOverheadBytes, revisionAfter, tooLarge } from './frame-filling.ts';
 import type {

@@ -44,10 +44,16 @@ describe('conditions', () => {
     const tags = { ...poolMember('old', site).tags, 'syncer-version': '0.4.0' };
     const found = assess(input({}, { members: [poolMember('old', site, { tags })] }));
     const texts = found.flatMap(({ text, remedy }) => [text, remedy]);
-    expect(texts.map((text) => text && renderText(text, english, nowMs))).toEqual([
+    expect(texts.map((text) => renderText(text, english, nowMs))).toEqual([
       `${site} runs a version before 0.5.0 on old. ${effect}`,
       'Upgrade old to version 0.5.0 or newer.',
     ]);
+  });
+
+  it('ask nobody to upgrade an expelled site', () => {
+    const tags = { ...poolMember('old', 'wuhan').tags, 'syncer-version': '0.4.0' };
+    const admissions = new Map([['wuhan', { state: 'expelled', sinceMs: nowMs } as const]]);
+    expect(codes({}, { members: [poolMember('old', 'wuhan', { tags })], admissions })).toEqual([]);
   });
 
   it('say that another site takes nothing from here, beside that all of it is here', () => {

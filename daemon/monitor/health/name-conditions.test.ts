@@ -30,6 +30,7 @@ it('tells the other sites too, but not of one that has just joined or was expell
         tls: true,
         clusterPort: 0,
         api: 1,
+        version: '0.6.0',
       }),
     });
   const members = [

@@ -1,8 +1,8 @@
 // Problems of the pool: joining, names, members of our own site, invalid data from others.
 
-import { isTooOld, oldestVersion } from '../../mesh/directory/tags.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/peers.ts';
+import { isTooOld, oldestVersion } from '../../model/oldest-version.ts';
 import { condition, type Condition } from './condition.ts';
 import { goConditions } from './go-conditions.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
@@ -45,8 +45,15 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
 }
 
 /** Returns one condition for each site, also our own, that runs syncers which are too old. */
-export function tooOldConditions({ members = [], node, sync }: HealthInput): readonly Condition[] {
-  const others = members.filter(({ name }) => name !== node);
+export function tooOldConditions({
+  members = [],
+  admissions,
+  node,
+  sync,
+}: HealthInput): readonly Condition[] {
+  const others = members.filter(
+    ({ name, info }) => name !== node && admissions?.get(info?.cluster ?? '')?.state !== 'expelled',
+  );
   const old = others.flatMap(({ name, status, info }) =>
     status === 'alive' && info !== undefined && isTooOld(info) ? { name, site: info.cluster } : [],
   );

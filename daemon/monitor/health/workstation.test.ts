@@ -5,10 +5,8 @@ import { assess } from './assess.ts';
 import { input, nowMs } from './input.fixture.ts';
 import { assessOverall } from './summary.ts';
 
-function member(site: string, status: Member['status'], version = '0.4.0'): Member {
-  const { info, ...rest } = poolMember(`${site}-1`, site);
-  return { ...rest, status, info: info && { ...info, version } };
-}
+const member = (site: string, status: Member['status']) =>
+  poolMember(`${site}-1`, site, { status });
 
 it.for([
   ['has just started', [], 1_000, 'starting', ['connecting']],

@@ -132,6 +132,7 @@ function memberOf(site: string, host: string): Member {
     tls: true,
     clusterPort: 30_192,
     api: 1,
+    version: '0.6.0',
     hasLinks: true,
   });
   const rpc = `${host}:${rpcPort}`;

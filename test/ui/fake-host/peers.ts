@@ -11,7 +11,7 @@ import { nativeCount, ownSiteName, type Site } from './sites.ts';
 import type { Situation } from './situation.ts';
 
 /** Of all syncers. */
-export const version = '0.1.0';
+export const version = '0.6.0';
 /** How much longer our changes take to a site than its changes to us. */
 export const outwardFactor = 1.1;
 
