@@ -2,7 +2,6 @@
 
 import { listOf } from '../control/held-facts.ts';
 import type { PauseDirection } from '../control/pause-choices.ts';
-import { SyncerError } from '../errors.ts';
 import type { PauseResponse } from '../gen/syncer/control/v1/control.ts';
 import { timeOfDay } from '../status/health.ts';
 import type { Translate } from '../text/translate.ts';

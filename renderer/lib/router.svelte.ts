@@ -37,8 +37,6 @@ export function parseRoute(fragment: string): Route {
   // The wizard sets up this machine. Its steps are also sections of the settings.
   if (path === 'wizard' && at) return { page: 'settings', query: { section: query.step ?? '' } };
   if (path === 'all-sites' && at) return { page: 'overview', query: {} };
-  // The page of a service has replaced the panel beside the matrix.
-  if (path === 'services' && query.row) return { page: 'service', query: { row: query.row } };
   const page = [...pages, ...otherPages].find((name) => name === path) ?? 'overview';
   return { page, query };
 }

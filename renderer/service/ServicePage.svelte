@@ -36,9 +36,7 @@
 
   const rows = $derived(found.value);
   const row = $derived(rows?.length === 1 ? rows[0] : undefined);
-  const name = $derived(
-    row?.name ?? (router.get('name') || (router.get('row').split('|').at(-1) ?? '')),
-  );
+  const name = $derived(row?.name ?? router.get('name'));
   const isOutdated = $derived(daemonState.connection.state === 'lost');
 
   function factsOf(service: MatrixRow): string {

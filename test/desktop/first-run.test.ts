@@ -165,7 +165,7 @@ describeShell('the first run', () => {
 
   it('changes language and theme at once', () => changeLanguageAndTheme(page));
 
-  it('pauses a link, and resumes it', () => pauseALink(page, applications, 'shanghai', 'beijing'));
+  it('pauses a link, and resumes it', () => pauseALink(page, applications, 'shanghai'));
 
   it('says that the registry is down, and continues when it is back', async () => {
     await goTo(page, 'overview', 'Overview');

@@ -1,8 +1,6 @@
 import { linkSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readCode, writeCode } from '../../daemon/mesh/trust/code.ts';
-import { makeSiteKey } from '../../daemon/mesh/trust/site-key.ts';
-import { consentText } from '../../daemon/mesh/trust/statement.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
 import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
 import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';

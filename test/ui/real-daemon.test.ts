@@ -90,8 +90,7 @@ describe.skipIf(missing !== undefined)(
 
     it('changes language and theme at once', () => changeLanguageAndTheme(page));
 
-    it('pauses a link, and resumes it', () =>
-      pauseALink(page, applications, 'shanghai', 'beijing'));
+    it('pauses a link, and resumes it', () => pauseALink(page, applications, 'shanghai'));
 
     it('tries the other site first, and downloads the support bundle', async () => {
       await goTo(page, 'diagnostics', 'Diagnostics');

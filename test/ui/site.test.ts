@@ -36,10 +36,9 @@ it('lists problems first, and leads to the page that says what to do', async ({ 
   await page.keyboard.press('Enter');
   await page.getByText('guangzhou is retired.').waitFor();
 
-  // Addresses of earlier versions.
-  await visit('clusters?cluster=shanghai');
+  await visit('clusters?text=shanghai');
   await eventually(() => names.allInnerTexts()).toEqual(['shanghai']);
-  await visit('link?from=beijing&to=shanghai');
+  await visit('site?name=shanghai');
   await page.getByRole('heading', { level: 1, name: 'shanghai' }).waitFor();
   expect(await problem.count()).toBe(0);
 });

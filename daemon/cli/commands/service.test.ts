@@ -37,7 +37,7 @@ async function run(host: Host, line: string, locale: Locale = 'en') {
 describe('syncer system-service', () => {
   it('shows, starts and stops the service, with the state as exit code', async () => {
     const host = systemdHost('inactive', 'enabled');
-    const stopped = await run(host, 'service');
+    const stopped = await run(host, 'system-service');
     expect(stopped.code).toBe(69);
     expect(stopped.out).toMatch(/is stopped\.\nConfiguration: \/etc\/syncer\/syncer.yaml/);
     const started = await run(host, 'system-service start --json');

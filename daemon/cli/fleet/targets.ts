@@ -1,7 +1,7 @@
 // Which sites `--at` means.
 
 import type { Target } from '../../../proto/control/transport.ts';
-import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { wrongArgument } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Session } from '../session.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { describeError, SyncerError } from '../../../proto/errors.ts';
-import { createTranslator, locales } from '../../../proto/text/translate.ts';
+import { createTranslator } from '../../../proto/text/translate.ts';
 import { systemClock } from '../../support/clock.ts';
 import { startProxy, useProxyVariables, useTestNames } from '../../support/proxy/proxy.fixture.ts';
 import type { TestProxy } from '../../support/proxy/proxy.fixture.ts';

@@ -3,7 +3,7 @@
 
 import type { Login, RegistryAccess } from '../access.ts';
 import type { BackgroundWrites } from '../background-writes.ts';
-import type { DriverEnvironment, RegistryDriver, BuiltInFeatures } from '../driver.ts';
+import type { DriverEnvironment, RegistryDriver } from '../driver.ts';
 import type { AddressFacts, DriverOption, LocalText } from '../option-types.ts';
 import type { ConsumerRules } from './consumer-rules.ts';
 import type { ContentRules } from './content-rules.ts';

@@ -5,7 +5,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import { startApplications } from '../../support/application.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
-import { startRegistry, type TestRegistry } from '../../support/registry.ts';
+import { startRegistry } from '../../support/registry.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 import { startApiServer, startLimitMs } from './api-server.ts';
 import { applyService, startSyncer } from './applications.ts';

@@ -96,7 +96,7 @@ function managedOf(
     ),
     registryKind,
     registryAddress,
-    version: name === 'nanjing' ? '0.0.9' : version,
+    version: name === 'nanjing' ? '0.5.0' : version,
     syncers: replicas.map((replica, index) => ({ ...replica, leader: index === 0 })),
   };
   const role = name === 'frankfurt' ? 'viewer' : 'administrator';

@@ -79,13 +79,8 @@ export async function changeLanguageAndTheme(page: Page): Promise<void> {
 }
 
 /** Pauses what comes from a cluster, sees that nothing new comes, and resumes. */
-export async function pauseALink(
-  page: Page,
-  elsewhere: Applications,
-  from: string,
-  to: string,
-): Promise<void> {
-  await goTo(page, `link?from=${from}&to=${to}`, from);
+export async function pauseALink(page: Page, elsewhere: Applications, from: string): Promise<void> {
+  await goTo(page, `site?name=${from}`, from);
   await page.getByRole('button', { name: 'Pause' }).first().click();
   await page.getByRole('menuitem', { name: 'Import, until I resume' }).click();
   await page.getByRole('button', { name: 'Resume' }).first().waitFor();

@@ -9,7 +9,6 @@ import { callBackHandler, reachOf } from './reach.ts';
 const hub = { site: 'hub', node: 'hub-1', address: 'hub:31191', isAlive: true, version: '0.5.0' };
 const usual = {
   role: 'administrator' as Role,
-  version: '0.5.0',
   callsBack: true,
   /** The address of the hub in the manager's gossip. */
   known: hub.address,

@@ -1,6 +1,6 @@
 // Who reaches this syncer after a change of its settings. Only connections count: gossip may be from before the restart.
 
-import { credentials, status, type handleUnaryCall, type ServiceError } from '@grpc/grpc-js';
+import { credentials, status, type handleUnaryCall } from '@grpc/grpc-js';
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
