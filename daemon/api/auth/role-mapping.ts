@@ -197,7 +197,7 @@ function valuesOf(policy: Policy, sources: readonly Claims[]): readonly string[]
 }
 
 /** Returns the claim that gives the role, from the first source that has it. */
-export function claimOf({ claim }: Policy, sources: readonly Claims[]): unknown {
+function claimOf({ claim }: Policy, sources: readonly Claims[]): unknown {
   return firstOf(claim, sources);
 }
 

@@ -148,7 +148,7 @@ describe('a site in the member list that is not heard', () => {
             cluster: 'lab',
             fromMs: 0,
             times: 1,
-            reason: { key: 'reason.site-ended', parameters: {} },
+            reason: because('site-ended'),
             counters: {},
           },
         ],

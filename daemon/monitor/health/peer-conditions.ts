@@ -166,7 +166,7 @@ export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
 }
 
 /** Returns the note that a site was stopped on purpose. */
-export function departure(peer: PeerStatus): Condition {
+function departure(peer: PeerStatus): Condition {
   return condition('peer-left', {
     subject: peer.cluster,
     sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,

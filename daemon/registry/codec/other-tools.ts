@@ -46,11 +46,6 @@ export function toolOf(metadata: StringMap, tags: readonly string[] = []): Other
 /** The property that holds the tags of a Consul instance, as JSON. */
 export const consulTagsKey = 'consul-tags';
 
-/** Like `toolOf`, for an instance that a driver has already decoded. */
-export function toolOfNative(properties: StringMap): OtherTool | undefined {
-  return toolOf(properties, consulTagsOf(properties));
-}
-
 export function consulTagsOf({ [consulTagsKey]: json }: StringMap): readonly string[] {
   if (json === undefined) return [];
   try {

@@ -153,7 +153,7 @@ export function ownSpelling({ record, instances }: PeerService): string | undefi
 }
 
 /** `instance` is only called if the service may be from a Eureka, because decoding is slow. */
-export function capitalsOf(
+function capitalsOf(
   { name, serviceId }: Service,
   instance: () => Pick<Instance, 'properties'>,
 ): string | undefined {
