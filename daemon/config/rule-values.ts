@@ -46,10 +46,6 @@ export const defaultRuleValues = ruleValuesOf(
   configKeys.map((key) => ({ key: key.path, value: key.defaultValue })),
 );
 
-export function hasRules(values: RuleValues): boolean {
-  return differingKeys(values, defaultRuleValues).length > 0;
-}
-
 /** Returns `undefined` if the values are damaged, or need a newer version. */
 export function parseRuleValues(values: RuleValues): RuleConfig | undefined {
   const tree: Record<string, Record<string, unknown>> = { rules: {}, guard: {}, move: {} };

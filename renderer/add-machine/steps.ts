@@ -114,7 +114,7 @@ function synchronisation(
       return report !== undefined && isSite ? [[site.name, report] as const] : [];
     }),
   );
-  if (!isWorkstation(state)) reports.set(shown, siteReport(state, ''));
+  if (!isWorkstation(state)) reports.set(shown, siteReport(state));
   const { count, total, missing, other } = syncFacts(name, shown, reports);
   const explainedAt = (site: string, isCause: (one: Condition) => boolean) => {
     const cause = reports.get(site)?.conditions.find(isCause);

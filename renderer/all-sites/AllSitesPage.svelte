@@ -12,7 +12,6 @@
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
   import { access } from '../lib/access.svelte.ts';
-  import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -36,12 +35,10 @@
   import SiteActions from './SiteActions.svelte';
 
   const { t } = language;
-  const { daemon } = getHost();
   const { sites } = $derived(fleet);
   const isKnown = $derived(managedSites.isLoaded && daemonState.connection.state === 'connected');
   const verdict = $derived(isKnown ? judgeFleet(sites) : undefined);
   const behind = $derived(sites.filter(({ isBehind }) => isBehind).length);
-  const isListed = $derived(sites.some(({ isOwn }) => isOwn));
   /** A workstation has no row and no overview, and its problem may be why nobody reports. */
   const ownProblems = $derived(
     passingOf(daemonState.state?.summary?.conditions ?? []).filter(

@@ -246,7 +246,7 @@ describe('what is made for single systems', () => {
       const { problems, config } = loadConfig(input);
       expect(problems).toEqual([]);
       expect(config?.registry.addresses).toEqual(['http://127.0.0.1:30100']);
-      expect(config?.log.file).toBe(name === 'windows');
+      expect(config?.log.file).toBe(true);
     },
   );
 
