@@ -1,7 +1,7 @@
 // A workstation adds a machine through its hub: real daemons, and the shown line in a real shell.
 
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -46,15 +46,21 @@ async function paste(line: string, variables: NodeJS.ProcessEnv = {}): Promise<s
     rmSync(folder, { recursive: true });
   });
   const ports = `--bind-addr 127.0.0.1:${await freePort()} --rpc-addr 127.0.0.1:${await freePort()}`;
-  const script = `sudo() { "$@"; }; syncer() { "$NODE" "$PROGRAM" "$@" --data-dir "$DATA" ${ports}; }; ${line}`;
+  const commands = {
+    sudo: '"$@"',
+    syncer: `"$NODE" "$PROGRAM" "$@" --data-dir "$DATA" ${ports}`,
+  };
+  for (const [name, command] of Object.entries(commands))
+    writeFileSync(join(folder, name), `#!/bin/sh\nexec ${command}\n`, { mode: 0o700 });
   const env = {
     ...cleanEnvironment(),
+    PATH: `${folder}:${process.env.PATH}`,
     NODE: process.execPath,
     PROGRAM: syncerProgram,
     DATA: dataDir,
     ...variables,
   };
-  await promisify(execFile)('sh', ['-c', script], { env });
+  await promisify(execFile)('sh', ['-c', line], { env });
   return dataDir;
 }
 

@@ -45,7 +45,7 @@ async function startSite(cluster: string, appId: string, serviceName: string, hu
 }
 
 it.skipIf(missing !== undefined)(
-  `warns people but not scripts, and applies the offered rule${skipNote(missing)}`,
+  `warns people and scripts, and applies the offered rule${skipNote(missing)}`,
   { timeout: 500_000 },
   async () => {
     ensurePage();
@@ -64,7 +64,7 @@ it.skipIf(missing !== undefined)(
     await page.getByRole('heading', { name: 'cannot find work-orders' }).waitFor();
 
     const codeOf = async (line: string) => (await askSyncer(daemon.dataDir, line.split(' '))).code;
-    await expect.poll(() => codeOf('diff'), limit).toBe(0);
+    expect(await codeOf('diff')).toBe(1);
     expect(await codeOf('why work-orders')).toBe(1);
     expect(await codeOf('status --check')).not.toBe(0);
 

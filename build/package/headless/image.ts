@@ -118,7 +118,7 @@ async function writeArchitecture(
 }
 
 /** What a runtime reads. `Healthcheck` is Docker's and Podman's; Kubernetes asks by its probes. */
-function imageConfig(version: string): object {
+export function imageConfig(version: string) {
   // Uses the configured port, and the loopback address instead of a wildcard.
   const place = `process.env.SYNCER_METRICS_ADDR.replace(/^(0[.]0[.]0[.]0|\\[::\\]|[*])?:/, '127.0.0.1:')`;
   const question = `fetch('http://' + ${place} + '/healthz').then((answer) => process.exit(answer.ok ? 0 : 1), () => process.exit(1))`;

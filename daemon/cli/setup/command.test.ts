@@ -1,62 +1,14 @@
 // All that happens before the system service starts, which it never does here. test/pool/setup.test.ts has real daemons.
 
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { SyncerError } from '../../../proto/errors.ts';
-import { systemdHost } from '../../../proto/service/host.fixture.ts';
-import type { Environment } from '../../../proto/service/paths.ts';
-import { installedService } from '../../../proto/service/service.ts';
-import { createTranslator } from '../../../proto/text/translate.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
-import { systemClock } from '../../support/clock.ts';
-import type { OptionValues } from '../command.ts';
-import { createSession } from '../session.ts';
-import { runSetup } from './command.ts';
+import { newMachine } from './machine.fixture.ts';
 
-const packaged = readFileSync(
-  new URL('../../../build/package/linux/syncer.yaml', import.meta.url),
-  'utf8',
-);
 let lab: LabRegistry;
 beforeAll(async () => void (lab = await startLabRegistry()));
 afterAll(() => lab.close());
-
-function newMachine(text = packaged) {
-  const folder = mkdtempSync(join(tmpdir(), 'syncer-setup-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const host = systemdHost('inactive', 'disabled');
-  const service = {
-    ...installedService('0.4.0', host)!,
-    dataDirectory: join(folder, 'data'),
-    configFile: join(folder, 'syncer.yaml'),
-    environmentFile: join(folder, 'default'),
-    start: () => Promise.reject(new SyncerError('service.no-start', { log: '' })),
-  };
-  writeFileSync(service.configFile, text);
-  async function run(options: OptionValues, environment: Environment = {}) {
-    let out = '';
-    const io = {
-      out: (part: string) => (out += part),
-      error: () => undefined,
-      environment,
-      isTerminal: false,
-      columns: 80,
-      rows: 24,
-      clock: systemClock,
-      interrupt: new AbortController().signal,
-    };
-    const format = { json: true, wide: false, socket: undefined, dataDir: undefined };
-    const session = createSession(io, { t: createTranslator('en'), locale: 'en' }, format, '0.4.0');
-    const code = await runSetup(session, options, service).catch(
-      (error: unknown) => (error as SyncerError).code,
-    );
-    return { code, changes: (JSON.parse(out) as { changes: string[] }).changes };
-  }
-  return { ...service, host, run, text: () => readFileSync(service.configFile, 'utf8') };
-}
 
 it('fills in the file of the package once, and enables the service', async () => {
   const { run, text, host } = newMachine();
