@@ -96,6 +96,12 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const isRestored = (site.restored?.().atMs ?? 0) >= startedMs;
     await sync.engine.start(isRestored);
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
+    const { reviewReason } = sync.engine.status();
+    if (reviewReason !== undefined)
+      context.logger.warn(
+        { reviewReason },
+        'paused until the rules are reviewed: see "syncer status"',
+      );
     signal.throwIfAborted();
     await shareWithFirst(context, stores.coordinator);
     signal.throwIfAborted();

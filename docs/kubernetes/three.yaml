@@ -81,7 +81,7 @@ spec:
       containers:
         - name: etcd
           image: servicecenter-syncer:0.6.0
-          # The script replaces a member whose data is damaged or lost. An image before 0.4.0 runs etcd without it.
+          # The script replaces a member whose data is damaged or lost.
           command:
             - /usr/lib/servicecenter-syncer/node/node
             - --eval

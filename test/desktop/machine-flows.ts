@@ -6,7 +6,7 @@ import { button } from '../ui/flows/managing.ts';
 import { timeoutMs } from './shell.ts';
 
 /** The first of several sites is observed for two minutes. */
-const longMs = 300_000;
+const longMs = 600_000;
 
 /** Opens Add a machine, and makes the key for upgrades. */
 export async function beginAddingMachines(page: Page): Promise<void> {

@@ -24,11 +24,16 @@ it.each([
 it.each([
   ['of a site that was heard', { link: 'connected', isWhole: true }, true],
   ['of a site that is being read', { link: 'connected', isWhole: false }, false],
+  ['of a site that is paused here', { link: 'connected', paused: true }, true],
+  ['of a site that has paused its export', { link: 'connected', originReason: 'paused: ' }, true],
   ['of a site that may still connect', { link: 'connecting', sinceMs: 50_000 }, false],
   ['of a site that has been silent for long', { link: 'silent', sinceMs: 0 }, true],
 ])('judges rules after the start with the copies %s', (_, peer, isKnown) => {
   const status = (sinceMs: number) => () =>
-    ({ conditionSinceMs: sinceMs, peers: [{ copies: 5, sinceMs: 0, ...peer }] }) as never;
+    ({
+      conditionSinceMs: sinceMs,
+      peers: [{ copies: 5, sinceMs: 0, paused: false, originReason: '', ...peer }],
+    }) as never;
   expect(knowsLosses({ viewed: true, status: status(0) }, 60_000)).toBe(isKnown);
   // The registry starts later than the daemon.
   expect(knowsLosses({ viewed: false, status: status(50_000) }, 60_000)).toBe(false);

@@ -1,5 +1,6 @@
 // What other rules would remove: copies here, and our own services at other sites.
 
+import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import type { RuleLoss } from '../../config/live/types.ts';
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import { serviceTitle } from '../../model/service.ts';
@@ -37,9 +38,12 @@ export function knowsLosses(
 ): boolean {
   const { conditionSinceMs, peers } = engine.status();
   if (!engine.viewed) return nowMs - conditionSinceMs >= timeoutMs;
-  return peers.every(({ copies, link, isWhole, sinceMs }) => {
+  return peers.every((peer) => {
+    const { copies, link, isWhole, sinceMs } = peer;
     const isAbsent = link !== 'connected' && nowMs - sinceMs >= timeoutMs;
-    return copies === 0 || isWhole === true || isAbsent;
+    // Nothing arrives during a pause, however long the rules wait.
+    const isPaused = peer.paused || hasPausedExport(peer);
+    return copies === 0 || isWhole === true || isAbsent || isPaused;
   });
 }
 

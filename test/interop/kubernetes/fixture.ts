@@ -49,6 +49,8 @@ async function makeFixture(): Promise<DriverFixture> {
     options: ({ pollMinMs }) => ({
       kubeconfig,
       namespaces: [namespace],
+      // The contract has copies meet the applications' own services.
+      isolate: false,
       requestTimeoutMs: 2_000,
       ownersWaitMs: 2_000,
       everyMs: pollMinMs ?? 100,

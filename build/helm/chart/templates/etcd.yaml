@@ -37,7 +37,7 @@ spec:
       containers:
         - name: etcd
           image: {{ include "syncer.image" . }}
-          # The script replaces a member whose data is damaged or lost. An image before 0.4.0 runs etcd without it.
+          # The script replaces a member whose data is damaged or lost.
           command:
             - /usr/lib/servicecenter-syncer/node/node
             - --eval

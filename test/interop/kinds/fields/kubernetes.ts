@@ -88,7 +88,7 @@ export const kubernetes: FieldCase = {
     return {
       sites: namespaces.map((namespace) => ({
         address: defaultAddress,
-        options: { kubeconfig, namespace, namespaces: [namespace], address: 'pod' },
+        options: { kubeconfig, namespace, namespaces: [namespace], address: 'pod', isolate: false },
       })),
       async register() {
         for (const name of namespaces)
