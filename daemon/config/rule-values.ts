@@ -124,7 +124,7 @@ export function mergedServe(base: unknown, edited: unknown, present: unknown) {
 
 /** Combines the rules of two files of which neither takes precedence, so that no more is exported than `present` does. */
 export function stricterValues(present: RuleValues, other: RuleValues): RuleValues {
-  if (!hasRules(present)) return other;
+  if (differingKeys(present, defaultRuleValues).length === 0) return other;
   const before = present[exportKey];
   const merged = mergedList([], other[exportKey], before);
   const isStricter =
