@@ -6,7 +6,7 @@ import { editsOf } from './config-view.ts';
 it.each([
   ['100 levels', [{ key: 'objectives', valueJson: `${'['.repeat(8_000)}${']'.repeat(8_000)}` }]],
   ['100 levels', [{ key: 'a.'.repeat(500), valueJson: '1' }]],
-  ['at most 64', [{ key: 'registry.addresses', valueJson: `[${'"a",'.repeat(50_000)}"a"]` }]],
+  ['10,000 entries', [{ key: 'registry.addresses', valueJson: `[${'"a",'.repeat(50_000)}"a"]` }]],
   ['1,000 entries', Array.from({ length: 1_001 }, () => ({ key: 'node', valueJson: '"a"' }))],
 ])('refuses changes of settings with the limit: %s', (limit, changes) => {
   expect(() => editsOf(changes)).toThrow(limit);

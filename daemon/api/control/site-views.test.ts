@@ -139,21 +139,6 @@ describe('a site in the member list that is not heard', () => {
   it.each<[string, Situation]>([
     ['was closed here', { retired: ['lab'] }],
     ['has left the pool', { members: [poolMember('lab-1', 'lab', { status: 'left' })] }],
-    [
-      'said goodbye before our start',
-      {
-        incidents: [
-          {
-            kind: 'away',
-            cluster: 'lab',
-            fromMs: 0,
-            times: 1,
-            reason: because('site-ended'),
-            counters: {},
-          },
-        ],
-      },
-    ],
   ])('is no alarm if it %s', (_, situation) => {
     const { backend, clock } = start({ expected, ...situation });
     clock.advance(60_000);

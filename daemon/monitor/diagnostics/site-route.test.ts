@@ -132,7 +132,7 @@ it.each<[string, RegExp, Pool]>([
   ],
   [
     'peer:old',
-    /^warn Its RPC port.*update it/,
+    /^warn Its RPC port.*syncer doctor” at old/,
     { sites: { hub: {}, old: { isLinked: false, isOlder: true } } },
   ],
   ['peer:hub', /^skipped .*this site dials out/, { isStopped: true, sites: { hub: {} } }],

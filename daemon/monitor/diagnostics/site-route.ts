@@ -118,7 +118,7 @@ export function withRoute(
   };
 }
 
-/** Only a site that is known to lack links gets advice about versions. */
+/** Advice about links does not help a site that is known to lack them. */
 function remedyOfAbsent(route: SiteRoute | undefined) {
   return (
     openPortRemedy([route]) ??
