@@ -146,7 +146,7 @@ describe('a site of three', () => {
     for (const [node] of replicas.slice(0, 2)) {
       await isWhole(site);
       const { out } = await askSyncer(replicas[0]![1].dataDir, [
-        'cluster',
+        'replicas',
         'transfer-leader',
         node,
         '--json',

@@ -26,6 +26,7 @@ it.each([
   ['of a site that is being read', { link: 'connected', isWhole: false }, false],
   ['of a site that is paused here', { link: 'connected', paused: true }, true],
   ['of a site that has paused its export', { link: 'connected', originReason: 'paused: ' }, true],
+  ['of a site that is too old to send', { link: 'connected', originHealth: 'unknown' }, true],
   ['of a site that may still connect', { link: 'connecting', sinceMs: 50_000 }, false],
   ['of a site that has been silent for long', { link: 'silent', sinceMs: 0 }, true],
 ])('judges rules after the start with the copies %s', (_, peer, isKnown) => {

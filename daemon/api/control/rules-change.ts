@@ -40,7 +40,8 @@ export function knowsLosses(
   if (!engine.viewed) return nowMs - conditionSinceMs >= timeoutMs;
   return peers.every((peer) => {
     const { copies, link, isWhole, sinceMs } = peer;
-    const isAbsent = link !== 'connected' && nowMs - sinceMs >= timeoutMs;
+    const isSilent = link !== 'connected' || peer.originHealth === 'unknown';
+    const isAbsent = isSilent && nowMs - sinceMs >= timeoutMs;
     // Nothing arrives during a pause, however long the rules wait.
     const isPaused = peer.paused || hasPausedExport(peer);
     return copies === 0 || isWhole === true || isAbsent || isPaused;
