@@ -67,7 +67,9 @@ it('a service that is excluded at one replica stays at home when that replica is
   const rule = JSON.stringify([
     { name: 'no payments', match: { service: 'payments' }, action: 'exclude' },
   ]);
-  expect(await ask(first, 'config', 'set', `rules.export=${rule}`)).toMatchObject({ code: 0 });
+  expect(await ask(first, 'config', 'set', `rules.export=${rule}`, '--yes')).toMatchObject({
+    code: 0,
+  });
   await copiesAre(5);
 
   await site.replicas.get(first)!.stop();

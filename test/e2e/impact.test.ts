@@ -61,8 +61,8 @@ for (const kind of ['lab', 'servicecenter'] as const) {
           expect(JSON.parse(out)).toMatchObject({
             unaffected: 1,
             services: [
-              { name: 'stock', outcome: 'lost', callers: { names: [] } },
               { name: 'tax', outcome: 'lost', callers: { names: ['orders'] } },
+              { name: 'stock', outcome: 'lost', callers: { names: [] } },
             ],
           });
           expect(code).toBe(exitCodes.failure);

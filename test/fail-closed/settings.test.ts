@@ -1,7 +1,7 @@
 // No setting and no damaged file opens a closed site, or renames it.
 
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Tokens } from '../../daemon/api/auth/tokens.ts';
@@ -10,6 +10,7 @@ import { configKeys, type ConfigKey } from '../../daemon/config/keys.ts';
 import { createConfigAccess } from '../../daemon/config/live/access.ts';
 import { editedText } from '../../daemon/config/live/edit.ts';
 import { readConfigText, thisMachine } from '../../daemon/config/machine.ts';
+import { migrate } from '../../daemon/config/migration.ts';
 import { keptIdentity, rememberName } from '../../daemon/config/site-name.ts';
 import { rememberOwnCa } from '../../daemon/mesh/stay-closed.ts';
 import { choosePoolSetup } from '../../daemon/mesh/security-mode.ts';
@@ -57,6 +58,7 @@ function newMachine() {
     const { dataDir, clusterName: name, registry } = config;
     mkdirSync(dataDir, { recursive: true });
     rememberOwnCa(config);
+    migrate(config, {});
     const tokens = new Tokens(dataDir, clock, logger);
     const { mode } = await choosePoolSetup(config, access, { clock, logger, tokens });
     rememberName(dataDir, name);
@@ -218,7 +220,9 @@ it('keeps the own CA that a member has had since before 0.4.0, until it starts w
   const { start, dataDir, ca, tls } = await newMember();
   const own = { ...tls, 'tls.ca': ca, clusterName: 'east' };
   const modeWith = async (settings: Settings) => (await start(settings)).mode;
+  // As 0.3.0 leaves it.
   writeFileSync(join(dataDir, 'state.db'), '');
+  rmSync(join(dataDir, 'migration.json'));
   expect(await start(own)).toMatchObject({ mode: 'own', name: 'east' });
   expect(await modeWith(own)).toBe('own');
   expect(await modeWith({})).toBe('closed');
