@@ -43,7 +43,7 @@ const balancers: Readonly<Record<string, () => () => number>> = {
   irregularly(request = 0) {
     return () => Math.floor(request++ * Math.SQRT2);
   },
-  // A turn that ends between a read and its confirmation leaves no trace, so a busy machine gets more time.
+  // A busy machine gets more time, so that a turn outlasts a read. short-turns.test.ts has the other case.
   'anew every few seconds'() {
     let turn = { number: 0, requests: 0, beganMs: performance.now() };
     return () => {
@@ -208,7 +208,7 @@ export function describeSeveralServers(
 /** Longer than the tests, which renew nothing. */
 const healthCheck = { mode: 'push', port: 0, interval: 300, times: 3, url: '' } as const;
 
-async function register(native: NativeApplication) {
+export async function register(native: NativeApplication) {
   return native.registerInstance(
     await native.registerService(sampleService()),
     sampleInstance({ healthCheck }),

@@ -101,6 +101,10 @@ export class ServiceCatalog {
     return false;
   }
 
+  get hasUnlisted(): boolean {
+    return this.#unlisted.size > 0;
+  }
+
   isUnlisted(serviceId: string): boolean {
     return this.#unlisted.has(serviceId);
   }

@@ -377,16 +377,17 @@ export class ServiceCenterSource implements Source {
       find(() => true),
       catalog.refresh(output),
     ]);
-    return (
+    const error =
       findError ??
       listError ??
-      (finder.needsList && !isListDue ? await catalog.list(output) : undefined) ??
-      // These are the names that the list has added or explained.
-      (await find(
-        (name) => !name.isUnknown && (name.rev === noRevision || !finder.done.has(name)),
-      )) ??
-      refreshError
-    );
+      (finder.needsList && !isListDue ? await catalog.list(output) : undefined);
+    if (error !== undefined) return error;
+    // A list that has lost services and gained others may be another registry's. A load balancer may have left that
+    // one again before the confirmation reads, so the servers are compared before its instances are read.
+    if (catalog.hasUnlisted && catalog.hasUnfoundName) await this.#serverRun.servers.areReplaced();
+    // These are the names that the list has added or explained.
+    const isLeft = (name: Name) => name.rev === noRevision || !finder.done.has(name);
+    return (await find((name) => !name.isUnknown && isLeft(name))) ?? refreshError;
   }
 
   async #readGroups(
