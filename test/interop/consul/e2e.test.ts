@@ -185,4 +185,11 @@ describe.skipIf(missing !== '')(`a Consul site and a ServiceCenter site${missing
     await agent('deregister/billing-1');
     await poll(async () => ((await atCenter()).length === 0 ? true : undefined), 180_000);
   });
+
+  it('leave no empty node behind', async () => {
+    const nodes = async () => (await fetch(`${consul.url}/v1/catalog/nodes`)).text();
+    expect(await nodes()).toContain('syncer-north');
+    await north.stop();
+    expect(await nodes()).not.toContain('syncer-north');
+  });
 });

@@ -22,6 +22,8 @@ import {
   decodeInstances,
   decodeNames,
   decodeNodeMeta,
+  decodeEmptyNode,
+  type EmptyNode,
   decodeServers,
   decodeSummaries,
   isPlain,
@@ -106,6 +108,7 @@ export interface ConsulApi {
   token(): Promise<Result<'valid' | 'off'>>;
   /** Returns the metadata of a node, or `undefined` if there is no node of this name. */
   nodeMeta(node: string, signal: AbortSignal): Promise<Result<StringMap | undefined>>;
+  emptyNode(node: string, signal: AbortSignal): Promise<Result<EmptyNode | undefined>>;
   /** Returns the keys of the key/value store with this prefix; without one, its top level. Needs no permission if there are none. */
   keys(prefix: string, signal: AbortSignal): Promise<Result<readonly string[]>>;
   /** Returns the name, or else the id, of each. Only Consul Enterprise has namespaces and partitions. */
@@ -283,6 +286,12 @@ export function createApi(
         consistent: '',
       });
       const answer = await read({ path, signal }, (body) => decodeNodeMeta(body, node));
+      return answer.ok ? { ok: true, value: answer.value.value } : answer;
+    },
+
+    async emptyNode(node, signal) {
+      const path = url(`/v1/catalog/node-services/${encodeURIComponent(node)}`, { consistent: '' });
+      const answer = await read({ path, signal }, decodeEmptyNode);
       return answer.ok ? { ok: true, value: answer.value.value } : answer;
     },
 

@@ -95,9 +95,15 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           tools,
           signal,
         }),
-      close() {
+      async close() {
+        const mayBeEmpty =
+          informer.current &&
+          ![...informer.cache.entries()].some(
+            ({ listed, data }) => listed && data.node === node.name,
+          );
         transactions.stop();
-        return client.close();
+        if (mayBeEmpty) await node.removeIfEmpty();
+        await client.close();
       },
     };
   });

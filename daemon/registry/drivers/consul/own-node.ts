@@ -12,6 +12,8 @@ import type { Transactions } from './transactions.ts';
 const ownerKey = 'syncer-keeper';
 /** A node needs an address, but each copy has its own, so nobody should call this one. */
 const noAddress = '0.0.0.0';
+/** An empty node does no harm, so a stop waits no longer for its removal. */
+const removalMs = 1_000;
 
 export interface OwnNode {
   readonly name: string;
@@ -24,10 +26,12 @@ export interface OwnNode {
   isOwner(signal: AbortSignal): Promise<Result<boolean>>;
   /** Makes this process the owner, if it is not yet. */
   claim(transactions: Transactions, signal: AbortSignal): Promise<Result<void>>;
+  /** Deletes the node if it is empty and ours, so that a syncer that has withdrawn leaves nothing. Never rejects. */
+  removeIfEmpty(): Promise<void>;
 }
 
 export function createOwnNode(
-  api: Pick<ConsulApi, 'nodeMeta'>,
+  api: Pick<ConsulApi, 'nodeMeta' | 'emptyNode' | 'encode' | 'transact'>,
   settings: Pick<ConsulSettings, 'node' | 'cluster'>,
 ): OwnNode {
   const ownerId = randomUUID();
@@ -57,6 +61,15 @@ export function createOwnNode(
       // Each transaction begins with the operation above, so an empty one is enough.
       const claimed = await transactions.submit([], signal);
       return claimed.ok ? { ok: true, value: undefined } : claimed;
+    },
+    async removeIfEmpty() {
+      const signal = AbortSignal.timeout(removalMs);
+      const found = await api.emptyNode(settings.node, signal).catch(() => undefined);
+      if (found?.ok !== true || found.value?.meta[ownerKey] !== ownerId) return;
+      // Another replica changes the node's index with its first write, so its copies are safe.
+      const { modifyIndex } = found.value;
+      const operation = api.encode({ kind: 'delete-node', node: settings.node, modifyIndex });
+      await api.transact([operation], signal).catch(() => undefined);
     },
   };
 }

@@ -28,6 +28,7 @@ export type Operation =
       readonly address: string;
       readonly meta: StringMap;
     }
+  | { readonly kind: 'delete-node'; readonly node: string; readonly modifyIndex: number }
   | {
       readonly kind: 'put-service';
       readonly node: string;
@@ -102,6 +103,10 @@ function toWire(
     case 'set-node': {
       const { address: Address, meta: Meta } = operation;
       return { Node: { Verb: 'set', Node: { Node, Address, Meta, ...inPartition } } };
+    }
+    case 'delete-node': {
+      const { modifyIndex: ModifyIndex } = operation;
+      return { Node: { Verb: 'delete-cas', Node: { Node, ModifyIndex, ...inPartition } } };
     }
     case 'put-service': {
       const { service, modifyIndex: ModifyIndex } = operation;

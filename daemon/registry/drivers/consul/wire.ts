@@ -140,6 +140,19 @@ export function decodeNodeMeta(body: unknown, node: string): StringMap | undefin
   return found === undefined ? undefined : stringMapIn(found.Meta, 'Meta');
 }
 
+export interface EmptyNode {
+  readonly meta: StringMap;
+  readonly modifyIndex: number;
+}
+
+/** Returns the node from an answer of `/catalog/node-services`, if it exists and has no services. */
+export function decodeEmptyNode(body: unknown): EmptyNode | undefined {
+  const { Node, Services } = objectOf(body ?? {}, 'answer');
+  if (!Node || listIn(Services, 'Services').length > 0) return undefined;
+  const node = objectOf(Node, 'Node');
+  return { meta: stringMapIn(node.Meta, 'Meta'), modifyIndex: numberAt(node, 'ModifyIndex') };
+}
+
 function decodeInstance(value: unknown, translated: boolean): ConsulInstance {
   const entry = objectOf(value, 'entry');
   const node = objectOf(entry.Node, 'Node');
