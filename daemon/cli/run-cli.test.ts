@@ -44,6 +44,13 @@ it('changes the file that the running daemon reads', async () => {
   );
 });
 
+it('says that a retired key has no effect', async () => {
+  const file = join(directory, 'retired.yaml');
+  await writeFile(file, 'node: bj-1\n');
+  const { code, error } = await run(['config', 'set', '--config', file, 'compatibility=0.4.0']);
+  expect([code, error]).toEqual([0, 'compatibility no longer exists, and is ignored.\n']);
+});
+
 it('shows what flags and variables of the running daemon set, and does not change that in its file', async () => {
   const file = join(directory, 'flags.yaml');
   await writeFile(file, 'clusterName: beijing\n');

@@ -49,6 +49,8 @@ export interface CommandHooks {
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
   readonly heldChanged: (sites: ReadonlySet<string>) => void;
   readonly endDuePauses: () => void;
+  /** No command has caused the pause after an upgrade, so each start records it. */
+  readonly noteReview: () => void;
   /** Records the end of a former name once all its copies are replaced. Earlier, another replica might just remove them. */
   readonly retireFormerNames: () => void;
 }
@@ -197,6 +199,10 @@ export function createCommands(deps: CommandDependencies): {
         peers.close(from);
         note('retired', from, undefined, because('renamed', { from, to }));
       }
+    },
+    noteReview() {
+      if (peers.pauses.reviewReason === undefined) return;
+      note('paused', undefined, undefined, because('upgrade-review', { direction: 'both' }));
     },
     endDuePauses() {
       const ended = peers.pauses.endDue();

@@ -205,6 +205,7 @@ function createLifecycle(
       parts.role.start({ saved, mappings, hasLog }, () => events.roleChanged());
       decisions.setFollowing(parts.role.name === 'follower');
 
+      hooks.noteReview();
       parts.absenceWatch.start();
       parts.reachability.start();
       housekeeping();

@@ -118,6 +118,7 @@ it.for(releases)('opens the data directories of %s whole', async (file, context)
     .toMatchObject({ cluster: 'beijing', paused: true });
   expect(await shanghai.instances()).toEqual(instancesOf(stored.shanghai.registry));
 
+  expect((await beijing.ask('activity')).out.includes('after the upgrade')).toBe(waits);
   if (waits) for (const { ask } of [beijing, shanghai]) expect((await ask('resume')).code).toBe(0);
   expect((await shanghai.ask('resume', 'beijing')).code).toBe(0);
   // The refilled registries have new times, as after a loss of data. Waiting for applications would hide a false removal.

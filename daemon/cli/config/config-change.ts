@@ -18,6 +18,7 @@ import { reversed } from '../../../proto/rules/undo.ts';
 import { isSiteKey } from '../../../proto/setup/site-keys.ts';
 import { refuse, viewApplyResult } from '../../api/control/config-view.ts';
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
+import { retiredKeys } from '../../config/layers.ts';
 import { lockedKeyError } from '../../config/live/errors.ts';
 import type { ConfigEdit, ConfigResult } from '../../config/live/types.ts';
 import { isOfRules } from '../../config/rule-values.ts';
@@ -316,6 +317,8 @@ function editsFrom(session: Session, args: readonly string[], given: OptionValue
   refuse(editCountProblem(edits.length, 'config set'));
   for (const { key, value } of edits) {
     if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
+    if (retiredKeys.has(key) && value !== undefined)
+      session.io.error(session.t('cli.say.retired-flag', { flag: key }) + '\n');
   }
   return edits;
 }

@@ -108,7 +108,7 @@ export function statusEnd(error: Pick<StatusObject, 'code' | 'details' | 'metada
 /** Reads the system's clock, because TLS does. */
 function clockAdvice(): string {
   return new Date().getUTCFullYear() < 2020
-    ? 'set the clocks to the real date, as keys from versions before 0.4.0 are only valid from 2020'
+    ? 'set the clocks to the real date, as some keys are only valid from 2020'
     : 'compare the clocks of both sites';
 }
 
