@@ -22,5 +22,5 @@ export function accept(deps: AcceptDependencies, dryRun: boolean): AcceptRespons
     sameRegistry.accept();
     if (isDuplicate) claimStore.setDuplicate(false);
   }
-  return { site: isDuplicate ? cluster : '', registry: sameRegistry.refused ?? '' };
+  return { site: isDuplicate ? cluster : '', registry: sameRegistry.refused ?? '', addresses: [] };
 }

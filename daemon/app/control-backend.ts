@@ -84,6 +84,13 @@ export function controlBackend(
     dialFacts: (names) => parts.dialScope.readOnce(names),
     heldSources: engine.heldSources,
     pool: { ...calls, node, members: directory.members },
+    admission: {
+      waiting: () => parts.hosts.waiting(),
+      meantBy: (word) => parts.hosts.meantBy(word),
+      admit: (syncers) => parts.hosts.admit(syncers),
+      hasStrangers: () => parts.gossip.hasStrangers(),
+      waitingMembers: () => parts.gossip.hidden(),
+    },
     poolAdmin: parts.poolAdmin,
     storage: parts.storage,
     audit: parts.coordinator.store.audit,
@@ -152,7 +159,11 @@ export function controlBackend(
       replication.consumerNames(peer, request, timeoutMs),
     lookup: (peer, request, timeoutMs) => lookupAtPeer(replication, peer, request, timeoutMs),
     onChange(listener) {
-      const stops = [membership.onChange(listener), replication.onChange(listener)];
+      const stops = [
+        membership.onChange(listener),
+        replication.onChange(listener),
+        parts.hosts.onChange(listener),
+      ];
       return () => {
         for (const stop of stops) stop();
       };

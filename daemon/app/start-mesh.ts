@@ -8,6 +8,7 @@ import { consumerNames } from '../api/control/services/service-use.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { startReplicaGuide } from '../ha/guide/guide.ts';
 import type { GuideParts } from '../ha/guide/parts.ts';
+import { admittedGossip } from '../mesh/admission/admitted-gossip.ts';
 import { AddressBook } from '../mesh/directory/address-book.ts';
 import { gossipAddressClient, ownGossipAddress } from '../mesh/gossip-address.ts';
 import { servePull } from '../mesh/go-syncer/rpc.ts';
@@ -26,6 +27,7 @@ import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
 import { MirroredExports } from '../sync/export/mirrored-exports.ts';
 import { configuredName } from './member-settings.ts';
+import { startAdmission } from './start-admission.ts';
 import type { ExitReason, StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
 import type { Site, Sync } from './start-site.ts';
@@ -46,8 +48,10 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   const { config, clock, random, loggerOf } = context;
   const { engine, site } = parts;
   const { cluster, node, registry, security, directory } = site;
+  const hosts = await startAdmission(context, parts);
   const transport = createTransport(security, {
     directory,
+    hosts,
     tokens: site.auth.tokens,
     clock,
     random,
@@ -115,6 +119,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
   context.onStop('replication', () => stopReplication(true));
   return {
     ...parts,
+    hosts,
     claim,
     keyProofs,
     moveFacts,
@@ -132,7 +137,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const { site, coordinator, claim, engine, transport } = parts;
   const { security, directory, cluster, node, registry } = site;
   const rpcPort = parts.rpc.port;
-  const { gossip, tags } = createOwnMember(config, security, {
+  const { gossip: wholePool, tags } = createOwnMember(config, security, {
     node,
     tags: {
       ...coordinator.tags,
@@ -147,6 +152,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     clock,
     logger: loggerOf('gossip'),
   });
+  const gossip = admittedGossip(wholePool, parts.hosts, loggerOf('gossip'));
   const isPausedForAny = (): boolean =>
     [...directory.sites().keys()].some((name) => engine.exportSource.isPausedFor?.(name) === true);
   const answer = (query: IncomingQuery): Uint8Array | undefined =>
@@ -155,7 +161,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   gossip.answer(lookupQuery, answer);
   const gossipAddress = await gossip.start();
   directory.follow(gossip);
-  const links = startLinks(context, parts, gossip);
+  const links = startLinks(context, parts, wholePool);
   if (links !== undefined) site.gateway?.attach({ transport, hops: links.hops });
   const calls = createMemberCalls({
     gossip,

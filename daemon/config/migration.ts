@@ -6,6 +6,7 @@ import type { ReviewReason } from '../model/review.ts';
 import { hasDataFile, readDataFile } from '../store/data-dir/files.ts';
 import { parseJson, readJson, writeJson, type ContentOf } from '../store/data-dir/json.ts';
 import type { EarlierRecord, RulesRecord } from '../store/data-dir/rules-schema.ts';
+import { readAddress } from '../support/address.ts';
 import type { ConfigEntry } from './load.ts';
 import type { RetiredValues } from './retired.ts';
 import { ruleValuesOf, type RuleValues } from './rule-values.ts';
@@ -62,6 +63,16 @@ export function reviewReasonOf(
 /** Whether a Kubernetes site has run without `isolate`, which was off by default. Its callers know the copies by that namespace. */
 export function sharesNamespace(dataDir: string): boolean {
   return readJson(dataDir, 'migration.json')?.sharesNamespace ?? hasRun(dataDir);
+}
+
+/** Returns the syncers with which a version without admission has exchanged instances. They stay admitted. */
+export function formerPeers(dataDir: string): readonly { site: string; host: string }[] {
+  const { sites = [], areAdmitted = false } = readJson(dataDir, 'sites.json') ?? {};
+  return (areAdmitted ? [] : sites).flatMap(([site, syncers]) =>
+    syncers
+      .flatMap(({ rpc, gossip = rpc }) => [rpc, gossip])
+      .map((address) => ({ site, host: readAddress(address).host })),
+  );
 }
 
 /** Whether a site with its own CA has left its closed pool by that, as sites did before 0.4.0. */

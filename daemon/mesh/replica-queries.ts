@@ -1,4 +1,5 @@
-// Queries between the syncers of one site. Gossip does not prove who sends, so a closed pool carries them over mutual TLS.
+// Queries between the syncers of one site. Gossip does not prove who sends, so they go over RPC: with mutual TLS in a closed
+// pool, and otherwise only from admitted addresses.
 
 import { status, type handleUnaryCall } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
@@ -10,6 +11,7 @@ import {
 } from '../../proto/gen/syncer/pool/v1/pool.ts';
 import { hostPort } from '../support/address.ts';
 import type { Directory } from './directory/directory.ts';
+import type { Syncer } from './directory/types.ts';
 import type { GossipPool, QueryResult } from './gossip/pool.ts';
 import type { Transport } from './transport/transport.ts';
 import { callPool } from './trust/call.ts';
@@ -35,12 +37,21 @@ const defaultTimeoutMs = 5_000;
 
 export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQueries {
   const { gossip, directory, transport, roster } = options;
-  if (roster === undefined) return gossip;
   const { site } = directory;
   const handlers = new Map<string, Parameters<GossipPool['answer']>[1]>();
 
+  const isClosed = (): boolean => roster?.isClosed === true;
+  const replicaNamed = (node: string): Syncer | undefined =>
+    directory.syncers().find(({ name, info }) => name === node && info.cluster === site);
+  /** During an upgrade: outside a closed pool, 0.5.0 asks and answers only by gossip. */
+  const usesGossip = (node: string): boolean =>
+    !isClosed() && replicaNamed(node)?.info.version?.startsWith('0.5.') === true;
+
   const queryReplica: handleUnaryCall<QueryReplicaRequest, QueryResponse> = (call, callback) => {
-    if (transport.callerAt(call.getPeer()).identity?.site !== site) {
+    const isReplica = isClosed()
+      ? transport.callerAt(call.getPeer()).identity?.site === site
+      : replicaNamed(call.request.from) !== undefined;
+    if (!isReplica) {
       callback({ code: status.PERMISSION_DENIED, details: 'not of this site' });
       return;
     }
@@ -60,11 +71,11 @@ export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQue
     payload: Uint8Array,
     timeoutMs = defaultTimeoutMs,
   ): Promise<Uint8Array | undefined> => {
-    const syncer = directory.syncers().find((one) => one.name === node);
+    const syncer = replicaNamed(node);
     if (syncer === undefined) return undefined;
     const request = { name, payload: Buffer.from(payload), from: directory.node };
     const address = hostPort(syncer.address, syncer.info.rpcPort);
-    const credentials = transport.credentials(syncer.address, true, site);
+    const credentials = transport.credentials(syncer.address, syncer.info.tls, site);
     try {
       return (await callPool('queryReplica', request, { address, credentials, timeoutMs })).payload;
     } catch {
@@ -75,12 +86,13 @@ export function createReplicaQueries(options: ReplicaQueriesOptions): ReplicaQue
   return {
     answer(name, handler) {
       handlers.set(name, handler);
-      gossip.answer(name, (query) => (roster.isClosed ? undefined : handler(query)));
+      gossip.answer(name, (query) => (usesGossip(query.from) ? handler(query) : undefined));
     },
 
     async query(name, payload, wishes) {
-      if (!roster.isClosed) return gossip.query(name, payload, wishes);
       const answers = wishes.filterNodes.map(async (from) => {
+        if (usesGossip(from))
+          return (await gossip.query(name, payload, { ...wishes, filterNodes: [from] })).responses;
         const answer = await call(from, name, payload, wishes.timeoutMs);
         return answer === undefined ? [] : [{ from, payload: answer }];
       });

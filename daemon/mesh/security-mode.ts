@@ -4,13 +4,12 @@
 import { createTranslator } from '../../proto/text/translate.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
-import type { Random } from '../support/random.ts';
 import type { Directory } from './directory/directory.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import type { PoolSettings } from './gossip/pool.ts';
 import { linkProtocol } from './links/handshake.ts';
 import { subscribeProtocol } from './replication/framed/subscribe.ts';
-import { Transport } from './transport/transport.ts';
+import { Transport, type TransportOptions } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from './stay-closed.ts';
@@ -29,7 +28,7 @@ import { isLoopbackOnly, onLoopback, snapshotName } from './loopback-only.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /**
- * `local`: nothing beyond this machine; `open`: everybody who reaches the ports takes part; `own`: everybody with a
+ * `local`: nothing beyond this machine; `open`: addresses decide (admission/); `own`: everybody with a
  * certificate of the configured CA; `closed`: the pool is closed, or is being closed; `waiting`: the site may only
  * be in a closed pool, and waits for an invitation to one.
  */
@@ -82,7 +81,7 @@ export async function choosePoolSetup(
   const isLocal = isLoopbackOnly(config, set);
   const securityMode = isLocal ? 'local' : hasOwnCa(config) ? 'own' : 'open';
   if (securityMode === 'open') {
-    const text = 'the pool is open: whoever reaches its ports can read and offer instances';
+    const text = 'the pool is open: it admits syncers by their addresses, and encrypts nothing';
     parts.logger.warn({}, `${text}; “syncer secure” closes it`);
   }
   if (securityMode === 'local') {
@@ -171,7 +170,8 @@ function waitingSetup(
 /** Returns the transport of a setup, which does not listen yet. Throws `CertificateError`. */
 export function createTransport(
   { trusted: pool, tls }: PoolSetup,
-  parts: SecurityModeOptions & { readonly random: Random; readonly directory: Directory },
+  parts: SecurityModeOptions &
+    Pick<TransportOptions, 'random' | 'hosts'> & { readonly directory: Directory },
 ): Transport {
   if (pool === undefined) return new Transport({ ...parts, tls });
   const closed = {

@@ -146,6 +146,7 @@ export class MoveRun {
     } catch (error) {
       this.logger.error({ err: error }, `${site} starts without the changed settings of this site`);
     }
+    parts.hosts.keepPresent();
     this.#second = new SecondDaemon(context, site, this.localAddress('gossip'), (child) =>
       shareWithSecond(context, parts.coordinator, child),
     );

@@ -150,9 +150,9 @@ export async function shareWithFirst(
 }
 
 function isShared(key: string): boolean {
-  const { paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey } =
+  const { paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey, admitted } =
     overrideKeys;
-  return [paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey].some(
+  return [paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey, admitted].some(
     (prefix) => key.startsWith(prefix),
   );
 }

@@ -20,6 +20,8 @@ export const overrideKeys = {
   successor: 'successor/',
   /** Followed by a site that rules name. The value is the key that they mean. */
   siteKey: 'site-key/',
+  /** Followed by a host that an open pool admits. The value is its site. */
+  admitted: 'admitted/',
   /** Followed by a service. Sorts last, so that new replicas get the pauses first (ha/single-syncer-overrides.ts). */
   outage: 'without-instances/',
 } as const;
@@ -30,10 +32,12 @@ export function isOverride(key: string): boolean {
   );
 }
 
-/** Outages are found again without a backup. Version 0.5.0 would refuse one with `migrated`, which it does not know. */
+/** Outages are found again without a backup. Version 0.5.0 would refuse one with the other two, which it does not know. */
 export function needsBackup(key: string): boolean {
-  const { migrated, outage } = overrideKeys;
-  return isOverride(key) && key !== migrated && !key.startsWith(outage);
+  const { migrated, outage, admitted } = overrideKeys;
+  return (
+    isOverride(key) && key !== migrated && ![outage, admitted].some((one) => key.startsWith(one))
+  );
 }
 
 /** `value` is `undefined` if the override has ended. */

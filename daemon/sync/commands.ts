@@ -111,6 +111,11 @@ export function createCommands(deps: CommandDependencies): {
       deps.moveMemory.refresh();
       changed();
     },
+    setSelective(isSelective) {
+      if (isSelective === (deps.log.health.limited === true)) return;
+      deps.log.updateHealth({ limited: isSelective });
+      changed();
+    },
     acceptKey(site) {
       deps.siteKeys.accept(site);
       deps.moveMemory.refresh();

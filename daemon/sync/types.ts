@@ -107,6 +107,8 @@ export interface Commands {
   setRules(rules: Rules, limits: GuardLimits): void;
   /** Sets the move that this site has recorded, and tells the other sites. */
   setMove(move: Move | undefined): void;
+  /** A site that does not admit everybody lets no mirror pass on its export. */
+  setSelective(isSelective: boolean): void;
   /** Lets rules and pauses that name a site hold for its successors. Includes the predecessors of this site. */
   setSuccessions(successions: Successions, identities?: SiteIdentities): void;
   /** Lets the rules that name a site hold for its present key. */

@@ -1,29 +1,31 @@
-// Confirms that this machine is the site, that another registry is the right one, or the new key of another site.
+// Confirms that this machine is the site, that another registry is the right one, the new key of another site, or a
+// syncer that waits in an open pool.
 
+import type { AcceptResponse } from '../gen/syncer/control/v1/control.ts';
 import type { Translate } from '../text/translate.ts';
 import { defineAction, type Site } from './action.ts';
 import { throughRestart } from './wait.ts';
 
-interface Accepted {
-  readonly site: string;
-  readonly registry: string;
-  readonly peer?: string | undefined;
-}
-
 export function accept(peer: string | undefined) {
-  const linesOf = (what: Accepted, done: 'yes' | 'no', t: Translate): readonly string[] => [
+  const linesOf = (what: AcceptResponse, done: 'yes' | 'no', t: Translate): readonly string[] => [
     ...(what.site ? [t('cli.say.accept-site', { site: what.site, done })] : []),
     ...(what.registry ? [t('cli.say.accept-registry', { registry: what.registry, done })] : []),
     ...(what.peer ? [t('cli.say.accept-key', { peer: what.peer, done })] : []),
+    ...what.addresses.map((address) => t('cli.say.accept-address', { address, done })),
   ];
+  /** Admits the addresses of the plan, and none that has claimed the name since. */
+  const admit = async ({ daemon }: Site, plan: AcceptResponse): Promise<AcceptResponse> => {
+    for (const address of plan.addresses) await daemon.accept({ dryRun: false, peer: address });
+    return plan;
+  };
   return defineAction({
     method: 'accept',
     heading: (t) => ({
-      title: peer ? t('ui.overview.accept-key-title', { peer }) : t('ui.overview.accept-title'),
+      title: peer ? t('ui.overview.accept-peer-title', { peer }) : t('ui.overview.accept-title'),
       verb: t('health.action.accept'),
       isDangerous: true,
     }),
-    plan: ({ daemon }: Site): Promise<Accepted> => daemon.accept({ dryRun: true, peer }),
+    plan: ({ daemon }: Site): Promise<AcceptResponse> => daemon.accept({ dryRun: true, peer }),
     describe(plan, t) {
       const lines = linesOf(plan, 'no', t);
       if (lines.length > 0) return { lines };
@@ -31,10 +33,13 @@ export function accept(peer: string | undefined) {
       return { lines: [text], kind: 'skipped' };
     },
     effects: ({ site, registry }) => [site, registry].map((one) => [one, Number(one !== '')]),
-    apply: (site) =>
+    apply: (site, plan) =>
       throughRestart(
         site,
-        () => site.daemon.accept({ dryRun: false, peer }),
+        () =>
+          plan.addresses.length > 0
+            ? admit(site, plan)
+            : site.daemon.accept({ dryRun: false, peer }),
         (answer) => answer.site + answer.registry !== '',
       ),
     report: ({ answer, isBack }, t) => ({

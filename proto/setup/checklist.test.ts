@@ -76,7 +76,7 @@ it('claims no write, no caller and no encryption without proof', () => {
   expect(texts).toEqual([
     'ServiceCenter 2.1 can be read',
     'Listening on 30190 and 30191',
-    'Joined; the pool is open to anybody who reaches its ports',
+    'Joined; the pool is open, and admits syncers by their addresses',
     'Waiting for the first copy …',
   ]);
   expect(verdict).toBe('starting');
@@ -93,7 +93,7 @@ it('does not wait for a copy that cannot come', () => {
     verdict: 'alone',
   });
   const open = listOf({ ...alone, pool: { standing: 'open' } }, { role: 'founder' });
-  expect(open.texts[2]).toContain('open to anybody');
+  expect(open.texts[2]).toContain('open to syncers at private addresses');
   expect(listOf(alone)).toMatchObject({ tones: 'good good busy unknown', verdict: 'starting' });
   const empty = { figures: {}, peers: { peers: [{ ...shanghai, instances: 0 }] } };
   expect(listOf(empty)).toMatchObject({ tones: 'good good good off', verdict: 'in-sync' });

@@ -250,7 +250,14 @@ export function fixtureBackend(
     rename: async (name, dryRun) => {
       if (!dryRun) order(`rename ${name}`);
     },
-    accept: () => ({ site: '', registry: '' }),
+    admission: {
+      waiting: () => [],
+      meantBy: () => [],
+      admit: () => undefined,
+      hasStrangers: () => false,
+      waitingMembers: () => [],
+    },
+    accept: () => ({ site: '', registry: '', addresses: [] }),
     closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
     leave: async (forMs) => {
       order(forMs === undefined ? 'leave' : `leave ${forMs}`);

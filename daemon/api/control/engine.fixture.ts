@@ -28,6 +28,7 @@ export function engineOf(
     peer: never,
     setRules: never,
     setMove: never,
+    setSelective: never,
     setSuccessions: never,
     acceptKey: never,
     siteServices: (site) => [

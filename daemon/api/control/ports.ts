@@ -13,6 +13,7 @@ import type { StorageState } from '../../monitor/health/storage-conditions.ts';
 import type { CheckContext } from '../../monitor/diagnostics/check.ts';
 import type { CertificateValidity } from '../../monitor/health/certificate-conditions.ts';
 import type { FailingWebhook } from '../../monitor/health/notify-conditions.ts';
+import type { AdmittedHosts } from '../../mesh/admission/admitted-hosts.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { PoolView } from '../../mesh/membership/peers.ts';
 import type { StreamStatus } from '../../mesh/replication/stream-status.ts';
@@ -188,6 +189,11 @@ export interface ControlBackend {
   shutdown(reason: string): void;
   /** Stores another name for this site, and restarts (app/rename.ts). */
   rename(name: string, dryRun: boolean): Promise<void>;
+  /** Who waits to take part in an open pool. */
+  readonly admission: Pick<AdmittedHosts, 'waiting' | 'meantBy' | 'admit'> & {
+    hasStrangers(): boolean;
+    waitingMembers(): ReturnType<Directory['members']>;
+  };
   /** Stores that a person accepts this machine or its registry (app/accept.ts). */
   accept(dryRun: boolean): AcceptResponse;
   /** Whether settings wait for a restart, or are on trial. */

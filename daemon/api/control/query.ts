@@ -2,6 +2,7 @@
 // answer are listed too, because they may have some.
 
 import type { Member } from '../../mesh/directory/types.ts';
+import { notAdmitted } from '../../model/not-admitted.ts';
 import { isPresent } from '../../monitor/health/summary.ts';
 import type { LookupHit } from '../../sync/types.ts';
 import type {
@@ -25,7 +26,10 @@ const pageSize = 500;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
-  backend: Pick<ControlBackend, 'identity' | 'engine' | 'sites' | 'pool' | 'poolAdmin' | 'lookup'>,
+  backend: Pick<
+    ControlBackend,
+    'identity' | 'engine' | 'sites' | 'pool' | 'poolAdmin' | 'lookup' | 'admission'
+  >,
   request: QueryRequest,
 ): Promise<QueryResponse> {
   if (backend.pool === undefined) throw new SyncerError('control.no-pool');
@@ -59,6 +63,12 @@ export async function runQuery(
   );
   for (const site of missingSites(backend)) {
     if (!answers.has(site) && !acked.has(site)) silent.add(site);
+  }
+  // A site acknowledges the question of a syncer that it has not admitted, and gives no answer.
+  for (const { cluster, link, linkReason } of backend.engine.status().peers) {
+    if (link === 'connected' || linkReason !== notAdmitted || answers.has(cluster)) continue;
+    acked.delete(cluster);
+    silent.add(cluster);
   }
   const heard = [...new Set([backend.identity.cluster, ...answers.keys(), ...acked])];
   const complete = await Promise.all(
@@ -123,7 +133,7 @@ interface Answered {
 }
 
 async function completeAnswer(
-  backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup'>,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup' | 'admission'>,
   answered: Answered,
   request: QueryRequest,
 ): Promise<ClusterAnswer> {
@@ -132,7 +142,8 @@ async function completeAnswer(
   if (response === undefined) {
     return { cluster, node, hits: [], total: 0, truncated: false, error: 'unreadable answer' };
   }
-  let records: readonly LookupRecord[] = response.records;
+  // A stranger hears the question too, and could answer in the name of that site.
+  let records: readonly LookupRecord[] = backend.admission.hasStrangers() ? [] : response.records;
   let error = '';
   if (records.length < response.total) {
     try {

@@ -93,6 +93,7 @@ export function gatherConditions(
     view: backend.poolView(),
     routes,
     admissions: backend.sites.admissions(),
+    waiting: backend.admission.waiting(),
     privateCopies: backend.sites.privateCopies(sync, routes),
     calls,
     canCall: backend.gateway !== undefined,
@@ -357,13 +358,15 @@ function viewMembers(backend: ControlBackend, routes: Routes): Members {
 }
 
 /** Returns the members of the pool: this one first, then by site and name. */
-export function listMembers(backend: Pick<ControlBackend, 'pool'>): Member[] {
+export function listMembers(
+  backend: Pick<ControlBackend, 'pool'>,
+  waiting: readonly PoolMember[] = [],
+): Member[] {
   const { pool } = backend;
   if (pool === undefined) return [];
   const order = (member: Member): string =>
     `${member.self ? 0 : 1}|${member.cluster}|${member.name}`;
-  return pool
-    .members()
+  return [...pool.members(), ...waiting]
     .map((member) => viewMember(member, member.name === pool.node))
     .sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }

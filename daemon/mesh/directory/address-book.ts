@@ -53,6 +53,7 @@ export class AddressBook {
   #stored: SiteAddresses;
   #storedSuccessions: Successions;
   #storedHosts: OwnHosts;
+  #isWritten: boolean;
   #timer: Timer | undefined;
 
   constructor(options: AddressBookOptions) {
@@ -60,7 +61,9 @@ export class AddressBook {
     this.#options = options;
     this.#stored = storedAddresses(dataDir);
     this.#storedSuccessions = storedSuccessions(dataDir);
-    this.#storedHosts = readJson(dataDir, 'sites.json')?.own;
+    const file = readJson(dataDir, 'sites.json');
+    this.#storedHosts = file?.own;
+    this.#isWritten = file === undefined || file.areAdmitted === true;
     const storeSoon = (): void =>
       void (this.#timer ??= clock.after(storeAfterMs, () => this.#store()));
     this.#stops = [
@@ -130,7 +133,8 @@ export class AddressBook {
     const successions = new Map(directory.successors.all);
     const own = this.#ownHosts();
     const before = [this.#stored, this.#storedSuccessions, this.#storedHosts];
-    if (isDeepStrictEqual([now, successions, own], before)) return;
+    if (this.#isWritten && isDeepStrictEqual([now, successions, own], before)) return;
+    this.#isWritten = true;
     this.#storedHosts = own;
     this.#stored = now;
     this.#storedSuccessions = successions;
@@ -138,6 +142,7 @@ export class AddressBook {
       writeJson(dataDir, 'sites.json', {
         sites: [...now].map(([name, all]) => [name, [...all]]),
         ...(successions.size > 0 && { successions: [...successions] }),
+        areAdmitted: true,
         own,
       });
     } catch (error) {

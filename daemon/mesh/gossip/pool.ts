@@ -101,6 +101,9 @@ export interface IncomingQuery {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly from: string;
+  /** Only by gossip: where the answer goes, and whether also through other members. Unlike `from`, that is no mere claim. */
+  readonly replyHost?: string | undefined;
+  readonly isRelayed?: boolean;
 }
 
 export interface QueryOptions {

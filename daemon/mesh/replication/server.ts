@@ -33,6 +33,7 @@ import type { LookupSource } from './lookup.ts';
 import { probedService } from './probe.ts';
 import { serveCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
+import { waitingService } from './waiting-callers.ts';
 
 export interface ReplicationServerOptions {
   readonly limits: ReplicationLimits;
@@ -119,7 +120,11 @@ export function serveReplication(transport: Transport, options: ReplicationServe
     getMoveFacts: getMoveFacts as UntypedHandleCall,
     getGossipAddress: getGossipAddress as UntypedHandleCall,
   };
-  transport.serve({ members: (server) => server.addService(replicationService, service) });
+  const forWaiting = { ...waitingService(lookup, transport.refused), getGossipAddress };
+  transport.serve({
+    members: (server) => server.addService(replicationService, service),
+    waiting: (server) => server.addService(replicationService, forWaiting),
+  });
   transport.acceptMembers(subscribeProtocol, (socket, caller) =>
     serveFramed(socket, options.limits, (out) => options.onSubscribe(caller, out)),
   );

@@ -28,6 +28,8 @@ export interface Services {
   members(server: Server): void;
   /** For callers at the port of a closed pool that have not proven to be members. */
   outsiders?(server: Server): void;
+  /** For callers that an open pool has not admitted. */
+  waiting?(server: Server): void;
   /** Connections stay open until it resolves. */
   drain?(): Promise<void>;
 }
@@ -38,7 +40,7 @@ export interface ServerTuning {
   isLargePool?(): boolean;
 }
 
-type Audience = 'direct' | 'inLargePool' | 'tunnelled' | 'outsiders';
+type Audience = 'direct' | 'inLargePool' | 'tunnelled' | 'outsiders' | 'waiting';
 
 export class GrpcServers {
   readonly #credentials: ServerCredentials;
@@ -61,9 +63,10 @@ export class GrpcServers {
     for (const [audience, { server }] of this.#servers) addTo(server, audience, services);
   }
 
-  serve(socket: Socket, caller: Caller, tuning: ServerTuning): void {
+  serve(socket: Socket, caller: Caller | 'waiting', tuning: ServerTuning): void {
+    const audience = caller === 'waiting' ? caller : chooseAudience(caller, tuning);
     if (this.#isShutDown) socket.destroy();
-    else this.#injectorFor(chooseAudience(caller, tuning), tuning).injectConnection(socket);
+    else this.#injectorFor(audience, tuning).injectConnection(socket);
   }
 
   async drain(): Promise<void> {
@@ -84,6 +87,7 @@ export class GrpcServers {
       // A tunnel closes when its other end is gone.
       tunnelled: { ...options },
       outsiders: { 'grpc.max_receive_message_length': maxUnauthenticatedBytes },
+      waiting: { ...options, 'grpc.max_receive_message_length': maxUnauthenticatedBytes },
     };
     const server = new Server(byAudience[audience]);
     for (const services of this.#services) addTo(server, audience, services);
@@ -100,7 +104,7 @@ function chooseAudience({ identity, tunnel }: Caller, tuning: ServerTuning): Aud
 }
 
 function addTo(server: Server, audience: Audience, services: Services): void {
-  if (audience === 'outsiders') services.outsiders?.(server);
+  if (audience === 'outsiders' || audience === 'waiting') services[audience]?.(server);
   else services.members(server);
 }
 

@@ -26,6 +26,7 @@ import type {
   Downloads,
   Endpoint,
   HandOff,
+  HostCheck,
   Identity,
   Path,
   Trust,
@@ -37,6 +38,8 @@ export interface TransportOptions {
   readonly closed?: Pick<GateOptions, 'trust' | 'protocols'> | undefined;
   /** In any other pool. Without them, nothing is encrypted. */
   readonly tls?: TlsFiles | undefined;
+  /** Without it, every address is admitted. */
+  readonly hosts?: HostCheck | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -95,8 +98,11 @@ export class Transport {
     tuning: ServerTuning = {},
   ): Promise<number> {
     const { closed, clock, logger } = this.#options;
-    const plain = (socket: Socket): void =>
-      this.#servers.serve(socket, this.callerAt(remoteAddressOf(socket)), tuning);
+    const plain = (socket: Socket): void => {
+      const caller = this.callerAt(remoteAddressOf(socket));
+      const isProven = caller.identity !== undefined || caller.tunnel !== undefined;
+      this.#servers.serve(socket, isProven || this.#admits(socket) ? caller : 'waiting', tuning);
+    };
     const secured = (socket: TLSSocket, identity: Identity): void => {
       const handler = this.#handlers.get(socket.alpnProtocol);
       if (handler === undefined) plain(socket);
@@ -115,6 +121,23 @@ export class Transport {
     this.#tunnels = new TunnelServer({ host: at.host, port });
     return port;
   }
+
+  /** Closes the connection once the verdict changes, because it has chosen the server. */
+  #admits(socket: Socket): boolean {
+    const { hosts } = this.#options;
+    if (hosts === undefined) return true;
+    const host = socket.remoteAddress ?? '';
+    const isAdmitted = hosts.admits(host);
+    const stopListening = hosts.onChange(() => {
+      if (hosts.admits(host) !== isAdmitted) socket.destroy();
+    });
+    socket.once('close', stopListening);
+    return isAdmitted;
+  }
+
+  /** Notes the site that a caller of a `waiting` service claims, given its `getPeer()`. */
+  readonly refused = (site: string, peer: string): void =>
+    this.#options.hosts?.refused(site, peer.replace(/:\d+$/, ''));
 
   /** Opens a stream with mutual TLS to whichever member of the closed pool answers at an address. */
   async connectAt(address: string, protocol: string, options: DialOptions): Promise<Connection> {
@@ -182,7 +205,10 @@ export class Transport {
   ): Promise<Result> {
     const { site, address, tls } = to;
     return this.paths.use(to, async (path) => {
-      const target = await pickAddress(path.address);
+      const picked = await pickAddress(path.address);
+      // Gossip has told the address, and anybody can forge that.
+      const hosts = path.tunnel === undefined ? this.#options.hosts : undefined;
+      const target = (await hosts?.admittedAddress(picked, site)) ?? picked;
       path.superseded?.throwIfAborted();
       const credentials = this.credentials(readAddress(address).host, tls, site);
       const identity = this.#options.closed?.trust.isClosed() === true ? { site } : undefined;

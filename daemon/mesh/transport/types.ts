@@ -57,6 +57,16 @@ export interface Trust {
   onChange(listener: () => void): () => void;
 }
 
+/** Decides who takes part where no certificate does. */
+export interface HostCheck {
+  admits(host: string): boolean;
+  /** Returns what to dial for an address of a site. Rejects if that is not admitted. */
+  admittedAddress(address: string, site: string): Promise<string>;
+  /** Notes a syncer that was turned away, so that an operator can admit it. */
+  refused(site: string, host: string): void;
+  onChange(listener: () => void): () => void;
+}
+
 export interface Tunnel {
   /** The RPC address of the syncer at the other end. */
   readonly address: string;

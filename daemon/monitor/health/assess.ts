@@ -14,6 +14,8 @@ import { isAway } from '../../sync/local/condition.ts';
 import { callConditions, withCallOffer, withoutCalled } from './call-conditions.ts';
 import { certificateConditions } from './certificate-conditions.ts';
 import { leadConditions } from './cluster-conditions.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
+import { notAdmitted } from '../../model/not-admitted.ts';
 import { condition, type Condition } from './condition.ts';
 import { grantConditions, secondDaemonConditions } from './move-conditions.ts';
 import { notifyConditions } from './notify-conditions.ts';
@@ -67,11 +69,16 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...workstationConditions(input),
     ...tooOld,
     ...peers.flatMap((peer) =>
-      peerConditions(
-        withoutCalled(peer, input),
-        input.nowMs,
-        input.admissions?.get(peer.cluster),
-      ).map((found) => withCause(found, peer, input)),
+      peer.link !== 'connected' && peer.linkReason === notAdmitted
+        ? condition('peer-not-admitting', {
+            subject: peer.cluster,
+            values: { word: shellWord(input.sync.cluster) },
+          })
+        : peerConditions(
+            withoutCalled(peer, input),
+            input.nowMs,
+            input.admissions?.get(peer.cluster),
+          ).map((found) => withCause(found, peer, input)),
     ),
     ...outageConditions(input.outages ?? []),
     ...visibilityConditions(input.sync.invisible ?? []),

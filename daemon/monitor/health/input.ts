@@ -3,6 +3,7 @@
 import type { Pool } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { UpgradeState } from '../../../proto/gen/syncer/control/v1/upgrade.ts';
 import type { ConfigStatus } from '../../config/live/types.ts';
+import type { WaitingSite } from '../../mesh/admission/admitted-hosts.ts';
 import type { Admission, Member, Routes } from '../../mesh/directory/types.ts';
 import type { JoinState } from '../../mesh/membership/join-loop.ts';
 import type { RecentProblem } from '../../mesh/membership/membership.ts';
@@ -45,6 +46,8 @@ export interface HealthInput {
   readonly view: PoolView | undefined;
   readonly routes?: Routes;
   readonly admissions?: ReadonlyMap<string, Admission>;
+  /** Who waits to be admitted to an open pool. */
+  readonly waiting?: readonly WaitingSite[];
   readonly privateCopies?: readonly PrivateCopies[];
   readonly calls?: CallFacts | undefined;
   /** Whether calls through the pool could be requested. */

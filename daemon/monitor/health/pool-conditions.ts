@@ -8,7 +8,11 @@ import { goConditions } from './go-conditions.ts';
 import { isLinked } from '../../mesh/directory/routes.ts';
 import type { HealthInput } from './input.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
+
+/** Anybody can join an open pool, under any number of names. */
+const maxWaiting = 20;
 
 /** Returns the conditions of the pool; none when the daemon runs without one. */
 export function poolConditions(input: HealthInput): readonly Condition[] {
@@ -24,6 +28,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
   }
   return [
     ...joinConditions(input),
+    ...waitingConditions(input),
     ...(input.view?.conflicts ?? []).map(nameConflict),
     ...(input.view?.sharedRegistries ?? []).map((shared) =>
       sameRegistry(shared, input.sync.cluster),
@@ -66,6 +71,13 @@ export function tooOldConditions({
   });
 }
 
+function waitingConditions({ waiting = [] }: HealthInput): readonly Condition[] {
+  return waiting.slice(0, maxWaiting).map(({ site: subject, hosts, why }) => {
+    const values = { addresses: hosts.join(', '), why, word: shellWord(subject) };
+    return condition('member-waits', { subject, values });
+  });
+}
+
 function expulsion({ pool }: HealthInput): readonly Condition[] {
   const by = pool?.expelledBy ?? '';
   return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
@@ -78,8 +90,10 @@ function joinConditions({
   pool,
   routes,
   sync,
+  waiting = [],
 }: HealthInput): readonly Condition[] {
   const company =
+    waiting.length > 0 ||
     (members ?? []).some((one) => one.name !== node && one.info?.isWorkstation !== true) ||
     (pool?.sites?.length ?? 0) > (isWorkstation(sync) ? 0 : 1);
   if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];

@@ -66,6 +66,8 @@ export const schemas = {
     return z.object({
       sites: z.array(z.tuple([z.string(), z.array(address).readonly()])),
       successions: z.array(z.tuple([z.string(), succession])).optional(),
+      /** Missing in the file of a version that admitted everybody. */
+      areAdmitted: z.literal(true).optional(),
       /** The address of this machine, and the one that it had before. */
       own: z.object({ host: z.string(), formerHost: z.string().exactOptional() }).optional(),
     });

@@ -43,6 +43,7 @@ export function daemonHandlers(
     | 'demo'
     | 'shutdown'
     | 'accept'
+    | 'admission'
     | 'restart'
     | 'upgrades'
   >,
@@ -133,7 +134,14 @@ export function daemonHandlers(
           audit(backend, by, 'configured', because('key-accepted', { site: peer }));
           await backend.storage.confirmOverrides();
         }
-        return { site: '', registry: '', peer: isNew ? peer : '' };
+        const waiting = backend.admission.meantBy(peer);
+        const addresses = waiting.map(({ host }) => host);
+        if (waiting.length > 0 && !dryRun) {
+          backend.admission.admit(waiting);
+          audit(backend, by, 'accepted', because('accepted', { what: addresses.join(', ') }));
+          await backend.storage.confirmOverrides();
+        }
+        return { site: '', registry: '', peer: isNew ? peer : '', addresses };
       }
       const accepted = backend.accept(dryRun);
       const what = [accepted.site, accepted.registry].filter((text) => text !== '').join(', ');

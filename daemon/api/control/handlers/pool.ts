@@ -26,6 +26,7 @@ export function poolHandlers(
     | 'engine'
     | 'sites'
     | 'pool'
+    | 'admission'
     | 'poolAdmin'
     | 'storage'
     | 'audit'
@@ -41,7 +42,7 @@ export function poolHandlers(
   const { storage } = backend;
   return {
     listMembers: serve.unary(({ status, cluster }) => ({
-      members: listMembers(backend).filter(
+      members: listMembers(backend, backend.admission.waitingMembers()).filter(
         (member) =>
           (status === '' || member.status === status) &&
           (cluster === '' || member.cluster === cluster),

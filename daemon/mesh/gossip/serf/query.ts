@@ -248,6 +248,8 @@ export class QueryEngine {
         name: question.name,
         payload: Uint8Array.from(question.payload ?? []),
         from: question.sourceNode ?? this.#nameOf(question) ?? '',
+        replyHost: addressOf(question)?.host,
+        isRelayed: question.relayFactor > 0,
       };
       const payload = await handler(incoming, addressOf(question));
       if (payload === undefined) return;

@@ -220,7 +220,7 @@ export interface MemberInvitation {
 /** Who may take part in the pool. */
 export interface Pool {
   /**
-   * `local`: nobody beyond this machine; `open`: whoever reaches the ports; `closing`: still whoever reaches them,
+   * `local`: nobody beyond this machine; `open`: syncers at admitted addresses; `closing`: still those,
    * until the last member has a certificate; `closed`: its sites alone; `own`: whoever has a certificate of the
    * authority that is configured; `waiting`: nobody, until this site has a place in a closed pool.
    */
@@ -1927,7 +1927,10 @@ export interface RestartResponse {
 export interface AcceptRequest {
   /** Only asks what would be accepted. */
   dryRun: boolean;
-  /** Accepts the new key of this other site instead, without a restart. */
+  /**
+   * Accepts the new key of this other site instead, without a restart. In an open pool, it admits the syncers that wait
+   * under this name, or this IP address.
+   */
   peer?: string | undefined;
 }
 
@@ -1938,7 +1941,11 @@ export interface AcceptResponse {
   /** The identity of the new registry. */
   registry: string;
   /** The site whose key is accepted. Only set if the request names one. */
-  peer?: string | undefined;
+  peer?:
+    | string
+    | undefined;
+  /** The addresses that an open pool admits. */
+  addresses: string[];
 }
 
 export interface ProbeAddressRequest {
@@ -19219,7 +19226,7 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
 };
 
 function createBaseAcceptResponse(): AcceptResponse {
-  return { site: "", registry: "", peer: undefined };
+  return { site: "", registry: "", peer: undefined, addresses: [] };
 }
 
 export const AcceptResponse: MessageFns<AcceptResponse> = {
@@ -19232,6 +19239,9 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     }
     if (message.peer !== undefined) {
       writer.uint32(26).string(message.peer);
+    }
+    for (const v of message.addresses) {
+      writer.uint32(34).string(v!);
     }
     return writer;
   },
@@ -19273,6 +19283,14 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
             message.peer = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.addresses.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19293,6 +19311,7 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     message.site = object.site ?? "";
     message.registry = object.registry ?? "";
     message.peer = object.peer ?? undefined;
+    message.addresses = object.addresses?.map((e) => e) || [];
     return message;
   },
 };
