@@ -39,7 +39,7 @@ export const conditionTable = {
     'peer-origin-unknown':  ['warning', 'degrades', 'registry-unknown', _,         'own', ['site']],
     'peer-foreign-version': ['warning', 'degrades', 'foreign',          _,         _,     ['diagnose']],
     'peer-too-old':         ['warning', 'degrades', 'foreign',          _,         _,     ['sites']],
-    'peer-not-admitting':   ['warning', 'degrades', 'unreachable',      _,         'own', ['site'], { needsPerson: true, step: 'pool' }],
+    'peer-not-admitting':   ['warning', 'degrades', 'unreachable',      _,         'own', ['site'], { step: 'pool' }],
     'peer-key-changed':     ['warning', 'degrades', 'warning',          _,         'own', ['accept-key']],
     'peer-name-unproven':   ['warning', 'degrades', 'warning',          _,         'own', ['rules']],
     'peer-left':            ['info',    _,          'left',             'absence', _,     [_, 'retire'], { badge: 'site' }],

@@ -89,6 +89,11 @@ const table: readonly Advice[] = [
       if (await correctSettings(given.machine)) await restart(given);
     },
   },
+  {
+    remedy: /“syncer accept [\w-]+” there/,
+    applies: (given) => subjectOf(given) !== undefined,
+    follow: (given) => subjectOf(given)!.run(`accept ${given.registry}`),
+  },
   { remedy: /“syncer (stop-waiting|config apply|upgrade dismiss|accept [\w-]+)”/ },
   {
     remedy: /“syncer (dismiss [\w/-]+)”/,

@@ -1,6 +1,7 @@
 // Requests about the daemon itself: its version, its configuration, restart and stop.
 
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { codeOf } from '../../../../proto/actions/action.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { errorOf } from '../../../config/live/errors.ts';
 import { because } from '../../../model/reason.ts';
@@ -139,7 +140,11 @@ export function daemonHandlers(
         if (waiting.length > 0 && !dryRun) {
           backend.admission.admit(waiting);
           audit(backend, by, 'accepted', because('accepted', { what: addresses.join(', ') }));
-          await backend.storage.confirmOverrides();
+          await backend.storage.confirmOverrides().catch((error: unknown) => {
+            // Replicas have no etcd to share it in before they have admitted each other.
+            const isOwn = waiting.every(({ site }) => site === backend.identity.cluster);
+            if (!isOwn || codeOf(error) !== 'store.not-shared') throw error;
+          });
         }
         return { site: '', registry: '', peer: isNew ? peer : '', addresses };
       }
