@@ -1,11 +1,12 @@
 // Starts the decision of who takes part in an open pool.
 
 import { formerPeers } from '../config/migration.ts';
+import type { Coordinator } from '../ha/coordinator.ts';
 import { AdmittedHosts } from '../mesh/admission/admitted-hosts.ts';
 import { admissionSettings } from '../mesh/admission/settings.ts';
 import { sleep } from '../support/clock.ts';
 import type { StartContext } from './start-context.ts';
-import type { LocalParts } from './start-mesh.ts';
+import type { Site, Sync } from './start-site.ts';
 
 /** For how long after a Go syncer's last round its peers are admitted by their names, which is all that it has stored. */
 const goPeersMs = 86_400_000;
@@ -14,7 +15,7 @@ const lookUpMs = 1_000;
 
 export async function startAdmission(
   { config, clock, loggerOf, onStop }: StartContext,
-  { site, coordinator, engine }: LocalParts,
+  { site, coordinator, engine }: Sync & { readonly site: Site; readonly coordinator: Coordinator },
 ): Promise<AdmittedHosts> {
   const { security, goSyncer } = site;
   const isOpen = (): boolean =>

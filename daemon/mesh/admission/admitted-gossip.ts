@@ -4,7 +4,7 @@ import type { Logger } from '../../support/logger.ts';
 import { withInfo } from '../directory/members.ts';
 import { readTags } from '../directory/tags.ts';
 import type { Member } from '../directory/types.ts';
-import type { GossipPool, PoolMember } from '../gossip/pool.ts';
+import type { GossipPool, PoolEvent, PoolMember } from '../gossip/pool.ts';
 import { createPoolEvents } from '../gossip/worker/pool-events.ts';
 import type { AdmittedHosts } from './admitted-hosts.ts';
 
@@ -47,15 +47,18 @@ export function admittedGossip(gossip: GossipPool, hosts: Hosts, logger: Logger)
   hosts.onChange(() => gossip.members().forEach(reveal));
   gossip.onEvent((event) => {
     if (event.type === 'name-conflict' && !hosts.admits(event.other.address)) return;
-    if (!('member' in event)) return events.emit(event);
-    const { member } = event;
+    if ('member' in event && isWithheld(event)) return;
+    events.emit(event);
+  });
+
+  function isWithheld({ type, member }: Extract<PoolEvent, { member: unknown }>): boolean {
     if (hosts.isOpen) hosts.see(otherSyncers(), ownHost());
     const isNow = isHidden(member);
     if (isNow) reveal(member);
-    if (event.type === 'member-reaped') wasHidden.delete(member.name);
+    if (type === 'member-reaped') wasHidden.delete(member.name);
     else wasHidden.set(member.name, isNow);
-    if (!isNow) events.emit(event);
-  });
+    return isNow;
+  }
 
   return {
     node,

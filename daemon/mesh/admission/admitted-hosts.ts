@@ -153,7 +153,7 @@ export class AdmittedHosts implements HostCheck {
     );
     return [...bySite].map(([site, syncers]) => {
       const hosts = [...new Set(syncers.map(({ host }) => host))].sort();
-      return { site, hosts, why: (hosts.every(isPrivate) && this.#guard) || 'public' };
+      return { site, hosts, why: hosts.every(isPrivate) ? (this.#guard ?? 'public') : 'public' };
     });
   }
 

@@ -14,6 +14,7 @@ import type {
   MoveFacts,
   MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { notAdmitted } from '../../model/not-admitted.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Caller } from '../transport/types.ts';
 import { serveFramed, subscribeProtocol } from './framed/subscribe.ts';
@@ -25,7 +26,7 @@ import {
   encodeImporterFrame,
 } from './frame-codec.ts';
 import type { ExporterPort } from './exporter-session.ts';
-import { channelOptions, refuseImpostor, replicationService } from './grpc-service.ts';
+import { channelOptions, endStatus, refuseImpostor, replicationService } from './grpc-service.ts';
 import type { ImporterPort } from './importer-session.ts';
 import type { ReplicationLimits } from './limits.ts';
 import { lookupPage } from './lookup.ts';
@@ -33,7 +34,6 @@ import type { LookupSource } from './lookup.ts';
 import { probedService } from './probe.ts';
 import { serveCall } from './stream-binding.ts';
 import type { OpenedSession } from './stream-binding.ts';
-import { waitingService } from './waiting-callers.ts';
 
 export interface ReplicationServerOptions {
   readonly limits: ReplicationLimits;
@@ -55,6 +55,7 @@ export interface ReplicationServerOptions {
 }
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
+type Lookup = handleUnaryCall<LookupRequest, LookupResponse>;
 
 /** A peer needs two. A higher value lets one peer use more of our memory. */
 const streamsPerConnection = 16;
@@ -66,7 +67,7 @@ export function serverOptions(limits: ReplicationLimits): ServerOptions {
 export function serveReplication(transport: Transport, options: ReplicationServerOptions): void {
   const provenSite = (call: { getPeer(): string }): string | undefined =>
     transport.callerAt(call.getPeer()).identity?.site;
-  const lookup: handleUnaryCall<LookupRequest, LookupResponse> = (call, callback) => {
+  const lookup: Lookup = (call, callback) => {
     const isProbe = call.request.service === probedService;
     if (!isProbe && options.isPausedFor?.(provenSite(call) ?? '') === true) {
       callback({ code: status.PERMISSION_DENIED, details: 'the export to this site is paused' });
@@ -128,4 +129,35 @@ export function serveReplication(transport: Transport, options: ReplicationServe
   transport.acceptMembers(subscribeProtocol, (socket, caller) =>
     serveFramed(socket, options.limits, (out) => options.onSubscribe(caller, out)),
   );
+}
+
+/** Longer names are cut, because anybody can send them. */
+const maxNameLength = 100;
+
+/**
+ * Serves a caller that an open pool has not admitted: no records, but the reason, and the probes of `syncer doctor`.
+ * `onRefused` gets the site that it claims, and its address.
+ */
+function waitingService(lookup: Lookup, onRefused: (site: string, peer: string) => void) {
+  const refuse =
+    (decode: typeof decodeImporterFrame | typeof decodeExporterFrame) => (call: Call) =>
+      call.once('data', (bytes: Buffer) => {
+        try {
+          const frame = decode(bytes);
+          if (frame.type === 'hello')
+            onRefused(frame.cluster.slice(0, maxNameLength), call.getPeer());
+        } catch {
+          // What is no syncer needs no decision.
+        }
+        call.emit('error', endStatus({ code: 'unknown-cluster', reason: notAdmitted }));
+      });
+  const probeOnly: Lookup = (call, callback) => {
+    if (call.request.service === probedService) lookup(call, callback);
+    else callback({ code: status.PERMISSION_DENIED, details: notAdmitted });
+  };
+  return {
+    subscribe: refuse(decodeImporterFrame),
+    push: refuse(decodeExporterFrame),
+    lookup: probeOnly,
+  };
 }
