@@ -90,13 +90,14 @@ describe.skipIf(skipped !== '')(`an open pool${skipped}`, { timeout: 300_000 }, 
     await Promise.all([shanghai, far].map((site) => site.start({ join: [beijing.gossip] })));
     const copies = () => Promise.all([beijing, shanghai, far].map((site) => site.copies()));
     await expect.poll(copies, patiently).toEqual([1, 1, 0]);
-    await expect.poll(far.conditions, patiently).toContain('peer-not-admitting beijing');
+    for (const site of ['beijing', 'shanghai'])
+      await expect.poll(far.conditions, patiently).toContain(`peer-not-admitting ${site}`);
     await expect.poll(shanghai.conditions, patiently).toContain('member-waits far');
     expect((await beijing.ask('status')).out).toContain(`far at ${far.address} waits`);
     expect((await beijing.ask('status', '--check')).code).toBe(1);
     expect((await beijing.ask('members')).out).toContain(far.address);
     const query = JSON.parse((await far.ask('query', 'of-beijing', '--json')).out);
-    expect(query).toMatchObject({ answers: [], silent: ['beijing'] });
+    expect(query).toMatchObject({ answers: [], silent: ['beijing', 'shanghai'] });
     expect((await shanghai.ask('query', 'of-beijing')).out).toContain('rest://');
     expect(await copies()).toEqual([1, 1, 0]);
 
