@@ -164,6 +164,7 @@ export const errorTable = {
   'pool.expelled': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'pool.limited': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'pool.own-certificates': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
+  'pool.of-replicas': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.others-are-open': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.in-another': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'pool.renamed': { grpc: 'NOT_FOUND', exit: 'notFound' },

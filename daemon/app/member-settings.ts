@@ -7,13 +7,14 @@ import type { LoadedConfig } from '../config/load.ts';
 import type { Message } from '../config/problems.ts';
 import type { Config } from '../config/schema.ts';
 import { memberName } from '../config/site-name.ts';
+import { followsName } from '../mesh/closed-by-default.ts';
 import { keepsOwnCa } from '../mesh/stay-closed.ts';
 import { readPool } from '../mesh/trust/pool-file.ts';
 
 export function withMembership(loaded: LoadedConfig & { readonly config: Config }): LoadedConfig {
   const { config, entries } = loaded;
   const site = memberName(config.dataDir);
-  if (site === undefined || keepsOwnCa(config)) return loaded;
+  if (site === undefined || keepsOwnCa(config) || followsName(config)) return loaded;
   const notices = [...loaded.notices, ...certificateNotices(config)];
   const isMember = (): boolean => isAdmitted(config.dataDir);
   // An expelled site may choose the name with which it joins again.

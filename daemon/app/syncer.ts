@@ -16,6 +16,7 @@ import { runningSyncer } from './running-syncer.ts';
 import { Shutdown } from './shutdown.ts';
 import { startApi } from './start-api.ts';
 import type { ExitReason, StartContext, SyncerDependencies } from './start-context.ts';
+import { startFirstPool } from './start-first-pool.ts';
 import {
   startCoordinator,
   startGossip,
@@ -112,7 +113,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     signal.throwIfAborted();
     const mesh = startMembership(context, withGossip);
     const replicas = startCoordinator(context, mesh);
-    const admin = startPoolAdmin(context, mesh);
+    const admin = await startFirstPool(context, site, startPoolAdmin(context, mesh));
     const guide = startGuide(context, { ...stores, ...mesh, ...admin, cluster: replicas });
     const stopCalls = async (): Promise<void> => {
       // The other replicas may serve the same address. If they have their own, the next leader writes it.

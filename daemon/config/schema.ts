@@ -168,6 +168,8 @@ export const configSchema = z.strictObject({
   }),
   pool: z.strictObject({
     closed: z.boolean().prefault(false).register(keyFacts, { remote: 'access' }),
+    closedByDefault: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
+    ownService: text.exactOptional().register(keyFacts, { remote: 'access' }),
   }),
   tls: z.strictObject({
     ca: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),

@@ -29,6 +29,7 @@ export function isLoopbackOnly(config: Config, set: readonly string[]): boolean 
   const { dataDir, mode } = config;
   // Other sites may have joined the Go syncer, which listened on all addresses.
   if (goSyncerDirectory(config) !== undefined) return false;
+  if (config.pool.closedByDefault) return false;
   const wasInPool = hasPool(dataDir) || hasDataFile(dataDir, snapshotName);
   return mode === 'single' && !wasInPool && !set.some((key) => outwardKeys.includes(key));
 }

@@ -13,6 +13,7 @@ import { Transport, type TransportOptions } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from './stay-closed.ts';
+import { namesNobody, settleDefaultPool } from './closed-by-default.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
 import { markClosed, markerLocations } from './trust/closed-marker.ts';
@@ -39,6 +40,8 @@ export interface PoolSetup {
   readonly pool: ClosedPool | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
   readonly markers?: readonly string[];
+  /** Set at a `waiting` replica that agrees with the others on its first pool. */
+  readonly asksReplicas?: boolean;
   /** The keys of `pool` that gossip begins with. */
   readonly ring?: Ring;
   /** What guards the connections with other sites: the members of a pool, files, or nothing. */
@@ -68,8 +71,13 @@ export async function choosePoolSetup(
   const set = values.flatMap(({ key, source }) =>
     ['default', 'derived'].includes(source) ? [] : key,
   );
+  if (settleDefaultPool(config, file, set, parts.clock.nowMs())) {
+    parts.logger.info({}, 'this replica has no pool yet, and asks the others through etcd');
+    return { ...waitingSetup(config, [], parts), asksReplicas: true };
+  }
   if (usesPool(config)) {
-    if (!markClosed(markerLocations(dataDir, file)) && !config.pool.closed) {
+    const staysClosed = config.pool.closed || (config.pool.closedByDefault && namesNobody(config));
+    if (!markClosed(markerLocations(dataDir, file)) && !staysClosed) {
       const text =
         'nothing outside the data directory is writable, so this site would open if it lost that directory';
       parts.logger.warn({}, `${text}: set pool.closed to true`);
@@ -77,7 +85,14 @@ export async function choosePoolSetup(
     return closedSetup(config, parts);
   }
   const markers = waitsForInvitation(config, file, set);
-  if (markers !== undefined) return waitingSetup(config, markers, parts);
+  if (markers !== undefined) {
+    const values = waitingFacts(markers, config.mode === 'cluster');
+    parts.logger.error(
+      {},
+      `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
+    );
+    return waitingSetup(config, markers, parts);
+  }
   const isLocal = isLoopbackOnly(config, set);
   const securityMode = isLocal ? 'local' : hasOwnCa(config) ? 'own' : 'open';
   if (securityMode === 'open') {
@@ -146,16 +161,11 @@ function waitingSetup(
   markers: readonly string[],
   parts: SecurityModeOptions,
 ): PoolSetup {
-  const { clock, logger } = parts;
+  const { clock } = parts;
   const self = { site: config.clusterName, node: config.node };
   const alone = new ClosedPool(
     newPool(self, { isClosed: true, neighbours: [] }, clock.nowMs()),
     clock,
-  );
-  const values = waitingFacts(markers, config.mode === 'cluster');
-  logger.error(
-    {},
-    `${english('health.text.pool-waiting', values)} ${english('health.remedy.pool-waiting', values)}`,
   );
   return {
     mode: 'waiting',

@@ -1,4 +1,4 @@
-/** Returns the values for the texts of `pool-waiting`. Without markers, the reason is the setting `pool.closed`. */
+/** Returns the values for the texts of `pool-waiting`. Without markers, the reason is a setting. */
 export function waitingFacts(
   markers: readonly string[],
   isReplica: boolean,

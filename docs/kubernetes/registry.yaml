@@ -134,6 +134,8 @@ spec:
             # - { name: SYNCER_JOIN_ADDR, value: '10.0.0.10:30190' } # any syncer of another site
             # The address that the Service gets. Then: kubectl exec syncer-0 -- syncer invite --addr 203.0.113.7:30191
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
+            # A new site that joins no other one is closed. SYNCER_POOL_CLOSED=false starts an open pool instead.
+            - { name: SYNCER_POOL_CLOSED_BY_DEFAULT, value: 'true' }
           ports:
             - { name: gossip, containerPort: 30190, protocol: TCP }
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }

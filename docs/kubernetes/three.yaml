@@ -172,6 +172,9 @@ spec:
             - { name: SYNCER_JOIN_ADDR, value: 'syncer:30190' }
             - name: SYNCER_ETCD_ADDR
               value: http://syncer-etcd-0.syncer-etcd:2379,http://syncer-etcd-1.syncer-etcd:2379,http://syncer-etcd-2.syncer-etcd:2379
+            # A new site that joins no other one is closed. SYNCER_POOL_CLOSED=false starts an open pool instead.
+            - { name: SYNCER_POOL_CLOSED_BY_DEFAULT, value: 'true' }
+            - { name: SYNCER_POOL_OWN_SERVICE, value: 'syncer' }
           ports:
             - { name: gossip, containerPort: 30190, protocol: TCP }
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }

@@ -48,7 +48,7 @@ const layout = {
     ],
   },
   security: {
-    admission: ['pool.closed'],
+    admission: under('pool', 'closed', 'closedByDefault', 'ownService'),
     certificates: [...under('tls', 'ca', 'cert', 'key', 'verify'), 'gossip.keys'],
   },
   people: {

@@ -45,6 +45,7 @@ export function toCommands(
   );
   const variable =
     options.length === 0 ? '' : `SYNCER_REGISTRY_DEFAULTS=${shellWord(options.join(', '))} `;
-  const daemon = [`${variable}syncer daemon`, ...parts].join(' \\\n  ');
+  const closed = values.has('pool.closedByDefault') ? 'SYNCER_POOL_CLOSED_BY_DEFAULT=true ' : '';
+  const daemon = [`${closed}${variable}syncer daemon`, ...parts].join(' \\\n  ');
   return [...login, daemon, ...(code === '' ? [] : join), ...syncers].join('\n');
 }

@@ -193,6 +193,7 @@ class Draft {
       ['gossip.bind', unless(this.bind.trim() === fallback.bind, this.bind.trim())],
       ['gossip.advertise', trimmed(this.advertise)],
       ['gossip.join', unless(join.length === 0, join)],
+      ['pool.closedByDefault', unless(join.length > 0, true)],
       ['rpc.bind', unless(this.rpc.trim() === fallback.rpc, this.rpc.trim())],
     ]);
   }

@@ -1,4 +1,4 @@
-// However a site is set up, it gets only what says where it is. All of its behaviour comes from the daemon's defaults.
+// However a site is set up, it gets only what says where it is, and that it is closed. All else comes from the daemon's defaults.
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -67,13 +67,15 @@ function imported(): Given {
 
 const place = /^(clusterName|node|dataDir|registry\.(kind|addresses|credentials)|\w+\.bind)/;
 
+const closed = ['pool.closedByDefault'];
+
 it.each<[string, () => Given | Promise<Given>, string[]]>([
-  ['setup', setup, []],
-  ['the wizard at a Nacos', () => wizard('nacos'), []],
-  ['the wizard at a Kubernetes', () => wizard('kubernetes'), []],
+  ['setup', setup, closed],
+  ['the wizard at a Nacos', () => wizard('nacos'), closed],
+  ['the wizard at a Kubernetes', () => wizard('kubernetes'), closed],
   ['the image', image, []],
-  ['the chart', chart, []],
-  // Its rules and its namespace are what it imports. The other ways close the pool by an invitation.
+  ['the chart', chart, closed],
+  // Its rules and its namespace are what it imports.
   ['import', imported, ['pool.closed', 'registry.options', 'rules.export', 'rules.import']],
 ])('%s gives the defaults of “syncer daemon”', async (_way, settings, own) => {
   const defaults = new Map(entriesOf({}).map(({ key, value }) => [key, value]));

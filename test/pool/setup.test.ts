@@ -75,6 +75,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 }, timeout);
 
+it('a site that was given no join address is closed, and green', { timeout }, async () => {
+  expect(await ask('hub', 'status --check')).toMatchObject({
+    exitCode: 0,
+    pool: { standing: 'closed', sites: ['hub'] },
+  });
+});
+
 it(
   'one line joins, grants and syncs, and changes nothing the second time',
   { timeout },
@@ -149,6 +156,44 @@ it.for(['invite', 'invite --limited'])(
     await expect
       .poll(() => ask(`${cluster}-0`, 'status'), { timeout })
       .toMatchObject({ figures: { foreignInstances: 1 } });
+  },
+);
+
+it(
+  'three containers close their pool, and one that has lost its volume waits',
+  { timeout, tags: 'etcd' },
+  async () => {
+    const etcd = await startLoneEtcd(join(folder, 'etcd-of-pods'));
+    onTestFinished(() => etcd.stop());
+    const gossipPorts = [await freePort(), await freePort(), await freePort()];
+    const registries = [await newRegistry()];
+    const pod = (at: number) =>
+      container(`pod-${at}`, {
+        cluster: 'pods',
+        registries,
+        gossipPort: gossipPorts[at]!,
+        join: gossipPorts.map((port) => `127.0.0.1:${port}`),
+        flags: ['--mode', 'cluster', '--etcd-addr', etcd.clientUrl],
+        env: { SYNCER_POOL_CLOSED_BY_DEFAULT: 'true', SYNCER_POOL_OWN_SERVICE: '127.0.0.1' },
+      });
+    const [first] = await Promise.all([pod(0), pod(1), pod(2)]);
+    const replicas = async (node: string) =>
+      (await askSyncer(join(folder, node), ['replicas', 'status'])).out;
+    await expect.poll(() => replicas('pod-1'), { timeout }).toContain('One more syncer may fail');
+    await expect
+      .poll(() => ask('pod-2', 'status --check'), { timeout })
+      .toMatchObject({ exitCode: 0, pool: { standing: 'closed' } });
+
+    await first.stop();
+    for (const name of ['pod-0', 'pod-0.closed']) rmSync(join(folder, name), { recursive: true });
+    await pod(0);
+    expect((await ask('pod-0', 'invite')).error).toContain('pool.of-replicas');
+    expect(await ask('pod-0', 'status')).toMatchObject({ pool: { standing: 'waiting' } });
+    const { code } = await ask('pod-1', 'invite --own-site');
+    expect(await ask('pod-0', `join ${String(code)}`)).toMatchObject({ exitCode: 0 });
+    await expect
+      .poll(() => ask('pod-0', 'status --check'), { timeout })
+      .toMatchObject({ exitCode: 0, pool: { standing: 'closed' } });
   },
 );
 

@@ -62,7 +62,7 @@ it('says whom a code joins, and joins with the syncer that has the new answers',
   await eventually(() => page.locator('[data-tick][data-tone=good]').count()).toBe(4);
   expect(await axeFindings(page)).toEqual([]);
   // With `mode: cluster` it would wait for two machines that do not exist yet.
-  expect(keys()).toEqual(['clusterName', 'gossip.join']);
+  expect(keys()).toEqual(['clusterName', 'gossip.join', 'pool.closedByDefault']);
   await button(page, 'Add two machines').click();
   await eventually(() => page.url()).toContain('#/replicas');
   await visit('overview');
@@ -90,7 +90,7 @@ it('asks another syncer of a site for its code alone, and leads back after a ref
   await button(page, 'Start').click();
   const said = page.locator('[data-tick=pool]', { hasText: 'This invitation was already used' });
   await said.waitFor();
-  expect(keys()).toEqual(['gossip.join']);
+  expect(keys()).toEqual(['gossip.join', 'pool.closedByDefault']);
   expect(await button(page, 'Try again').isEnabled()).toBe(true);
   await said.getByRole('link', { name: 'Change' }).click();
   expect(await page.getByLabel('Invitation code').inputValue()).toBe(code);

@@ -32,6 +32,9 @@ kubernetes:
 
 # Syncers of other sites in an open pool, such as [10.0.0.10:30190]. With "syncer invite" or "syncer join", leave it empty.
 join: []
+# Without "join", a new site starts a closed pool of its own. With { closed: false } it starts an open one, which others
+# can join by address. With { closed: true } it waits for "syncer join" or "syncer invite".
+pool: {}
 
 # How other sites reach a single syncer. Three syncers have a headless Service, and use the addresses of their pods.
 service:

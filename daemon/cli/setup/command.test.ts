@@ -23,8 +23,19 @@ it('fills in the file of the package once, and enables the service', async () =>
     clusterName: '007',
     registry: { kind: 'servicecenter', addresses: [lab.url] },
     guard: { count: 80 },
+    pool: { closedByDefault: true },
   });
   expect((await run(line, variables)).changes).toEqual(['enabled']);
+});
+
+it('leaves the pool open if it is given a join address', async () => {
+  const { run, text } = newMachine();
+  await run({ clusterName: 'a', scAddr: lab.url, joinAddr: '127.0.0.1:1' });
+  expect(Object.keys(parse(text()) as object).sort()).toEqual([
+    'clusterName',
+    'gossip',
+    'registry',
+  ]);
 });
 
 it.each([

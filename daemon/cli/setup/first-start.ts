@@ -7,6 +7,7 @@ import type { Environment } from '../../../proto/service/paths.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import { isUnused } from '../../store/data-dir/files.ts';
 import type { Config } from '../../config/schema.ts';
+import { hasUnusedPool } from '../../mesh/closed-by-default.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import { hasDataFile, removeDataFile } from '../../store/data-dir/files.ts';
 import { StoredFile } from '../../store/data-dir/stored-file.ts';
@@ -39,7 +40,8 @@ export function beginFirstStart(
   const { dataDir } = config;
   const { environment } = session.io;
   if (!isUnused(dataDir) && !hasDataFile(dataDir, 'setup.pending')) {
-    if (!hasPool(dataDir)) printNotices(session, [{ key: 'cli.setup.not-first', parameters: {} }]);
+    if (!hasPool(dataDir) || hasUnusedPool(dataDir))
+      printNotices(session, [{ key: 'cli.setup.not-first', parameters: {} }]);
     return undefined;
   }
   const { invitation, ...rest } = readEnrolment({}, environment);

@@ -26,6 +26,8 @@ import { recogniseRegistry, updateRegistry } from './registry.ts';
 import { withoutLocked, type SiteFile } from './site-file.ts';
 import type { Target } from './target.ts';
 
+const defaultKey = 'pool.closedByDefault';
+
 export interface Plan {
   /** Empty if the settings are right already. */
   readonly edits: readonly ConfigEdit[];
@@ -136,10 +138,15 @@ function machineEdits(
   // With addresses of its own, the daemon would be open to everybody until it has joined.
   const isExposed = [...settings.keys()].some((key) => /^(?:gossip|rpc)\./.test(key));
   const staysClosed = invitation !== undefined && isExposed && !file.wasInPool;
+  // The same line changes nothing at a site that listens only on loopback.
+  const isNew = !file.wasInPool && (known.kind === undefined || isExposed);
+  const closesByDefault =
+    isNew && invitation === undefined && !settings.has('gossip.join') && !settings.has(defaultKey);
   // Nobody reads the output of a daemon in the background.
   const needsLog = target.service === undefined && known.kind === undefined;
   return [
     ...(staysClosed ? [{ key: 'pool.closed', value: true }] : []),
+    ...(closesByDefault ? [{ key: defaultKey, value: true }] : []),
     ...(needsLog ? [{ key: 'log.file', value: true }] : []),
   ];
 }

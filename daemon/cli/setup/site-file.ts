@@ -9,6 +9,7 @@ import { applyEdits } from '../../config/live/edit.ts';
 import { errorOf } from '../../config/live/errors.ts';
 import type { ConfigEdit, ConfigError, ConfigView } from '../../config/live/types.ts';
 import type { Config } from '../../config/schema.ts';
+import { hasUnusedPool } from '../../mesh/closed-by-default.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import { hasDataFile } from '../../store/data-dir/files.ts';
@@ -48,7 +49,8 @@ export async function openSiteFile(
     return {
       path,
       entries,
-      wasInPool: hasPool(dataDir) || hasDataFile(dataDir, snapshotName),
+      wasInPool:
+        !hasUnusedPool(dataDir) && (hasPool(dataDir) || hasDataFile(dataDir, snapshotName)),
       withEdits,
       async differs(edits) {
         const { problems, values = [] } = access.validate(edits, { withValues: true });
@@ -67,7 +69,7 @@ export async function openSiteFile(
   return {
     path: state.file,
     entries,
-    wasInPool: hasPool(dataDir) || (peers?.peers.length ?? 0) > 0,
+    wasInPool: (hasPool(dataDir) && !hasUnusedPool(dataDir)) || (peers?.peers.length ?? 0) > 0,
     withEdits,
     async differs(edits) {
       if (edits.length === 0) return false;

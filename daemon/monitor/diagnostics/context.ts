@@ -9,6 +9,7 @@ import type { CheckContext, RegistryProbe } from './check.ts';
 import type { BadServer, RegistryCondition, RegistryObserver } from '../../registry/driver.ts';
 import { createDriver } from '../../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../../registry/same-registry.ts';
+import { firstPoolOf } from '../../mesh/closed-by-default.ts';
 import { hasOwnCa, usesPool, waitsForInvitation } from '../../mesh/stay-closed.ts';
 import type { Clock } from '../../support/clock.ts';
 import { serversBehind } from '../../support/dns-watch.ts';
@@ -31,7 +32,8 @@ export function createCheckContext(
   configFile = '',
 ): CheckContext {
   const alone = isLoopbackOnly(config, set) ? 'local' : 'open';
-  const securityMode = running?.securityMode ?? (usesPool(config) ? 'closed' : alone);
+  const startsClosed = usesPool(config) || firstPoolOf(config, configFile, set) === 'own';
+  const securityMode = running?.securityMode ?? (startsClosed ? 'closed' : alone);
   const closedMarkers =
     running === undefined && securityMode !== 'closed'
       ? waitsForInvitation(config, configFile, set)

@@ -38,6 +38,7 @@ const table = {
   'pool.json': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged', grantsAccess: true },
   'pool.key': { owner: 'site', ifDamaged: 'fail', error: 'pool.damaged' },
   'own-ca': { owner: 'site', ifDamaged: 'ignore' },
+  'default-pool': { owner: 'site', ifDamaged: 'ignore' },
   'pool.joining': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer.json': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer-data.json': { owner: 'site', ifDamaged: 'ignore' },

@@ -160,6 +160,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       const shanghai = await withLab(add('10.0.0.2'));
       const pod = add('10.0.1.1');
       await Promise.all([runPod(pod, 'syncer-0', 'default'), startSite(shanghai, 'shanghai')]);
+      expect(await pod.run('syncer status --json')).toMatch(/"standing": ?"closed"/);
       // As the kubelet of an IPv6 cluster asks.
       expect(await pod.run('curl -sSi http://[::1]:30193/healthz')).toContain('200 OK');
       await pod.run(`syncer join ${await invite(shanghai)}`);
@@ -187,6 +188,7 @@ describe.skipIf(skipped !== '')(`the Helm chart${skipped}`, () => {
       'syncer replicas status',
       /One more syncer may fail.*beijing-three-0.*beijing-three-1.*beijing-three-2/,
     );
+    expect(await pods[2].run('syncer status --json')).toMatch(/"standing": ?"closed"/);
 
     // As the notes of the chart say.
     const shanghai = await withLab(add('10.0.0.2'));

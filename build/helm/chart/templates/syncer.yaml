@@ -111,6 +111,14 @@ spec:
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
             {{- end }}
             {{- end }}
+            # A new site that joins no other one is closed. SYNCER_POOL_CLOSED=false starts an open pool instead.
+            - { name: SYNCER_POOL_CLOSED_BY_DEFAULT, value: 'true' }
+            {{- if $replicated }}
+            - { name: SYNCER_POOL_OWN_SERVICE, value: {{ quote $name }} }
+            {{- end }}
+            {{- if kindIs "bool" (.Values.pool).closed }}
+            - { name: SYNCER_POOL_CLOSED, value: {{ quote .Values.pool.closed }} }
+            {{- end }}
             {{- if .Values.config }}
             - { name: SYNCER_CONFIG, value: /etc/syncer/config/syncer.yaml }
             {{- end }}
