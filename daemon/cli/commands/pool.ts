@@ -6,6 +6,7 @@ import { waitForDaemon } from '../../../proto/actions/wait.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
+import { hasOtherSyncer } from '../../../proto/setup/checklist.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { formatDuration } from '../../../proto/status/health.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
@@ -61,7 +62,7 @@ export const joinCommand: CommandSpec = {
     if (!session.json) session.line(done);
     const back = newAddress === undefined ? await afterRestart(session, client) : client;
     const state = back && (await stateOnceConnected(session, back));
-    const connected = state === undefined ? [] : connectedNames(state);
+    const connected = state === undefined ? [] : reachedNames(state);
     const older = state?.summary?.conditions.find(({ code }) => code === 'peer-too-old');
     back?.close();
     const isConnected = connected.length > 0;
@@ -96,10 +97,16 @@ async function preview(session: Session, code: string): Promise<number> {
   return exitCodes.ok;
 }
 
+/** In a pool of one site, a replica has nobody to reach but the other replicas. */
+function reachedNames(state: State): readonly string[] {
+  const sites = state.pool?.sites ?? [];
+  return sites.length === 1 && hasOtherSyncer(state) ? sites : connectedNames(state);
+}
+
 async function stateOnceConnected({ io }: Session, client: ControlClient): Promise<State> {
   const ifConnected = async () => {
     const state = await client.call('getState', {});
-    return connectedNames(state).length > 0 ? state : undefined;
+    return reachedNames(state).length > 0 ? state : undefined;
   };
   return (await waitForDaemon(io, ifConnected, connectedWithinMs)) ?? client.call('getState', {});
 }
