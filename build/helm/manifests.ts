@@ -35,13 +35,8 @@ export const manifests: readonly Manifest[] = [
 # etcd, three members of which run here from the same image: kubectl apply -f three.yaml
 # To be changed: the two values marked HERE, and the image, where your registry of images holds it.
 # It takes the place of one.yaml: kubectl delete -f one.yaml comes first, and leaves the copies where they are.`,
-    // Running replicas keep their names, and whatever monitors or backs up their etcd keeps its access.
-    values: {
-      ...besideRegistry,
-      replicas: 3,
-      siteInNodeNames: false,
-      etcd: { networkPolicy: false },
-    },
+    // Running replicas keep their names.
+    values: { ...besideRegistry, replicas: 3, siteInNodeNames: false },
   },
   {
     name: 'registry.yaml',

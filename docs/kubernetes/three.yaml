@@ -3,6 +3,18 @@
 # etcd, three members of which run here from the same image: kubectl apply -f three.yaml
 # To be changed: the two values marked HERE, and the image, where your registry of images holds it.
 # It takes the place of one.yaml: kubectl delete -f one.yaml comes first, and leaves the copies where they are.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: syncer-etcd
+spec:
+  podSelector:
+    matchLabels: { app: syncer-etcd }
+  ingress:
+    - from: [{ podSelector: { matchLabels: { app: syncer } } }]
+      ports: [{ port: client }]
+    - from: [{ podSelector: { matchLabels: { app: syncer-etcd } } }]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -84,8 +96,6 @@ spec:
           # The script replaces a member whose data is damaged or lost.
           command:
             - /usr/lib/servicecenter-syncer/node/node
-            - --eval
-            - 'const [, script, ...etcd] = process.argv; fs.existsSync(script) ? import(script) : process.execve(etcd[0], etcd, process.env)'
             - /usr/lib/servicecenter-syncer/daemon/etcd-pod.js
             - /usr/lib/servicecenter-syncer/etcd/etcd
           args:

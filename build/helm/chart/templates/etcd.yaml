@@ -40,8 +40,6 @@ spec:
           # The script replaces a member whose data is damaged or lost.
           command:
             - /usr/lib/servicecenter-syncer/node/node
-            - --eval
-            - 'const [, script, ...etcd] = process.argv; fs.existsSync(script) ? import(script) : process.execve(etcd[0], etcd, process.env)'
             - /usr/lib/servicecenter-syncer/daemon/etcd-pod.js
             - /usr/lib/servicecenter-syncer/etcd/etcd
           args:
