@@ -40,7 +40,7 @@ const replicas = {
     etcd: { state: 'answering', detail: '', version: '3.5.0', members: 3, bytes: 0 },
     mapping: { state: 'following', detail: '', waiting: 0, unreadable: [] },
     spare: { type: 'yes' },
-    encryption: { encrypted: false, reason: 'open', nodes: [] },
+    encryption: { encrypted: true, reason: 'none', nodes: [] },
   }),
 } as unknown as ControlBackend['replicas'];
 

@@ -19,7 +19,7 @@ import type { ReplicaCalls } from './replica-calls.ts';
 
 export interface Coordinator extends EngineCoordinator {
   /** What it publishes in the pool. A `clusterPort` of 0 says that it runs alone, and replicas wait for it. */
-  readonly tags: Pick<SyncerTags, 'clusterPort' | 'etcd' | 'etcdTls'>;
+  readonly tags: Pick<SyncerTags, 'clusterPort' | 'etcd' | 'etcdTls' | 'etcdKey'>;
   /** The address to advertise, if the other replicas expect one. */
   readonly preferredHost: string | undefined;
   /** Whether it rejoins the pool after a restart even though it had left. */

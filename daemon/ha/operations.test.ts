@@ -106,7 +106,7 @@ function setUp(
     single: () => undefined,
     reach: () => ({ own: true, others: new Map() }),
     etcdRuns: () => true,
-    encryption: () => ({ encrypted: false, reason: 'open', nodes: [] }),
+    encryption: () => ({ encrypted: true, reason: 'none', nodes: [] }),
     memberError: () => undefined,
     mapping: () => ({ state: 'following', detail: '', revision: 1, waiting: 0, unreadable: [] }),
   });

@@ -14,6 +14,7 @@ import { forgetAdmission } from './etcd-member/admission.ts';
 import type { LeaderEntry } from './election/election.ts';
 import type { EtcdClient } from '../support/etcd/client.ts';
 import type { EncryptionView } from './etcd-member/encryption.ts';
+import { unpin, type PinnedKeys } from './etcd-member/pinned-keys.ts';
 import { createHandOver } from './hand-over.ts';
 import type { FrequentChanges, LeaderChanges } from './leader-changes.ts';
 import { forgetSingleSyncer } from './single-syncer-watch.ts';
@@ -72,7 +73,8 @@ export interface ClusterOperations {
   transferLeader(to?: string): Promise<{ readonly from: string; readonly to: string }>;
   /**
    * Removes a replica's etcd member. With `rejoin`, the replica starts again with an empty member,
-   * at once if it runs. Otherwise it must have stopped, and is also removed from the pool.
+   * at once if it runs. Otherwise it is also removed from the pool, and its key is no longer pinned. It must
+   * have stopped then, or a replica with another key must run under its name.
    */
   remove(node: string, rejoin: boolean): Promise<void>;
 }
@@ -97,6 +99,8 @@ export interface OperationsOptions {
   readonly etcdView: () => EtcdView | undefined;
   /** Whether each replica runs an etcd member of its own. */
   readonly ownsEtcd: boolean;
+  /** `undefined` unless the keys of the members are pinned. */
+  readonly pins?: () => Pick<PinnedKeys, 'nodes' | 'isAnother'> | undefined;
   /** Whether our own etcd has been started. */
   readonly etcdRuns: () => boolean;
   /** What the bootstrap of the cluster waits for. */
@@ -242,10 +246,13 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
     });
     const member = members.find((one) => one.name === name);
     const at = options.replicas().find((one) => one.name === name);
-    if (member === undefined && (rejoin || at === undefined)) {
+    const pins = options.pins?.();
+    const isKnown = at !== undefined || pins?.nodes.includes(name) === true;
+    if (member === undefined && (rejoin || !isKnown)) {
       throw new SyncerError('request.not-found', { kind: 'replica', name });
     }
-    const runs = at?.status === 'alive';
+    const hasSuccessor = pins?.isAnother(name) === true;
+    const runs = at?.status === 'alive' && !hasSuccessor;
     if (!rejoin && runs) throw new SyncerError('cluster.still-alive', { node: name });
     if (options.leadership()?.leader?.node === name && runs) await transferLeader();
     if (member !== undefined) {
@@ -253,8 +260,24 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
       await deleteAdmission(etcd, name);
       logger.warn({ replica: name, rejoin }, `the etcd member of ${name} was taken out`);
     }
+    if (rejoin) return;
+    if (pins !== undefined) await deletePin(etcd, name);
     // Even if it failed before our start, and only the other replicas list it.
-    if (!rejoin) await pool.forceLeave(name, true);
+    if (!hasSuccessor) await pool.forceLeave(name, true);
+  };
+
+  /** Retries, because etcd may be electing a leader. */
+  const deletePin = async (etcd: EtcdClient, name: string): Promise<void> => {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await unpin(etcd, name);
+      } catch (cause) {
+        if (attempt >= forgetAttempts) {
+          throw new SyncerError('cluster.etcd-away', { reason: errorMessage(cause) }, cause);
+        }
+        await sleep(clock, 500);
+      }
+    }
   };
 
   /** Handles a syncer in single mode that stopped without leaving: a person confirms that it is gone. */

@@ -16,7 +16,7 @@ import { ElectedRole, type Election } from '../sync/role-elected.ts';
 import type { Coordinator, CoordinatorContext } from './coordinator.ts';
 import { fenceDriver } from './election/fence.ts';
 import { register, type Registration } from './election/registration.ts';
-import type { SitePool } from './etcd-member/certificates.ts';
+import type { SitePool } from './etcd-member/site-keys.ts';
 import { existingEncryption } from './etcd-member/encryption.ts';
 import { createEtcdEndpoints } from './etcd-member/endpoints.ts';
 import { startMaintenance, type Maintenance } from './etcd-member/maintenance.ts';
@@ -42,7 +42,7 @@ export interface ReplicaOptions extends ReplicaIdentity {
   readonly listenHost: string;
   /** Of the mapping of the Go syncer that this replica replaces, if any. */
   readonly goRevision?: number | undefined;
-  /** Its keys encrypt the managed member. Missing if the pool is open. */
+  /** Its keys encrypt the managed member. Missing if the pool is open, where the replicas pin each other's keys. */
   readonly closedPool?: SitePool | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -214,6 +214,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       etcd: () => connection?.etcd,
       etcdView: () => connection?.maintenance.view,
       ownsEtcd: managed !== undefined,
+      pins: () => managed?.pins,
       memberDamage: () => managed?.damage,
       memberError: () => managed?.error,
       startupDetail: () => managed?.error ?? managed?.waitsFor ?? 'starting',
@@ -243,11 +244,7 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       return ports;
     },
     createRole: (deps) => new ElectedRole(outcome, deps),
-    tags: {
-      clusterPort: options.clusterPort,
-      ...(managed?.version === undefined ? {} : { etcd: managed.version }),
-      etcdTls: managed?.certificates !== undefined,
-    },
+    tags: { clusterPort: options.clusterPort, ...managed?.tags },
     preferredHost: managed?.host,
     // Otherwise the first replica, whose only join address is its own, would find nobody after a restart.
     alwaysRejoins: true,

@@ -3,7 +3,7 @@
 import { Roster } from '../mesh/trust/roster.ts';
 import { makeSiteKey, type SiteKey } from '../mesh/trust/site-key.ts';
 import { consentText, signStatement } from '../mesh/trust/statement.ts';
-import type { SitePool } from './etcd-member/certificates.ts';
+import type { SitePool } from './etcd-member/site-keys.ts';
 
 /** Returns a pool that `one` of the site `west` has founded. All its members know the same. */
 export function poolOfWest() {

@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
 import { readRegistry } from '../support/checker/read-registry.ts';
+import { ask, dataDirOf, settled, statusSays, waysIn } from '../support/encrypted-site.ts';
 import { poll } from '../support/poll.ts';
 import {
   hasLeader,
@@ -61,6 +62,12 @@ describe('clusters of three', () => {
       await isWhole(site);
     }
     await inSync();
+  });
+
+  it('let nobody into their etcd without a certificate', async () => {
+    const site = sites[0]!;
+    await settled(site, true);
+    expect(await waysIn(site, 'syncer011', {})).toEqual([]);
   });
 
   it('lose a leader to kill -9 without anybody noticing', async () => {
@@ -151,7 +158,9 @@ describe('clusters of three', () => {
     site.replicas.clear();
     await rm([...site.machines.values()].at(-1)!.dataDir, { recursive: true, force: true });
     await Promise.all([...site.machines.keys()].map((node) => startReplica(site, node)));
-    await hasLeader(site);
+    await statusSays(site, 'syncer021', 'cannot admit syncer023');
+    await ask(dataDirOf(site, 'syncer021'), 'replicas', 'forget', 'syncer023');
+    await settled(site, true);
     await other.applications.instance(
       await other.applications.service({ serviceName: 'after-all-were-killed' }),
     );

@@ -177,7 +177,7 @@ describe('syncer replicas', () => {
 
   it.each([
     [true, 'none', [], 'etcd is encrypted: only'],
-    [false, 'open', [], 'etcd is not encrypted. It will be once'],
+    [true, 'key', ['c'], 'cannot admit c: the key there is not one of the pinned keys'],
     [false, 'version', ['b', 'c'], 'not encrypted yet, and waits for b, c: the version there is'],
     [true, 'certificate', ['c'], 'etcd is encrypted, and cannot admit c: no key'],
     [false, 'foreign', [], 'The connections to your etcd are not encrypted.'],

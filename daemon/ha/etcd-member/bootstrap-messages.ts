@@ -1,6 +1,6 @@
 // The requests and responses by which replicas bootstrap their etcd and join it. They travel over gossip, where every
-// site of the pool can claim any name. So a replica with a key signs them, and once its etcd is encrypted it ignores
-// those that no replica of its site has signed.
+// site of the pool can claim any name. So a replica with a key signs them, and once its etcd is encrypted it acts on
+// none that no replica of its site has signed.
 
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
@@ -16,6 +16,8 @@ export type BootstrapRequest =
 export type BootstrapResponse =
   | { readonly founding: PaxosReply }
   | { readonly admission: Admission }
+  /** Another key is pinned for the name of the joiner. */
+  | { readonly isOtherKey: true }
   | { readonly nothing: true };
 
 /** Fields beside those of the message. */
@@ -30,13 +32,15 @@ export interface MessageOptions {
   readonly pool: GossipPool;
   /** Live replicas of our cluster, including this one. */
   readonly replicas: () => readonly PoolMember[];
-  /** `undefined` in an open pool. */
+  /** `undefined` if this replica has no key. */
   readonly certificates: Pick<EtcdCertificates, 'sign' | 'signerOf'> | undefined;
   /** `signer` is the root that has signed the request, if any. */
   readonly answer: (
     request: BootstrapRequest,
     signer: RootId | undefined,
   ) => Promise<BootstrapResponse>;
+  /** For a request that needs a signature of this site, and has none. `undefined` is no answer. */
+  readonly answerStranger: (request: BootstrapRequest) => Promise<BootstrapResponse | undefined>;
   readonly isEncrypted: () => boolean;
   /** Called if a replica of this site has answered that its etcd is encrypted. */
   readonly learnEncrypted: () => void;
@@ -77,8 +81,11 @@ export function exchangeMessages(options: MessageOptions): Ask {
       const { content, signer } = read(payload);
       // So two replicas that have lost their keys bootstrap a new etcd. Beside a third one, they would be a second cluster.
       const isSurplus = 'founding' in content && options.replicas().length > maxMembers;
-      if (signer === undefined && isEncrypted() && !isSurplus) return undefined;
-      return write(await options.answer(content as BootstrapRequest, signer));
+      const request = content as BootstrapRequest;
+      const response = await (signer === undefined && isEncrypted() && !isSurplus
+        ? options.answerStranger(request)
+        : options.answer(request, signer));
+      return response && write(response);
     } catch (error) {
       logger.debug({ from, error: String(error) }, 'could not answer a question about etcd');
       return undefined;

@@ -9,14 +9,21 @@ import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
 import { systemClock } from '../../support/clock.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
-import { EtcdCertificates, type SitePool } from './certificates.ts';
+import { EtcdCertificates } from './certificates.ts';
+import { poolKeys, type SitePool } from './site-keys.ts';
 import { exchangeMessages } from './bootstrap-messages.ts';
 import { createBootstrap } from './bootstrap.ts';
 import { poolOfWest } from '../site-pool.fixture.ts';
 
 const question = { cluster: 'west', founding: { type: 'decided', plan: [] } } as const;
 const certificatesOf = (pool: SitePool | undefined) =>
-  pool && new EtcdCertificates(pool, '', () => [], systemClock);
+  pool &&
+  new EtcdCertificates(
+    () => poolKeys(pool),
+    '',
+    () => [],
+    systemClock,
+  );
 
 /** Returns who answers `asking`, and whether it has learned that the etcd is encrypted. */
 async function talk(
@@ -40,6 +47,7 @@ async function talk(
       } as unknown as GossipPool,
       replicas: () => [{ name: 'asking' }, { name: 'answering' }] as PoolMember[],
       answer: async () => ({ nothing: true }),
+      answerStranger: async () => undefined,
       isEncrypted: () => isEncrypted === true,
       learnEncrypted: () => void (hasLearned = true),
     }),

@@ -4,7 +4,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { SyncerError } from '../../../proto/errors.ts';
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
 import type { RootId } from '../../mesh/trust/site-key.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { Logger } from '../../support/logger.ts';
@@ -22,6 +21,7 @@ import {
 import type { ExitReason } from './exit-reason.ts';
 import { hasData, memberFolder, setAside } from './member-data.ts';
 import { checkPeers, compatibleReplicas, isTlsUrl, peerUrlOf } from './peers.ts';
+import { pinnedNodes, type PinnedKeys } from './pinned-keys.ts';
 import {
   exchangeMessages,
   type BootstrapResponse,
@@ -50,8 +50,10 @@ export interface BootstrapOptions {
   readonly version: () => Promise<string>;
   /** Our own etcd once it runs. Then we can admit others. */
   readonly etcd: () => EtcdClient | undefined;
-  /** Missing in an open pool. */
+  /** Missing if this replica has lost its key. */
   readonly certificates?: EtcdCertificates | undefined;
+  /** Returns the pinned keys, while the certificates are made from those. */
+  readonly pins?: () => PinnedKeys | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -77,7 +79,7 @@ export interface Bootstrap {
   readonly isRejoining: boolean;
   /**
    * Why our etcd will never have a quorum again, and what to do: most of its members are back without their data, or
-   * it is encrypted and this replica has no key. `undefined` if that is not so.
+   * it is encrypted and this replica has no key, or another than the pinned one. `undefined` if that is not so.
    */
   readonly permanentError: string | undefined;
   /**
@@ -101,6 +103,7 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
   let successor = newIncarnation(options.random);
   let replacedAtMs: readonly number[] = [];
   let waitsFor = 'a second replica of this site';
+  let isOtherKey = false;
   /** When replicas without data last asked our etcd in vain to admit them. */
   const notAdmitted = new Map<string, number>();
 
@@ -131,11 +134,32 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     return { founding: reply };
   };
 
+  /** In an open pool, no invitation tells a new replica what it lacks. Changes nothing. */
+  const answerStranger = async (
+    request: BootstrapRequest,
+  ): Promise<BootstrapResponse | undefined> => {
+    const [pins, etcd, { formed }] = [options.pins?.(), options.etcd(), stored];
+    if (pins === undefined || formed === undefined || request.cluster !== cluster) return undefined;
+    // Otherwise two replicas that have lost their data would bootstrap a second etcd, without the site's rules.
+    if ('founding' in request)
+      return { founding: { type: 'decided', plan: formed.initialCluster } };
+    if (etcd === undefined) return { nothing: true };
+    const { name } = request.join;
+    if (pins.nodes.includes(name)) notAdmitted.set(name, clock.monotonicMs());
+    // Our copy may not show yet that a replica was forgotten.
+    const nodes = await pinnedNodes(etcd);
+    if (nodes.includes(name))
+      return pins.isAnother(name) ? { isOtherKey: true } : { nothing: true };
+    if (nodes.length < maxMembers) return { nothing: true };
+    return { admission: { type: 'refused', members: nodes.join(', ') } };
+  };
+
   const ask = exchangeMessages({
     node,
     pool,
     certificates,
     answer,
+    answerStranger,
     logger,
     replicas: options.replicas,
     isEncrypted: () => stored.tls === true,
@@ -159,6 +183,7 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
 
   /** Rejects if this version of etcd is incompatible with the others or with our data. */
   const check = async (version: string): Promise<void> => {
+    await options.pins?.()?.learn();
     const { areEncrypted } = await checkPeers({
       node,
       version,
@@ -172,15 +197,10 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     if (areEncrypted) encrypt();
   };
 
-  /** A new etcd is encrypted from the start, unless a replica is not able to. Another site cannot pose as one. */
-  const startsEncrypted = (): boolean => {
-    if (stored.tls === true) return true;
-    if (certificates === undefined) return false;
-    return options
-      .replicas()
-      .filter(({ name }) => !certificates.isPoolClosed || certificates.isAdmitted(name))
-      .every((one) => readTags(one)?.etcdTls === true);
-  };
+  /** A new etcd is encrypted from the start, unless a replica is not able to. */
+  const startsEncrypted = (): boolean =>
+    stored.tls === true ||
+    options.replicas().every((one) => certificates?.keys.needsPlainText(one) === false);
 
   /**
    * Tries once to bootstrap the cluster. Fails if another replica has a higher ballot or a majority is missing. Returns
@@ -213,12 +233,14 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     if (self === undefined) return false;
     const joiner = { name: node, peerUrl: peerUrlOf(self, stored.tls === true), incarnation };
     const answers = await ask({ cluster, join: joiner });
+    isOtherKey = answers.some((one) => 'isOtherKey' in one.answer);
     for (const { answer: one } of answers) {
       if (!('admission' in one)) continue;
       const { admission } = one;
       if (admission.type === 'refused') {
         throw new SyncerError('cluster.fourth-replica', { node, members: admission.members });
       }
+      isOtherKey = false;
       setAside(folder);
       const formed = {
         initialCluster: admission.initialCluster,
@@ -300,8 +322,15 @@ export function createBootstrap(options: BootstrapOptions): Bootstrap {
     get permanentError() {
       if (lacksKey()) {
         return (
-          `it is encrypted, but this syncer has no key of a closed pool. Run “syncer invite” at another replica, ` +
-          `and “syncer join” here. To go back to plain text, stop all replicas, and delete ${options.directory} on each`
+          `it is encrypted, but this syncer has lost its key. In a closed pool, run “syncer invite” at another replica, ` +
+          `and “syncer join” here. In an open pool, stop this syncer, delete ${options.directory}, run ` +
+          `“syncer replicas forget ${node}” at another replica, and start it. If no replica has its key, delete that folder on each`
+        );
+      }
+      if (isOtherKey) {
+        return (
+          `the other replicas know ${node} by another key. If this machine takes its place, ` +
+          `run “syncer replicas forget ${node}” at one of them`
         );
       }
       const sinceMs = clock.monotonicMs() - joinRetryMs;

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { EtcdCertificates } from './certificates.ts';
+import { poolKeys } from './site-keys.ts';
 import { poolOfWest } from '../site-pool.fixture.ts';
 
 const dayMs = 86_400_000;
@@ -13,7 +14,12 @@ function setUp() {
   const directory = mkdtempSync(path.join(tmpdir(), 'syncer-etcd-tls-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [pool, clock, hosts] = [poolOfWest(), new VirtualClock(), ['10.0.0.1']];
-  const certificates = new EtcdCertificates(pool.one, directory, () => hosts, clock);
+  const certificates = new EtcdCertificates(
+    () => poolKeys(pool.one),
+    directory,
+    () => hosts,
+    clock,
+  );
   const file = (name: string): string => path.join(directory, 'tls', name);
   const renewed = (): X509Certificate => {
     certificates.renew();
@@ -44,7 +50,7 @@ it('trusts only itself once it is expelled', () => {
   const pool = poolOfWest();
   const two = pool.admit('west', 'two');
   pool.expel(two);
-  expect(new EtcdCertificates(two, '', () => [], new VirtualClock()).wanted).toEqual([two.root]);
+  expect(poolKeys(two).roots.map(({ id }) => id)).toEqual([two.root]);
 });
 
 it('renews the certificate after a day, for a new address, and if its file is damaged', () => {

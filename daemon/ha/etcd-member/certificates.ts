@@ -1,11 +1,10 @@
-// The certificates of a replica's etcd member in a closed pool. The replica's own root signs them, and etcd trusts the
-// roots of this site alone. The files are derived from the pool, so lost or damaged ones are simply written again.
+// The certificates of a replica's etcd member. The replica's own root signs them, and etcd trusts the
+// roots of this site alone. The files are derived from the keys, so lost or damaged ones are simply written again.
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
-import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import {
   hasSigned,
   pemOf,
@@ -15,9 +14,8 @@ import {
 } from '../../mesh/trust/site-key.ts';
 import type { Clock } from '../../support/clock.ts';
 import { readRenewable, type TlsTexts } from '../../support/renewed-certificates.ts';
+import type { SiteKeys } from './site-keys.ts';
 import { minorOf } from './version.ts';
-
-export type SitePool = Pick<ClosedPool, 'site' | 'root' | 'roster' | 'signer'>;
 
 /** A certificate is renewed at this age, or if it is that far in the future because the clock was corrected. */
 const renewAfterMs = 86_400_000;
@@ -38,19 +36,28 @@ export function clientTls(directory: string): TlsTexts {
 }
 
 export class EtcdCertificates {
-  readonly #pool: SitePool;
+  readonly #keys: () => SiteKeys;
   readonly #files: ReturnType<typeof filesIn>;
   readonly #hosts: () => readonly string[];
   readonly #clock: Clock;
-  #issued: { readonly certificate: IssuedCertificate; readonly hosts: string } | undefined;
+  #issued: { readonly certificate: IssuedCertificate; readonly subject: string } | undefined;
   #loaded: readonly RootId[] = [];
 
   /** `hosts` returns the addresses at which the other members may dial this one. */
-  constructor(pool: SitePool, directory: string, hosts: () => readonly string[], clock: Clock) {
-    this.#pool = pool;
+  constructor(
+    keys: () => SiteKeys,
+    directory: string,
+    hosts: () => readonly string[],
+    clock: Clock,
+  ) {
+    this.#keys = keys;
     this.#files = filesIn(directory);
     this.#hosts = hosts;
     this.#clock = clock;
+  }
+
+  get keys(): SiteKeys {
+    return this.#keys();
   }
 
   /** The roots that etcd should trust, sorted. */
@@ -69,20 +76,8 @@ export class EtcdCertificates {
     return { cert: chain, key, ca: pemsOf(this.#roots) };
   }
 
-  /** Whether the pool has admitted a syncer of this name to this site. */
-  isAdmitted(node: string): boolean {
-    const { roster, site } = this.#pool;
-    return roster.sites.some(
-      ({ name, members }) => name === site && members.some((one) => one.node === node),
-    );
-  }
-
-  get isPoolClosed(): boolean {
-    return this.#pool.roster.isClosed;
-  }
-
   sign(text: string): string {
-    return this.#pool.signer.sign(text);
+    return this.keys.signer.sign(text);
   }
 
   /** Returns the root of this site that has signed the text, if any. */
@@ -94,7 +89,7 @@ export class EtcdCertificates {
   renew(): void {
     const { chain, key } = this.#certificate;
     keepFile(this.#files.member, chain + key);
-    keepFile(this.#files.ownRoot, pemsOf(this.#roots.filter(({ id }) => id === this.#pool.root)));
+    keepFile(this.#files.ownRoot, pemsOf(this.#roots.filter(({ id }) => id === this.keys.root)));
   }
 
   /** Writes the files for a start of this version of etcd, and returns its flags. Throws if that fails. */
@@ -114,23 +109,20 @@ export class EtcdCertificates {
     ];
   }
 
-  /** An expelled replica trusts only itself: nobody tells it any more which other roots were expelled with it. */
   get #roots(): readonly Root[] {
-    const { roster, site, root } = this.#pool;
-    const sites = roster.expelled.has(root) ? [] : roster.sites;
-    const members = sites.find(({ name }) => name === site)?.members ?? [];
-    const ids = new Set([root, ...members.flatMap(({ admits }) => admits?.id ?? [])]);
-    return [...ids].sort().flatMap((id) => roster.rootOf(id) ?? []);
+    return this.keys.roots;
   }
 
   get #certificate(): IssuedCertificate {
     const nowMs = this.#clock.nowMs();
     const hosts = [...new Set([ownServerName, ...this.#hosts()])];
+    const { root, signer } = this.keys;
+    const subject = [root, ...hosts].join();
     if (
-      this.#issued?.hosts !== hosts.join() ||
+      this.#issued?.subject !== subject ||
       Math.abs(nowMs - this.#issued.certificate.madeMs) > renewAfterMs
     ) {
-      this.#issued = { certificate: this.#pool.signer.issue(nowMs, hosts), hosts: hosts.join() };
+      this.#issued = { certificate: signer.issue(nowMs, hosts), subject };
     }
     return this.#issued.certificate;
   }

@@ -1,8 +1,7 @@
-// Keeps the etcd member of a replica in a closed pool encrypted: renews its certificate, performs the steps of
+// Keeps the etcd member of a replica encrypted: renews its certificate, performs the steps of
 // `tls-migration.ts`, and restarts it when the roots of the site have changed.
 
 import type { PoolMember } from '../../mesh/gossip/pool.ts';
-import { readTags } from '../../mesh/directory/tags.ts';
 import { ownPrefix } from '../../store/etcd/mapping.ts';
 import { sleep, type Clock } from '../../support/clock.ts';
 import type { EtcdAccess, EtcdClient, EtcdMemberEntry } from '../../support/etcd/client.ts';
@@ -24,8 +23,8 @@ import type { EtcdView } from './maintenance.ts';
 export interface EncryptionView {
   /** Whether all members use TLS; of an existing etcd, whether our connections do. `undefined` if it is not known. */
   readonly encrypted: boolean | undefined;
-  /** What the TLS migration waits for. Once encrypted: what keeps replicas out. `open`: the pool is not closed. */
-  readonly reason: Wait['reason'] | 'open' | 'foreign' | 'none';
+  /** What the TLS migration waits for. Once encrypted: what keeps replicas out. */
+  readonly reason: Wait['reason'] | 'foreign' | 'none';
   readonly nodes: readonly string[];
 }
 
@@ -35,6 +34,8 @@ export interface EncryptionOptions {
   readonly member: Pick<EtcdMember, 'isEncrypted' | 'restart'>;
   /** Stores that the member listens with TLS from its next start on. Throws if that fails. */
   readonly encrypt: () => void;
+  /** Brings the keys up to date. `etcd` is missing while it does not answer. */
+  readonly updateKeys: (etcd?: EtcdClient) => Promise<void>;
   readonly etcd: EtcdClient;
   readonly etcdView: () => EtcdView;
   /** Live replicas, including this one. */
@@ -74,8 +75,7 @@ export function keepEncrypted(
 
   const lacksOf = (name: string): ReplicaFacts['lacks'] => {
     const replica = options.replicas().find((one) => one.name === name);
-    if (replica === undefined || readTags(replica)?.etcdTls === true) return undefined;
-    return certificates.isAdmitted(name) ? 'version' : 'certificate';
+    return replica && certificates.keys.lacks(replica);
   };
   const unreadyReplicas = (): Wait | undefined =>
     waitForUnready(options.replicas().map(({ name }) => ({ node: name, lacks: lacksOf(name) })));
@@ -191,8 +191,8 @@ export function keepEncrypted(
   const followRoots = async (): Promise<void> => {
     const { loaded, wanted } = certificates;
     if (loaded.join() === wanted.join()) return;
-    // Not in turn: the expelled machine could hold the lock.
-    if (loaded.some((root) => !wanted.includes(root))) await restart('without an expelled root');
+    // Not in turn: an expelled or forgotten machine could hold the lock.
+    if (loaded.some((root) => !wanted.includes(root))) await restart('without a former root');
     else if (clock.monotonicMs() - answeredMs > noQuorumMs) await restart('with a new root');
     else {
       await withRestartLock(async () => {
@@ -203,10 +203,15 @@ export function keepEncrypted(
     }
   };
 
+  const logFailure = (error: unknown): void =>
+    logger.debug({ error: grpcReason(error) }, 'could not maintain the encryption of etcd');
+
   const reconcile = async (): Promise<void> => {
     const { error: etcdError, members, answering: count } = options.etcdView();
     if (etcdError === undefined) answeredMs = clock.monotonicMs();
-    if (member.isEncrypted) {
+    await options.updateKeys(etcdError === undefined ? etcd : undefined).catch(logFailure);
+    // Even a member in plain text admits its daemon only by the root with which it has started.
+    if (member.isEncrypted || !certificates.loaded.includes(certificates.keys.root)) {
       waiting = undefined;
       await followRoots();
     }
@@ -231,9 +236,7 @@ export function keepEncrypted(
   void (async () => {
     while (!signal.aborted) {
       renew();
-      await reconcile().catch((error: unknown) => {
-        logger.debug({ error: grpcReason(error) }, 'could not maintain the encryption of etcd');
-      });
+      await reconcile().catch(logFailure);
       await sleep(clock, pollIntervalMs);
     }
   })();

@@ -70,7 +70,7 @@ export function startMaintenance(options: {
     | 'silentEndpoints'
   >;
   readonly own: boolean;
-  /** Of our own member in a closed pool. */
+  /** Of our own member. */
   readonly certificates?: Pick<EtcdCertificates, 'peerTls'> | undefined;
   /** The names of the running replicas. */
   readonly replicas: () => readonly string[];

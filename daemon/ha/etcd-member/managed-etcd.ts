@@ -1,19 +1,22 @@
 // The etcd that replicas run themselves, as one of them sees it: the program, the bootstrap, the member, and its
-// encryption in a closed pool.
+// encryption.
 
 import type { GossipPool, PoolMember } from '../../mesh/gossip/pool.ts';
+import type { SyncerTags } from '../../mesh/directory/tags.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { EtcdAccess, EtcdClient } from '../../support/etcd/client.ts';
 import type { Logger } from '../../support/logger.ts';
 import type { Random } from '../../support/random.ts';
-import { EtcdCertificates, type SitePool } from './certificates.ts';
+import { EtcdCertificates } from './certificates.ts';
 import { keepEncrypted, type EncryptionOptions, type EncryptionView } from './encryption.ts';
 import { memberAccess, startEtcdMember, type EtcdMember } from './member.ts';
 import { peerUrlOf } from './peers.ts';
 import { findEtcd } from './binary.ts';
 import { createBootstrap, type Bootstrap } from './bootstrap.ts';
-import { storedPeerHost } from './formation.ts';
+import { readFormation, storedPeerHost } from './formation.ts';
+import { PinnedKeys } from './pinned-keys.ts';
+import { poolKeys, replacesPins, type SitePool } from './site-keys.ts';
 
 export interface ManagedEtcdOptions {
   readonly cluster: string;
@@ -36,12 +39,13 @@ export interface ManagedEtcdOptions {
 }
 
 export interface ManagedEtcd {
-  /** The version of the program. */
-  readonly version: string;
+  readonly tags: Pick<SyncerTags, 'etcd' | 'etcdTls' | 'etcdKey'>;
   /** The address at which the other replicas expect the member, if it has run before. */
   readonly host: string | undefined;
-  /** `undefined` if the pool is open. */
+  /** `undefined` if this replica has lost its key. */
   readonly certificates: EtcdCertificates | undefined;
+  /** `undefined` unless the certificates are made from pinned keys. */
+  readonly pins: PinnedKeys | undefined;
   readonly hasStarted: boolean;
   /** Why the member does not run or will never have a quorum. */
   readonly error: string | undefined;
@@ -52,7 +56,7 @@ export interface ManagedEtcd {
   readonly encryption: EncryptionView;
   /** Bootstraps the cluster or joins it, starts the member, and returns the access to it. */
   start(pool: GossipPool): Promise<EtcdAccess>;
-  /** Does nothing before `start`, or in an open pool. */
+  /** Does nothing before `start`. */
   keepEncrypted(
     dependencies: Pick<EncryptionOptions, 'etcd' | 'etcdView' | 'leader' | 'handOver'>,
   ): void;
@@ -72,15 +76,39 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
     if (address !== undefined) hosts.add(address);
     return [...hosts];
   };
-  const certificates = closedPool && new EtcdCertificates(closedPool, directory, knownHosts, clock);
+  const pinOptions = { node, directory, replicas };
+  let pins = PinnedKeys.read(pinOptions);
+  // With a new key, a member that has the site's data would trust whoever comes first.
+  if (closedPool === undefined && readFormation(directory, random).tls !== true) {
+    pins ??= PinnedKeys.create(pinOptions);
+  }
+  const ofPool = closedPool && poolKeys(closedPool);
+  /** All replicas see at about the same time that the last of them has joined the pool, and restart their members. */
+  const currentPins = (): PinnedKeys | undefined => {
+    const former = pins;
+    if (former === undefined || closedPool === undefined) return former;
+    if (!replacesPins(closedPool, former.nodes)) return former;
+    pins = undefined;
+    former.discard();
+    return undefined;
+  };
+  const lasting = ofPool ?? pins;
+  const certificates =
+    lasting && new EtcdCertificates(() => pins ?? lasting, directory, knownHosts, clock);
   let bootstrap: Bootstrap | undefined;
   let member: EtcdMember | undefined;
   let encryption: (() => EncryptionView) | undefined;
 
   return {
-    version: program.version,
+    tags: {
+      etcd: program.version,
+      ...(closedPool === undefined ? { etcdKey: pins?.hint ?? 'lost' } : { etcdTls: true }),
+    },
     host,
     certificates,
+    get pins() {
+      return pins;
+    },
     get hasStarted() {
       return member !== undefined;
     },
@@ -95,12 +123,11 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
       return bootstrap?.waitsFor ?? 'starting';
     },
     get encryption(): EncryptionView {
-      return certificates === undefined && member !== undefined
-        ? { encrypted: false, reason: 'open', nodes: [] }
-        : (encryption?.() ?? { encrypted: undefined, reason: 'none', nodes: [] });
+      return encryption?.() ?? { encrypted: undefined, reason: 'none', nodes: [] };
     },
 
     async start(pool) {
+      currentPins()?.attach(pool);
       const created = createBootstrap({
         cluster,
         node,
@@ -108,6 +135,7 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
         directory,
         replicas,
         certificates,
+        pins: currentPins,
         clock,
         random,
         logger,
@@ -143,8 +171,20 @@ export async function prepareManagedEtcd(options: ManagedEtcdOptions): Promise<M
     keepEncrypted(dependencies) {
       if (certificates === undefined || member === undefined) return;
       const encrypt = (): void => bootstrap?.encrypt();
+      const updateKeys = async (etcd?: EtcdClient): Promise<void> =>
+        etcd === undefined ? currentPins()?.learn() : currentPins()?.follow(etcd);
       encryption = keepEncrypted(
-        { ...dependencies, node, certificates, member, encrypt, replicas, clock, logger },
+        {
+          ...dependencies,
+          node,
+          certificates,
+          member,
+          encrypt,
+          updateKeys,
+          replicas,
+          clock,
+          logger,
+        },
         signal,
       );
     },

@@ -28,7 +28,7 @@ export interface EtcdMemberSettings {
   readonly name: string;
   /** The address at which the other members reach it. */
   readonly peerUrl: string;
-  /** Called before each start: writes the certificates, and returns their flags. Missing in an open pool. */
+  /** Called before each start: writes the certificates, and returns their flags. Missing in tests without TLS. */
   readonly tlsFlags?: (() => readonly string[]) | undefined;
   /** The address on which it listens for the other members. */
   readonly listenHost: string;

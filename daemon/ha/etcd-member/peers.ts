@@ -68,7 +68,7 @@ export async function checkPeers(own: {
   readonly directory: string;
   readonly replicas: readonly PoolMember[];
   readonly initialMembers: BootstrapPlan;
-  /** `undefined` in an open pool. */
+  /** `undefined` if this replica has no key. */
   readonly tls: SecureContextOptions | undefined;
 }): Promise<{ readonly areEncrypted: boolean }> {
   const { node, version, before, replicas, initialMembers, directory, tls } = own;

@@ -1,10 +1,12 @@
 // Decides what an etcd member that still listens in plain text does next on its way to TLS. A pure function of what
 // etcd and gossip report, so a TLS migration that was interrupted continues wherever it stopped.
 
+/** What keeps a replica from using TLS: an older `version`, no `certificate` of the pool, or a `key` that is not pinned. */
+export type Lack = 'version' | 'certificate' | 'key';
+
 export interface ReplicaFacts {
   readonly node: string;
-  /** What keeps it from using TLS: an older `version`, or no `certificate` of the pool. */
-  readonly lacks: 'version' | 'certificate' | undefined;
+  readonly lacks: Lack | undefined;
   /** Whether it is a member and answers at the address that etcd lists for it. */
   readonly answers: boolean;
   /** Whether its running etcd trusts all roots of the site. */
@@ -16,7 +18,7 @@ export interface ReplicaFacts {
 export interface Wait {
   readonly type: 'wait';
   /** `away`: their members do not answer. `turn`: they restart theirs, one at a time. */
-  readonly reason: 'version' | 'certificate' | 'away' | 'turn';
+  readonly reason: Lack | 'away' | 'turn';
   readonly nodes: readonly string[];
 }
 
@@ -29,6 +31,7 @@ export function waitForUnready(
 ): Wait | undefined {
   return (
     waitFor('certificate', replicas, ({ lacks }) => lacks === 'certificate') ??
+    waitFor('key', replicas, ({ lacks }) => lacks === 'key') ??
     waitFor('version', replicas, ({ lacks }) => lacks === 'version')
   );
 }

@@ -19,7 +19,7 @@ const keys = {
   holds: 'syncer-holds',
   /** The version of the etcd that a replica runs. */
   etcd: 'syncer-etcd',
-  /** Present if that etcd can use TLS. */
+  /** Present if that etcd can use TLS: `true` with a key of a closed pool, otherwise the start of its own root. */
   etcdTls: 'syncer-etcd-tls',
   /** The version of the syncer. */
   version: 'syncer-version',
@@ -54,6 +54,8 @@ export interface SyncerTags {
   readonly etcd?: string;
   /** Set if its etcd can use TLS: it has a key of a closed pool, and its version supports that. */
   readonly etcdTls?: boolean;
+  /** Without a key of a closed pool: the start of the root that it has made for its etcd. */
+  readonly etcdKey?: string;
   /** Missing for a Go syncer. */
   readonly version?: string;
   /** Missing for a Go syncer. */
@@ -83,6 +85,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     [keys.registry]: tags.registry,
     ...(tags.holds === undefined ? {} : { [keys.holds]: tags.holds }),
     ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
+    ...(tags.etcdKey === undefined ? {} : { [keys.etcdTls]: tags.etcdKey }),
     ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
     ...(tags.claim === undefined ? {} : { [keys.claim]: claimText(tags.claim) }),
@@ -111,7 +114,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     registry: tags[keys.registry] ?? '',
     ...(holds === undefined ? {} : { holds }),
     ...(etcd === undefined ? {} : { etcd }),
-    ...(tags[keys.etcdTls] === 'true' ? { etcdTls: true } : {}),
+    ...etcdTlsOf(tags[keys.etcdTls]),
     ...(version === undefined ? {} : { version }),
     ...claimOf(tags[keys.claim] ?? ''),
     ...(rpcAddress === undefined ? {} : { rpcAddress }),
@@ -145,6 +148,11 @@ export function withAbsence(
 /** Returns `host:port` at which other sites dial a syncer. */
 export function rpcAddressOf({ address }: Pick<PoolMember, 'address'>, tags: SyncerTags): string {
   return tags.rpcAddress ?? hostPort(address, tags.rpcPort);
+}
+
+function etcdTlsOf(text: string | undefined): Pick<SyncerTags, 'etcdTls' | 'etcdKey'> {
+  if (text === undefined) return {};
+  return text === 'true' ? { etcdTls: true } : { etcdKey: text };
 }
 
 function claimText(claim: ClaimTag): string {

@@ -7,8 +7,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { Etcd3 } from 'etcd3';
-import { clientUrlFile } from '../../../daemon/ha/etcd-member/client-url.ts';
+import { memberAccess } from '../../../daemon/ha/etcd-member/member.ts';
+import { createEtcdClient } from '../../../daemon/support/etcd/client.ts';
 import { startDaemon } from '../../support/daemon.ts';
 import { poll } from '../../support/poll.ts';
 import { startApplications } from '../../support/application.ts';
@@ -181,11 +181,10 @@ function timesOf(
 }
 
 async function leadsEtcd(dataDir: string): Promise<boolean> {
-  const url = await readFile(path.join(dataDir, 'etcd', clientUrlFile), 'utf8');
-  const client = new Etcd3({ hosts: url.trim() });
+  const client = createEtcdClient(memberAccess(path.join(dataDir, 'etcd')));
   try {
-    const { leader, header } = await client.maintenance.status();
-    return leader === header.member_id;
+    const { leaderId, memberId } = await client.status();
+    return leaderId === memberId;
   } finally {
     client.close();
   }

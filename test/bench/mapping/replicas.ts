@@ -4,8 +4,8 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Etcd3 } from 'etcd3';
-import { clientUrlFile } from '../../../daemon/ha/etcd-member/client-url.ts';
+import { memberAccess } from '../../../daemon/ha/etcd-member/member.ts';
+import { createEtcdClient } from '../../../daemon/support/etcd/client.ts';
 import { factsPrefix } from '../../../daemon/store/etcd/mapping.ts';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
@@ -103,10 +103,9 @@ export async function measureReplicas(
 }
 
 async function countMappings(dataDir: string): Promise<number> {
-  const url = await readFile(path.join(dataDir, 'etcd', clientUrlFile), 'utf8');
-  const client = new Etcd3({ hosts: url.trim() });
+  const client = createEtcdClient(memberAccess(path.join(dataDir, 'etcd')));
   try {
-    return await client.getAll().prefix(factsPrefix).count();
+    return (await client.read(factsPrefix, 'keys')).entries.length;
   } finally {
     client.close();
   }

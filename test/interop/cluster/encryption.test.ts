@@ -1,8 +1,8 @@
-// The life of an encrypted etcd, in order: the change to TLS, renewals, a new address, a replaced machine, and an
+// The life of an encrypted etcd, in order: the change to the pool's keys, renewals, a new address, a replaced machine, and an
 // expulsion.
 // @module-tag etcd
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSiteKey } from '../../../daemon/mesh/trust/site-key.ts';
@@ -70,7 +70,7 @@ describe('the etcd of a closed pool', () => {
     [site, other] = guide.sites as [ReplicaSite, ReplicaSite];
     await guide.startReplica(other, far, { flags: ['--mode', 'single'] });
     await Promise.all(nodes.map((node) => start(node)));
-    await settled(site, false);
+    await settled(site, true);
     // Only members that are known by then get an invitation.
     const alive = async (): Promise<readonly string[]> => {
       const { members } = await ask<{ members: { name: string; status: string }[] }>(
@@ -91,6 +91,8 @@ describe('the etcd of a closed pool', () => {
       180_000,
       1_000,
     );
+    const pinned = (node: string) => existsSync(fileOf(node, 'etcd/keys.json'));
+    await poll(() => !nodes.some(pinned) || undefined, 180_000);
     await settled(site, true);
     await guide.inSync(120_000);
   }, 900_000);

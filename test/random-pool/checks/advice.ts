@@ -135,6 +135,11 @@ const table: readonly Advice[] = [
     follow: foundAnew,
   },
   { remedy: /“syncer (cluster|replicas) forget NODE” for this one/, follow: replaceReplica },
+  {
+    remedy: /“syncer replicas forget NODE” for the former one/,
+    applies: () => true,
+    follow: ({ syncer, condition }) => syncer.run(`replicas forget ${condition.subject}`),
+  },
   { remedy: /“syncer join CODE” here/, follow: joinAgain },
 ];
 
