@@ -270,7 +270,8 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
   const deletePin = async (etcd: EtcdClient, name: string): Promise<void> => {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await unpin(etcd, name);
+        await unpin(etcd, name);
+        return;
       } catch (cause) {
         if (attempt >= forgetAttempts) {
           throw new SyncerError('cluster.etcd-away', { reason: errorMessage(cause) }, cause);

@@ -1,7 +1,7 @@
-// Three replicas of the last release, in an open pool and so with an etcd in plain text, are upgraded one at a time.
+// In an open pool, replicas of the last release keep the etcd in plain text, until they are upgraded one at a time.
 // @module-tag etcd
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { memberAccess } from '../../../daemon/ha/etcd-member/member.ts';
 import { createEtcdClient, type EtcdClient } from '../../../daemon/support/etcd/client.ts';
 import { goesOn, nothingHappened } from '../../support/cluster-checks.ts';
@@ -21,33 +21,45 @@ async function atEtcd<Result>(site: ReplicaSite, use: (etcd: EtcdClient) => Prom
   }
 }
 
-it('changes to TLS after the last upgrade, also through a crash, and loses nothing', async (context) => {
+/** Starts a site at which these replicas run the last release. The others join the first one. */
+async function setUp(context: TestContext, old: readonly string[], sites: readonly string[]) {
   const missing = releasedMissing();
   if (missing !== undefined) context.skip(missing);
   const released = { program: releasedProgram() };
-  const guide = await prepareSites(['beijing', 'shanghai'], 'lab');
+  const guide = await prepareSites(sites, 'lab');
   onTestFinished(() => guide.stop(), 120_000);
-  const [site, other] = guide.sites as [ReplicaSite, ReplicaSite];
+  const [site, ...others] = guide.sites as [ReplicaSite, ...ReplicaSite[]];
   const restart = async (node: string, options = {}, signal?: NodeJS.Signals): Promise<void> => {
     await site.replicas.get(node)?.stop(signal);
     await guide.startReplica(site, node, options);
   };
-  await guide.startReplica(other, 'syncer021', { flags: ['--mode', 'single'] });
-  await Promise.all([one, two, three].map((node) => restart(node, released)));
+  await Promise.all([
+    ...others.map((other) =>
+      guide.startReplica(other, 'syncer021', { flags: ['--mode', 'single'] }),
+    ),
+    ...[one, two, three].map((node) => restart(node, old.includes(node) ? released : {})),
+  ]);
   await settled(site, false);
+  return { guide, site, released, restart };
+}
+
+it('lets the last release take over again before the last upgrade', async (context) => {
+  const { site, released, restart } = await setUp(context, [one, two, three], ['beijing']);
+  await restart(one);
+  await settled(site, false);
+  await statusSays(site, one, `waits for ${two}, ${three}: the version there is too old`);
+  await restart(one, released);
+  await settled(site, false);
+}, 900_000);
+
+it('changes to TLS after the last upgrade, also through a crash, and loses nothing', async (context) => {
+  const { guide, site, restart } = await setUp(context, [one], ['beijing', 'shanghai']);
   await guide.inSync(120_000);
   const proof = await guide.watchNothingGoes();
   await atEtcd(site, (etcd) => etcd.commit([], [{ type: 'put', key: '/probe', value: 'kept' }]));
+  expect(await waysIn(site, two, {})).toEqual(['peer http']);
 
-  // Until the last upgrade, the release can take over again.
-  for (const [node, options] of [[one], [one, released], [one], [two]] as const) {
-    await restart(node, options);
-    await settled(site, false);
-  }
-  await statusSays(site, one, `waits for ${three}: the version there is too old`);
-  expect(await waysIn(site, one, {})).toEqual(['peer http']);
-
-  await restart(three);
+  await restart(one);
   const hasChanged = ([, { log }]: [string, { log: readonly { msg: string }[] }]): boolean =>
     log.some(({ msg }) => msg === 'etcd restarts with TLS');
   const [first] = await poll(() => [...site.replicas].find(hasChanged), 180_000, 10);
