@@ -1,10 +1,12 @@
-// The etcd of three replicas in an open pool, in order: the classic start, a machine with a new key, and the change to the
+// The etcd of three replicas in an open pool, in order: the classic start, a fourth replica, a machine with a new key, and the change to the
 // keys of a closed pool. Real daemons, real etcd. Upgrades and crashes are in test/interop/cluster/change-to-tls.test.ts.
 // @module-tag etcd
 
 import { rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { makeSiteKey } from '../../daemon/mesh/trust/site-key.ts';
+import { startDaemon } from '../support/daemon.ts';
+import { freePort } from '../support/free-port.ts';
 import { mappingsAgree } from '../support/mapping-check.ts';
 import {
   ask,
@@ -45,6 +47,21 @@ it('admits only the replicas, also a third that comes later', { timeout: limitMs
   const { chain, key } = makeSiteKey().issue(Date.now(), ['127.0.0.1']);
   expect(await waysIn(site, one, { cert: chain, key })).toEqual([]);
   expect(await waysIn(site, one, {})).toEqual([]);
+});
+
+it('ends a fourth replica, and says why', { timeout: limitMs }, async () => {
+  const fourth = await startDaemon({
+    cluster: site.cluster,
+    node: 'syncer014',
+    registries: [site.registry.url],
+    join: [site.replicas.get(one)!.gossip],
+    flags: ['--mode', 'cluster', '--cluster-port', String(await freePort()), '--profile', 'local'],
+  });
+  onTestFinished(async () => {
+    await fourth.stop();
+  });
+  await fourth.exited;
+  expect(fourth.log.map(({ msg }) => msg).join()).toContain('would be the fourth replica');
 });
 
 it('admits a new key only after `replicas forget`', { timeout: limitMs }, async () => {
