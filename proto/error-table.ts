@@ -85,6 +85,7 @@ export const errorTable = {
   'store.unwritable': { grpc: 'UNAVAILABLE', exit: 'io' },
   'store.not-durable': { grpc: 'UNAVAILABLE', exit: 'io' },
   'store.not-shared': { grpc: 'UNAVAILABLE', exit: 'io' },
+  'store.unconfirmed': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'store.restart-unsaved': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
   'store.left-unsaved': { grpc: 'FAILED_PRECONDITION', exit: 'io' },
 

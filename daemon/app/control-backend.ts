@@ -177,7 +177,8 @@ export function controlBackend(
         context.trials.change.keys,
         context.trials.modeSwitch.keys,
       ].some((keys) => keys.length > 0),
-    accept: (dryRun) => accept({ cluster, claim, claimStore, sameRegistry }, dryRun),
+    accept: (dryRun) =>
+      accept({ cluster, claim, claimStore, sameRegistry, suspension: site.suspension }, dryRun),
     rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,
     leave: (forMs, beforeGoodbye) => parts.leave(forMs, 'leave', beforeGoodbye),

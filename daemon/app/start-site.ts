@@ -5,7 +5,7 @@ import { createAuth } from '../api/auth/auth.ts';
 import { watchStorage } from '../api/control/durability-check.ts';
 import { holdDataDir } from '../config/data-dir.ts';
 import { takeOverGoSyncer } from '../config/go-syncer/record.ts';
-import { migrate, reviewReasonOf } from '../config/migration.ts';
+import { isMigrated, migrate, reviewReasonOf } from '../config/migration.ts';
 import { etcdAccess, registryAccess } from '../config/registry-access.ts';
 import { rulesOf } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
@@ -26,6 +26,7 @@ import { maxPredecessors } from '../model/succession.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { handleRestore } from '../store/data-dir/restore.ts';
+import { overrideKeys } from '../store/overrides.ts';
 import type { Store } from '../store/ports.ts';
 import { openSqliteStore } from '../store/sqlite/store.ts';
 import { isWildcard } from '../support/address.ts';
@@ -34,12 +35,14 @@ import { tcpProbe } from '../support/tcp-probe.ts';
 import { createSyncEngine } from '../sync/engine.ts';
 import { capacityOf } from '../sync/peers/capacity.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
+import { keysFile, pinnedKeys } from '../upgrade/installation.ts';
 import { callAddressFinder } from './call-address.ts';
 import { MachineScope } from './dial-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
 import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
 import { createGateway } from './start-gateway.ts';
+import { Suspension } from './suspension.ts';
 import { isWorkstation, noRegistry } from '../../proto/status/workstation.ts';
 import { auditOnly } from '../store/audit-only.ts';
 
@@ -55,6 +58,7 @@ export async function openSite(context: StartContext) {
   onStop('data directory', () => lock.release());
   const restoredMs = handleRestore(dataDir, clock.nowMs());
   rememberOwnCa(config);
+  const hasUpgraded = !isMigrated(dataDir);
   const migration = migrate(config, context.retired ?? {});
   context.rules?.save();
   if (context.rules?.isRebuilt === true) {
@@ -65,15 +69,15 @@ export async function openSite(context: StartContext) {
   }
   const goSyncer = isWorkstation(config) ? undefined : takeOverGoSyncer(config);
   const auth = createAuth(dataDir, clock, loggerOf('people'));
+  const suspension = new Suspension(dataDir, auth.tokens, () => pinnedKeys(keysFile(process.env)));
   const security = await choosePoolSetup(config, configAccess, {
     clock,
     logger: loggerOf('pool'),
     tokens: auth.tokens,
+    isRestored: () => suspension.isRestored,
   });
-  const restored =
-    restoredMs === undefined
-      ? undefined
-      : reportRestore(restoredMs, auth.tokens, loggerOf('store'));
+  suspension.checkKeys((security.markers ?? []).length > 0);
+  const restored = restoredMs === undefined ? undefined : reportRestore(restoredMs, auth.tokens);
   const claimStore = openClaimFile(dataDir, {
     cluster: site,
     node: security.pool?.nodeName(config.node) ?? config.node,
@@ -123,6 +127,8 @@ export async function openSite(context: StartContext) {
     claimStore,
     goSyncer,
     restored,
+    suspension,
+    hasUpgraded,
     reviewReason: () => reviewReasonOf(migration, context.rules?.values ?? {}),
     gateway: isWorkstation(config) ? undefined : await createGateway(context, security.pool),
   };
@@ -140,6 +146,10 @@ export async function openStores(context: StartContext, site: Site) {
     { directory: config.dataDir },
     { clock, random, logger: loggerOf('store') },
   );
+  // The second copy of earlier versions lacks quarantines and the keys that rules mean.
+  if (site.hasUpgraded && sqlite.origin.kind === 'rebuilt')
+    sqlite.putState(overrideKeys.unconfirmed, 'damaged');
+  site.suspension.mark(sqlite);
   const coordinator = await createCoordinator(context, site, sqlite);
   onStop('store', () => coordinator.store.close());
   const { pool, markers } = site.security;
@@ -153,8 +163,9 @@ export async function openStores(context: StartContext, site: Site) {
     },
     isReplica: context.config.mode === 'cluster',
     restored: site.restored,
+    suspended: () => site.suspension.view(),
     clock,
-    files: pool === undefined ? [site.auth.tokens] : [pool, site.auth.tokens],
+    files: [...(pool === undefined ? [] : [pool]), site.auth.tokens, site.suspension],
   });
   onStop('storage', () => storage.stop());
   return { coordinator, storage, localStore: sqlite };

@@ -21,6 +21,7 @@ export function createUpgrades(context: StartContext, parts: ControlParts) {
     version,
     environment: process.env,
     revokedKeys: () => site.auth.tokens.revokedKeys,
+    areKeysSuspended: () => site.suspension.holdsKeys,
     clock,
     logger,
   });

@@ -97,6 +97,10 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const isRestored = (site.restored?.().atMs ?? 0) >= startedMs;
     await sync.engine.start(isRestored);
     context.onStop('sync', () => sync.engine.stop(drainMs, exitReason === 'restart'));
+    site.suspension.follow(sync.engine);
+    const suspended = site.suspension.view();
+    if (suspended !== undefined)
+      context.logger.warn({ ...suspended }, 'suspended until "syncer accept": see "syncer status"');
     const { reviewReason } = sync.engine.status();
     if (reviewReason !== undefined)
       context.logger.warn(

@@ -38,6 +38,10 @@ export function migrate(config: Config, retired: RetiredValues): Migration {
   return migration;
 }
 
+export function isMigrated(dataDir: string): boolean {
+  return hasDataFile(dataDir, 'migration.json');
+}
+
 function reasonToReview(
   { dataDir, registry, rules }: Config,
   retired: RetiredValues,

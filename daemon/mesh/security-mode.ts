@@ -58,6 +58,7 @@ interface SecurityModeOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly tokens: TokenList;
+  readonly isRestored?: ClosedPool['isRestored'];
 }
 
 /** Rejects with `pool.damaged`. */
@@ -125,6 +126,7 @@ export function pinnedRelays({ peers }: Config): readonly string[] {
 async function closedSetup(config: Config, parts: SecurityModeOptions): Promise<PoolSetup> {
   const { clock, logger, tokens } = parts;
   const pool = new ClosedPool(config.dataDir, clock);
+  if (parts.isRestored) pool.isRestored = parts.isRestored;
   completeRename(config.dataDir, pool.site);
   const replicas = pool.neighbours.filter(({ site }) => site === pool.site);
   await Promise.all([

@@ -28,6 +28,8 @@ export type Successions = ReadonlyMap<string, Succession>;
 export interface SiteIdentity {
   /** The id of the key with which it joined. */
   readonly firstKey: string;
+  /** That of the first site with this name, if that was another one. */
+  readonly earlierKey?: string;
   readonly firstName: string;
   /** The nearest first, without those that another site has taken since. */
   readonly renamedFrom: readonly string[];

@@ -152,6 +152,7 @@ export async function shareWithFirst(
 function isShared(key: string): boolean {
   const { paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey, admitted } =
     overrideKeys;
+  if (key === overrideKeys.unconfirmed) return true;
   return [paused, pausedAll, migrated, quarantined, formerNames, successor, siteKey, admitted].some(
     (prefix) => key.startsWith(prefix),
   );

@@ -16,6 +16,8 @@ export const overrideKeys = {
   hasMoved: 'has-moved',
   /** An operator has ended the pause that follows an upgrade (model/review.ts). */
   migrated: 'migrated',
+  /** Other overrides may be missing, so nothing is exchanged until `syncer accept`. The value is an `UnconfirmedCause`. */
+  unconfirmed: 'unconfirmed',
   /** Followed by a site: whether it inherits the import rules of its predecessors. */
   successor: 'successor/',
   /** Followed by a site that rules name. The value is the key that they mean. */

@@ -49,7 +49,7 @@ export interface CommandHooks {
   /** Somebody has decided about held removals of these clusters, here or at another replica. */
   readonly heldChanged: (sites: ReadonlySet<string>) => void;
   readonly endDuePauses: () => void;
-  /** No command has caused the pause after an upgrade, so each start records it. */
+  /** No command has caused the pause after an upgrade or a restore, so each start records it. */
   readonly noteReview: () => void;
   /** Records the end of a former name once all its copies are replaced. Earlier, another replica might just remove them. */
   readonly retireFormerNames: () => void;
@@ -139,6 +139,14 @@ export function createCommands(deps: CommandDependencies): {
       dirty.markAll();
       note('resumed', site, by);
     },
+    confirmState() {
+      if (peers.pauses.unconfirmed === undefined) return;
+      peers.pauses.confirm();
+      applyPauses();
+      dirty.markAll();
+      if (peers.pauses.all === undefined) note('resumed', undefined, undefined);
+      else changed();
+    },
 
     quarantine(site, isOn, by) {
       if (!peers.setQuarantined(site, isOn)) return;
@@ -206,6 +214,8 @@ export function createCommands(deps: CommandDependencies): {
       }
     },
     noteReview() {
+      if (peers.pauses.unconfirmed !== undefined)
+        note('paused', undefined, undefined, because('state-unconfirmed', { direction: 'both' }));
       if (peers.pauses.reviewReason === undefined) return;
       note('paused', undefined, undefined, because('upgrade-review', { direction: 'both' }));
     },

@@ -8,6 +8,7 @@
 import { Emitter } from '../../proto/system/emitter.ts';
 import type { ImportSink } from '../model/records.ts';
 import { sampleOf } from '../model/registry-sample.ts';
+import type { UnconfirmedCause } from '../model/review.ts';
 import type { Rule } from '../model/rules.ts';
 import type { RegistryCondition } from '../registry/driver.ts';
 import { stateKeys } from '../store/state-keys.ts';
@@ -45,6 +46,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly heldSources: HeldSources;
   /** Whether this replica writes to the registry. */
   readonly leads: boolean;
+  /** As in `status()`, but cheaper. */
+  readonly unconfirmed: UnconfirmedCause | undefined;
   /** `isRestored`: the store has just come from a backup. */
   start(isRestored?: boolean): Promise<void>;
   /** Takes the copies that are called through the pool out of service, before the gateway ends. */
@@ -115,6 +118,9 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     },
     get leads() {
       return state.leads;
+    },
+    get unconfirmed() {
+      return state.peers.pauses.unconfirmed;
     },
     get condition() {
       return state.condition;

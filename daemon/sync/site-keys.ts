@@ -9,7 +9,7 @@ import { grantedNames } from './rules/audience.ts';
 export class SiteKeys {
   /** Empty in an open pool. */
   identities: SiteIdentities = new Map();
-  readonly #state: Pick<SyncState, 'cluster' | 'rules' | 'leads' | 'moves'>;
+  readonly #state: Pick<SyncState, 'cluster' | 'rules' | 'leads' | 'moves' | 'peers'>;
   readonly #overrides: OverrideStore;
   readonly #accepted = new Map<string, string>();
 
@@ -37,15 +37,17 @@ export class SiteKeys {
 
   /** Notes the keys of newly named sites. A key that changes while no rule names its site needs no decision. */
   review(): void {
-    const { rules, leads, moves } = this.#state;
+    const { rules, leads, moves, peers } = this.#state;
     if (!leads) return;
     const granted = grantedNames(rules.source);
-    for (const [site, { firstKey }] of this.identities) {
+    for (const [site, { firstKey, earlierKey = firstKey }] of this.identities) {
+      // The note may be lost that the rules mean an earlier key.
+      const meant = peers.pauses.unconfirmed === undefined ? firstKey : earlierKey;
       for (const name of this.namesOf(site)) {
         const isKnown = this.#accepted.has(name);
         // The two daemons of a move share these keys, but not all rules.
         const isDue = granted.has(name) ? !isKnown : isKnown && moves.active.length === 0;
-        if (isDue) this.#put(name, firstKey);
+        if (isDue) this.#put(name, meant);
       }
     }
   }

@@ -113,6 +113,8 @@ export interface Commands {
   setSuccessions(successions: Successions, identities?: SiteIdentities): void;
   /** Lets the rules that name a site hold for its present key. */
   acceptKey(site: string): void;
+  /** Ends the pause that follows a restore, or the loss of overrides. */
+  confirmState(): void;
   /**
    * Stops writing for one peer, or for all, until `untilMs` (milliseconds since 1970) if given. Leases are still
    * renewed. With `both`, our changes are not sent either.

@@ -42,6 +42,8 @@ export interface UpgradesOptions {
   readonly version: string;
   readonly environment: Environment;
   readonly revokedKeys: () => readonly string[];
+  /** Whether revocations may be missing. */
+  readonly areKeysSuspended?: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -96,6 +98,7 @@ export class Upgrades {
   }
 
   get trustedKeys(): readonly string[] {
+    if (this.#options.areKeysSuspended?.() === true) return [];
     return this.pinnedKeys.filter((key) => !this.#options.revokedKeys().includes(key));
   }
 
@@ -194,7 +197,8 @@ export class Upgrades {
   }
 
   #manifestOf(signed: SignedManifest | undefined, folder: ProgramFolder): Verified {
-    const { version, revokedKeys } = this.#options;
+    const { version, revokedKeys, areKeysSuspended } = this.#options;
+    if (areKeysSuspended?.() === true) throw new SyncerError('store.unconfirmed');
     return verifyManifest(signed, {
       pinned: this.pinnedKeys,
       revoked: revokedKeys(),

@@ -70,6 +70,7 @@
               <td>
                 {manager.site}
                 {#if !manager.inPool}<span class="tag">{t('ui.managers.gone')}</span>{/if}
+                {#if manager.isSuspended}<span class="tag">{t('ui.tokens.suspended')}</span>{/if}
               </td>
               <td>{t(`ui.role.${manager.role as Role}`)}</td>
               <td>

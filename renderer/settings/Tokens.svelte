@@ -73,7 +73,8 @@
               <td class="name">{token.name}</td>
               <td>{t(`ui.role.${token.role as Role}`)}</td>
               <td>
-                {#if token.expiresMs === undefined}{t('ui.tokens.endless')}
+                {#if token.isSuspended}{t('ui.tokens.suspended')}
+                {:else if token.expiresMs === undefined}{t('ui.tokens.endless')}
                 {:else if token.expiresMs <= clock.daemonMs}{t('ui.tokens.over')}
                 {:else}<Time timeMs={token.expiresMs} as="left" />{/if}
               </td>

@@ -132,6 +132,20 @@ it('a pause survives the loss of etcd, even if a new replica is the first in the
   expect([old.state.get('paused-all'), fresh.state.get('paused-all')]).toEqual(['{}', '{}']);
 });
 
+it('a current etcd confirms a restored replica, and a new one passes its wait on', async () => {
+  const restored = () => replica(new Map([['unconfirmed', 'restored']]));
+  const first = await restored();
+  await clock.advanceAsync(5_000);
+  const second = await restored();
+  await clock.advanceAsync(5_000);
+  expect([first, second].map(({ state }) => state.has('unconfirmed'))).toEqual([true, true]);
+  second.overrides.deleteState('unconfirmed');
+  await clock.advanceAsync(3_000);
+  const third = await restored();
+  await clock.advanceAsync(5_000);
+  for (const { changes } of [first, third]) expect(changes).toEqual([['unconfirmed', undefined]]);
+});
+
 it('a pause survives the deletion of all keys under running replicas', async () => {
   const [one, other] = [await replica(), await replica()];
   await clock.advanceAsync(1_000);

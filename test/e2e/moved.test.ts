@@ -1,5 +1,5 @@
 // Backup and restore as in docs/guides/upgrade-and-backup.md: a site that has lost its machine continues on another one, with a
-// backup from before the last changes. Nothing is removed anywhere, and the others recognise it.
+// backup from before the last changes. It waits for `syncer accept`. Nothing is removed anywhere, and the others recognise it.
 
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,13 +22,12 @@ it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async
   );
   await sites.inSync();
 
-  await askSyncer(moved.dataDir, ['token', 'create', '--name', 'grafana', '--role', 'viewer']);
   await moved.daemon.stop();
   const backup = await mkdtemp(join(tmpdir(), 'syncer-backup-'));
   onTestFinished(() => rm(backup, { recursive: true, force: true }));
   await cp(moved.dataDir, backup, { recursive: true });
   await moved.startAgain();
-  const notes = () => moved.daemon.log.filter(({ msg }) => msg.includes('valid: grafana (viewer)'));
+  const notes = () => moved.daemon.log.filter(({ msg }) => msg.includes('syncer accept'));
   expect(notes()).toEqual([]);
   // These are newer than the backup.
   for (const [index, { applications }] of sites.all.entries()) {
@@ -43,6 +42,17 @@ it('a backup works on a new machine', { tags: 'linux', timeout: 240_000 }, async
   await moved.startAgain({ ...machine, dataDir: backup, gossipPort: 0, rpcPort: 0 });
   const serviceId = await moved.applications.service({ serviceName: 'on-the-new-machine' });
   await moved.applications.instance(serviceId);
+  const atOther = async () => (await daemonState(other.dataDir)).summary?.conditions ?? [];
+  await expect
+    .poll(atOther, { timeout: 60_000 })
+    .toContainEqual(expect.objectContaining({ code: 'paused-there' }));
+  expect((await askSyncer(backup, ['status', '--check'])).code).toBe(1);
+  expect((await askSyncer(backup, ['status'])).out).toMatch(/syncer\s+accept/);
+  expect((await askSyncer(backup, ['resume', '--json'])).error).toContain('store.unconfirmed');
+  expect(JSON.parse((await askSyncer(backup, ['accept', '--json'])).out)).toMatchObject({
+    accepted: true,
+    suspended: { exchange: 'restored' },
+  });
   await sites.inSync(60_000);
   await watched.end();
   const refusals = [other, moved].flatMap(({ daemon }) =>

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { takeProof } from '../../daemon/mesh/trust/proof.ts';
 import { backUp, empty, lose } from './disk.ts';
 import { blockWrites } from '../../proto/system/replace-file.fixture.ts';
-import { closedPool, hourMs, outcomeOf, type Machine } from './machine.ts';
+import { closedPool, hourMs, Machine, outcomeOf } from './machine.ts';
 import { row } from './table.ts';
 
 /** Returns a site, and the one that it has just expelled. */
@@ -105,6 +105,30 @@ row('expulsions', {
       expect(await (await a.start()).admits(stolen)).toBe(false);
     },
   ],
+});
+
+it('in a restored pool of two, nothing that the other site signs counts before the confirmation', async () => {
+  const [a, stolen] = await closedPool('a', 'stolen');
+  const restore = backUp(a.dataDir);
+  a.pool.expel('stolen', false);
+  restore();
+  await a.start();
+  const accomplice = await new Machine('accomplice').join(stolen.invite());
+  await stolen.exchangeWith(a);
+  expect(await a.admits(accomplice)).toBe(false);
+  expect(a.pool.expel('stolen', false)).toEqual([]);
+  a.suspension.confirm();
+  expect([await a.admits(stolen), await a.admits(accomplice)]).toEqual([false, false]);
+});
+
+it('a confirmed restore catches up with the only other site', async () => {
+  const [a, b] = await closedPool('a', 'b');
+  backUp(a.dataDir)();
+  await a.start();
+  const later = await new Machine('later').join(b.invite());
+  a.suspension.confirm();
+  await b.exchangeWith(a);
+  expect(await a.admits(later)).toBe(true);
 });
 
 it('an expelled site cannot bring statements of its own to a member', async () => {

@@ -2,11 +2,14 @@
 
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { Tokens } from '../../daemon/api/auth/tokens.ts';
 import { watchStorage } from '../../daemon/api/control/durability-check.ts';
 import type { Storage } from '../../daemon/api/control/ports.ts';
+import { Suspension } from '../../daemon/app/suspension.ts';
 import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { storageConditions } from '../../daemon/monitor/health/storage-conditions.ts';
+import { handleRestore } from '../../daemon/store/data-dir/restore.ts';
 import type { Store } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
 import { silentLogger as logger } from '../../daemon/support/logger.ts';
@@ -32,6 +35,7 @@ export interface Importer {
   readonly engine: SyncEngine;
   readonly storage: Storage;
   readonly store: Store;
+  readonly suspension: Suspension;
   /** Stops it, lets `accident` happen, and starts the next run in `directory`. */
   restart(accident?: () => void, directory?: string): Promise<Importer>;
   /** `b` lists this many instances, without proof for missing ones. Returns the number of copies afterwards. */
@@ -46,6 +50,9 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
   const { clock, registry, copies } = world;
   const parts = { clock, random: seededRandom(1), logger };
   const store = await openSqliteStore({ directory: dataDir, maxPages }, parts);
+  handleRestore(dataDir, clock.nowMs());
+  const suspension = new Suspension(dataDir, new Tokens(dataDir, clock, logger), () => []);
+  suspension.mark(store);
   const storage = watchStorage({ store, sharedOrders: undefined, files: [], markers: [], clock });
   const driver = driverOver(registry, clock);
   const engine = createSyncEngine({
@@ -57,6 +64,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
     ...parts,
   });
   await engine.start();
+  suspension.follow(engine);
   await clock.advanceAsync(35_000);
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
@@ -74,6 +82,7 @@ export async function startImporter(dataDir = newDataDir(), world = setUp()): Pr
     engine,
     storage,
     store,
+    suspension,
     stateFile: join(dataDir, 'state.db'),
     async restart(accident, directory = dataDir) {
       await (stopping ??= stop());

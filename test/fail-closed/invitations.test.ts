@@ -59,6 +59,7 @@ row('invitations', {
       restore();
       await a.start();
       expect(await present(used)).toBe('invite.ended');
+      a.suspension.confirm();
       await a.exchangeWith(b);
       expect(await present(used)).toBe('invite.used');
       expect(await present(open)).toBe('invite.ended');
@@ -150,7 +151,7 @@ it('a founder that is restored from before its first guest learns from that gues
   const restore = backUp(a.dataDir);
   const b = await new Machine('b').join(code);
   restore();
-  await a.start();
+  (await a.start()).suspension.confirm();
   await b.exchangeWith(a);
   await expect.poll(() => a.admits(b), { timeout: 30_000 }).toBe(true);
   expect(await present(code)).toBe('invite.used');

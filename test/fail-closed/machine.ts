@@ -30,6 +30,8 @@ import { SyncerError } from '../../proto/errors.ts';
 import { freePort } from '../support/free-port.ts';
 import { copyOf, newDataDir } from './disk.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
+import { Suspension } from '../../daemon/app/suspension.ts';
+import { Emitter } from '../../proto/system/emitter.ts';
 
 export const hourMs = 3_600_000;
 
@@ -39,8 +41,12 @@ export class Machine {
   readonly clock = new VirtualClock(Date.now());
   /** The text of its configuration file, which is outside the data directory. */
   settings = '';
+  /** The upgrade keys that root has pinned, outside the data directory. */
+  pinnedKeys: readonly string[] = [];
   #port = 0;
-  #run: { place: PoolSetup; tokens: Tokens; transport: Transport } | undefined;
+  #run:
+    | { place: PoolSetup; tokens: Tokens; transport: Transport; suspension: Suspension }
+    | undefined;
 
   constructor(site: string, dataDir = newDataDir()) {
     this.site = site;
@@ -62,6 +68,10 @@ export class Machine {
 
   get tokens(): Tokens {
     return this.#run!.tokens;
+  }
+
+  get suspension(): Suspension {
+    return this.#run!.suspension;
   }
 
   get address(): Neighbour {
@@ -97,10 +107,19 @@ export class Machine {
     });
     handleRestore(dataDir, clock.nowMs());
     const tokens = new Tokens(dataDir, clock, logger);
-    const place = await choosePoolSetup(loaded.config!, access, { clock, logger, tokens });
+    const suspension = new Suspension(dataDir, tokens, () => this.pinnedKeys);
+    const isRestored = (): boolean => suspension.isRestored;
+    const place = await choosePoolSetup(loaded.config!, access, {
+      clock,
+      logger,
+      tokens,
+      isRestored,
+    });
+    suspension.checkKeys((place.markers ?? []).length > 0);
+    suspension.follow(engineAfter(suspension.isRestored));
     const parts = { ...directoryWith({}), clock, random: seededRandom(1), logger, tokens };
     const transport = createTransport(place, parts);
-    this.#run = { place, tokens, transport };
+    this.#run = { place, tokens, transport, suspension };
     this.#port ||= await freePort();
     await transport.listen({ host: '127.0.0.1', port: this.#port });
     if (isLocated) place.pool?.locate(this.address);
@@ -153,6 +172,20 @@ export class Machine {
       () => false,
     );
   }
+}
+
+/** Stands for the sync engine, which importer.ts has. */
+function engineAfter(isRestored: boolean): Parameters<Suspension['follow']>[0] {
+  const changes = new Emitter();
+  const engine = {
+    unconfirmed: isRestored ? ('restored' as const) : undefined,
+    onChange: changes.on,
+    confirmState(): void {
+      engine.unconfirmed = undefined;
+      changes.emit();
+    },
+  };
+  return engine;
 }
 
 /** Returns the running members of a closed pool, who know each other. A repeated name is a replica. */

@@ -7,6 +7,7 @@ it.each([
   ['invitations', 'invitations'],
   ['expulsions', 'expulsions'],
   ['tokens', 'tokens'],
+  ['upgrade keys', 'upgrade-keys'],
   ['pauses', 'pauses'],
   ['held decisions', 'held'],
 ])('the table has a row for %s', (stored, file) => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Managers } from '../../daemon/api/control/fleet/managers.ts';
 import { compareTokens } from '../../daemon/mesh/trust/shared-tokens.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { backUp, damage, empty, lose } from './disk.ts';
@@ -51,7 +52,7 @@ row('tokens', {
       expect([accepts(a, secret), a.tokens.all]).toEqual([false, []]);
       free();
       a.tokens.retryWrites();
-      expect(accepts(await a.clone(), secret)).toBe(false);
+      expect((await a.clone()).tokens.all).toEqual([]);
       expect(await outcomeOf(() => a.tokens.withdraw('script'))).toBe('ok');
     },
   ],
@@ -59,26 +60,37 @@ row('tokens', {
   'damaged file': ['none works', noneWorks((a) => damage(a.file('tokens.json')))],
   'lost directory': ['none works', noneWorks((a) => lose(a.dataDir))],
   'restored backup': [
-    'withdrawals are learned from the other replicas before the ports open; a single syncer cannot know them',
+    'each is suspended, until another replica or an operator confirms it',
     async () => {
       const [first, second, secret] = await replicas();
+      const kept = create(second, 'kept');
       const restore = backUp(second.dataDir);
       first.tokens.withdraw('script');
       await share(first, second);
+      const accepted = (): boolean[] => [accepts(second, secret), accepts(second, kept)];
       restore();
-      expect(accepts(await second.start(), secret)).toBe(false);
+      await second.start();
+      expect(accepted()).toEqual([false, true]);
       first.kill();
       restore();
-      expect(accepts(await second.start(), secret)).toBe(true);
+      await (await second.start()).start();
+      expect(accepted()).toEqual([false, false]);
+      expect(second.suspension.view()?.tokens).toEqual(['kept (viewer)', 'script (viewer)']);
+      second.tokens.withdraw('script');
+      second.suspension.confirm();
+      await second.start();
+      expect(accepted()).toEqual([false, true]);
+      expect(second.suspension.view()).toBeUndefined();
     },
   ],
   clone: [
-    'it has the tokens that were valid when it was made',
+    'once confirmed, it has the tokens that were valid when it was made',
     async () => {
       const a = await new Machine('a').start();
       const secrets = [create(a, 'kept'), create(a, 'withdrawn')];
       a.tokens.withdraw('withdrawn');
       const clone = await a.clone();
+      clone.suspension.confirm();
       secrets.push(create(a, 'later'));
       expect(secrets.map((secret) => accepts(clone, secret))).toEqual([true, false, false]);
     },
@@ -109,6 +121,35 @@ row('tokens', {
       expect(accepts(a, long)).toBe(true);
     },
   ],
+});
+
+it('two restored replicas do not confirm each other, and one confirmation serves both', async () => {
+  const [first, second, secret] = await replicas();
+  for (const one of [first, second]) backUp(one.dataDir)();
+  first.kill();
+  for (const one of [second, first]) await one.start();
+  await share(second, first);
+  expect([accepts(first, secret), accepts(second, secret)]).toEqual([false, false]);
+  first.suspension.confirm();
+  await share(first, second);
+  expect(accepts(second, secret)).toBe(true);
+});
+
+it('a restore suspends the grants of managers, and a new grant counts', async () => {
+  const [a, revoked, kept] = await closedPool('a', 'revoked', 'kept');
+  const managers = () => new Managers('a', a.tokens, a.pool, a.clock);
+  const allow = ({ site }: Machine) =>
+    managers().allow({ site, role: 'administrator', dryRun: false, key: '' }, by);
+  for (const one of [revoked, kept]) allow(one);
+  const restore = backUp(a.dataDir);
+  managers().revoke('revoked');
+  restore();
+  await a.start();
+  const request = () => managers().accessOf(revoked.pool.root, { person: by });
+  expect(await outcomeOf(request)).toBe('manage.refused');
+  allow(kept);
+  expect([...managers().roles().keys()]).toEqual(['kept']);
+  expect(a.suspension.view()?.managers).toEqual(['revoked (administrator)']);
 });
 
 it('takes no token from a replica that a manager has invited, or from whom that admits', async () => {

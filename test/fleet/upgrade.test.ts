@@ -203,13 +203,16 @@ it('refuses the replay of an earlier upgrade', async () => {
   ).rejects.toMatchObject({ code: 'upgrade.not-newer' });
 });
 
-it('refuses a revoked key, also after a restart, and accepts the spare one', async () => {
+it('refuses a revoked key, also after the loss of tokens.json, and accepts the spare one', async () => {
   const spare = await createKey(site.at('spare.key'));
   await appendFile(site.at('keys'), `${spare.publicKey}\r\n`);
   expect(await site.manage(`upgrade revoke ${site.key.publicKey} --at lab --yes`)).toMatchObject({
     exit: 0,
   });
-  await restartAfter(() => undefined);
+  await restartAfter(() => writeFile(site.at('data/tokens.json'), ''));
+  await eventually(() => site.local('managers allow ops --role admin --yes')).toMatchObject({
+    exit: 0,
+  });
   await site.expectWorking('9.2.0');
   const next = await site.release('9.3.0');
   expect(await refusal(next)).toMatchObject({

@@ -4,6 +4,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import { fileIdOf } from '../../daemon/store/data-dir/file-id.ts';
 import { applicationAgent } from '../support/application.ts';
 
 /** A text, or compressed bytes. */
@@ -57,10 +58,15 @@ export function readFiles(dataDir: string): StoredSite['files'] {
   );
 }
 
+/** A file that names its identity gets the new one, because an upgrade finds originals and no backup. */
 export function writeFiles(dataDir: string, files: StoredSite['files']): void {
   mkdirSync(dataDir, { mode: 0o700 });
-  for (const [name, file] of Object.entries(files))
-    writeFileSync(path.join(dataDir, name), decode(file), { mode: 0o600 });
+  for (const [name, content] of Object.entries(files)) {
+    const file = path.join(dataDir, name);
+    writeFileSync(file, decode(content), { mode: 0o600 });
+    if (typeof content === 'string')
+      writeFileSync(file, content.replace(/(?<="fileId": ")[^"]+/, fileIdOf(file)));
+  }
 }
 
 export async function readLab(url: string): Promise<RegistryState> {

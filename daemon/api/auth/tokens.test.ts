@@ -114,7 +114,7 @@ it.each([
 it('a damaged file is set aside and lets nobody in; one of a newer version is left alone', () => {
   writeFileSync(file, '{"format":1,"tokens":[{"hash":');
   expect(open().all).toEqual([]);
-  expect(readdirSync(folder).join()).toMatch(/^tokens\.json\.broken-/);
+  expect(readdirSync(folder).join()).toMatch(/^revoked-keys\.json,tokens\.json\.broken-/);
   writeFileSync(file, '{"format":2,"tokens":[]}');
   expect(codeOf(open)).toBe('store.newer-version');
 });

@@ -7,6 +7,7 @@ import { Emitter } from '../../../proto/system/emitter.ts';
 import { isRole, type Role } from '../../../proto/control/roles.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { Person } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { hasDataFile } from '../../store/data-dir/files.ts';
 import { readJson, type ContentOf } from '../../store/data-dir/json.ts';
 import { schemas } from '../../store/data-dir/schemas.ts';
 import { StoredFile } from '../../store/data-dir/stored-file.ts';
@@ -14,6 +15,7 @@ import { dataPath } from '../../store/data-dir/table.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry } from '../../support/expiry.ts';
 import type { Logger } from '../../support/logger.ts';
+import { RevokedKeys } from './revoked-keys.ts';
 
 export interface Token {
   /** A unique name for people. */
@@ -24,6 +26,8 @@ export interface Token {
   readonly expiresMs?: number;
   /** It was seen to have expired, so no clock revives it. */
   readonly isOver?: boolean;
+  /** It comes from a backup, and may have been withdrawn since. */
+  readonly isSuspended?: boolean;
   /** Exact to a minute; missing if it was never used. */
   readonly usedMs?: number;
   /** Who made it. */
@@ -58,6 +62,7 @@ type TokenMap = ReadonlyMap<string, Token>;
 type Withdrawals = ReadonlyMap<string, Pick<Token, 'expiresMs'>>;
 
 export class Tokens {
+  readonly keyCopy: RevokedKeys;
   readonly #file: StoredFile;
   readonly #expiry: Expiry;
   readonly #clock: Clock;
@@ -73,15 +78,19 @@ export class Tokens {
     this.#file = new StoredFile(dataDir, 'tokens.json');
     this.#expiry = new Expiry(clock, clockToleranceMs);
     this.#clock = clock;
-    const kept = readTokens(dataDir, logger);
+    const { kept, isDamaged } = readTokens(dataDir, logger);
+    this.keyCopy = new RevokedKeys(dataDir, isDamaged);
     this.#tokens = joined(kept);
-    this.#withdrawn = byHash(kept.withdrawn);
+    const copied = this.keyCopy.keys.map((key) => ({ hash: keyPrefix + key }));
+    this.#withdrawn = byHash([...kept.withdrawn, ...copied]);
+    if (this.#withdrawn.size > kept.withdrawn.length) this.#save(this.#tokens);
+    this.keyCopy.keys = this.revokedKeys;
     this.retryWrites();
   }
 
   /** Why a withdrawal is not stored, if that is so. */
   get writeError(): string | undefined {
-    return this.#file.writeError;
+    return this.#file.writeError ?? this.keyCopy.file.writeError;
   }
 
   /** Stores which tokens have expired, and what the disk has refused. Call it every few seconds. */
@@ -90,6 +99,7 @@ export class Tokens {
     const marked = due.map(([hash, token]) => [hash, { ...token, isOver: true }] as const);
     if (due.length > 0) this.#save(new Map([...this.#tokens, ...marked]));
     else this.#file.retry();
+    this.keyCopy.file.retry();
   }
 
   /** Called when one was made or withdrawn, here or at another syncer of this site. */
@@ -182,6 +192,17 @@ export class Tokens {
     this.#save(this.#tokens, new Map(this.#withdrawn).set(keyPrefix + key, {}));
     this.#tell();
     this.#file.confirm();
+    this.keyCopy.file.confirm();
+  }
+
+  /** Ends the suspension of all tokens, grants and upgrade keys. Throws `store.unwritable` or `store.not-durable`. */
+  confirm(): void {
+    const tokens = new Map([...this.#tokens].map(([hash, token]) => [hash, confirmed(token)]));
+    this.#file.write(textOf(tokens, this.#withdrawn));
+    this.#tokens = tokens;
+    this.keyCopy.isIncomplete = false;
+    this.#tell();
+    this.keyCopy.file.confirm();
   }
 
   /** Returns false if there is nothing to withdraw. */
@@ -224,12 +245,15 @@ export class Tokens {
       const own = tokens.get(hash);
       const { usedMs = 0 } = token;
       if (own === undefined && this.counts(token)) tokens.set(hash, token);
-      if (own !== undefined && usedMs > (own.usedMs ?? 0)) tokens.set(hash, { ...own, usedMs });
+      if (own === undefined) continue;
+      // A list has no suspended tokens, so two restored replicas do not confirm each other.
+      const known = isTrusted ? confirmed(own) : own;
+      tokens.set(hash, usedMs > (own.usedMs ?? 0) ? { ...known, usedMs } : known);
     }
     for (const hash of withdrawn.keys()) tokens.delete(hash);
-    const before = [...this.#tokens.keys()].sort().join();
+    const before = summaryOf(this.#tokens);
     this.#save(tokens, withdrawn);
-    if ([...tokens.keys()].sort().join() !== before) this.#tell();
+    if (summaryOf(tokens) !== before) this.#tell();
   }
 
   /** Returns the id of a secret's token; `undefined` if it was withdrawn, has expired or is unknown. */
@@ -251,11 +275,15 @@ export class Tokens {
   }
 
   #find(name: string): boolean {
-    return this.all.some((token) => token.name === name && this.counts(token));
+    return this.all.some((token) => token.name === name && this.isInTime(token));
+  }
+
+  counts(token: Token): boolean {
+    return token.isSuspended !== true && this.isInTime(token);
   }
 
   /** Whether a token is within its lifetime. */
-  counts(token: Token): boolean {
+  isInTime(token: Token): boolean {
     const { createdMs: fromMs, expiresMs: untilMs } = token;
     if (untilMs === undefined) return true;
     return !this.#isOver(token) && !this.#expiry.isEarly({ fromMs, untilMs });
@@ -280,7 +308,19 @@ export class Tokens {
       [...withdrawn].filter(([id], at) => at >= firstKept || id.startsWith(keyPrefix)),
     );
     this.#file.save(textOf(this.#tokens, this.#withdrawn));
+    this.keyCopy.keys = this.revokedKeys;
   }
+}
+
+function confirmed({ isSuspended: _, ...token }: Token): Token {
+  return token;
+}
+
+/** Changes when a token comes, goes or is confirmed. */
+function summaryOf(tokens: TokenMap): string {
+  return rowsOf(tokens)
+    .map(({ hash, isSuspended }) => `${hash} ${isSuspended}`)
+    .join();
 }
 
 function textOf(tokens: TokenMap, withdrawn: Withdrawals): string {
@@ -313,12 +353,14 @@ function rowsOf<Row extends object>(rows: ReadonlyMap<string, Row>): (Row & { ha
   return [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([hash, row]) => ({ ...row, hash }));
 }
 
-function readTokens(dataDir: string, logger: Logger): Kept {
+function readTokens(dataDir: string, logger: Logger): { kept: Kept; isDamaged: boolean } {
+  const exists = hasDataFile(dataDir, 'tokens.json');
   const kept = readJson(dataDir, 'tokens.json', (aside) =>
     logger.error({ aside }, 'the tokens were damaged, and none counts any more: make new ones'),
   );
-  if (kept === undefined) return { format: formatVersion, tokens: [], withdrawn: [] };
-  if (kept.format <= formatVersion) return kept;
+  if (kept === undefined)
+    return { kept: { format: formatVersion, tokens: [], withdrawn: [] }, isDamaged: exists };
+  if (kept.format <= formatVersion) return { kept, isDamaged: false };
   const file = dataPath(dataDir, 'tokens.json');
   throw new SyncerError('store.newer-version', { file, found: kept.format, known: formatVersion });
 }

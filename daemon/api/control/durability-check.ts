@@ -24,6 +24,7 @@ export interface StorageOptions {
   readonly markers: StorageState['markers'];
   readonly isReplica?: boolean;
   readonly restored?: (() => StorageState['restored']) | undefined;
+  readonly suspended?: () => StorageState['suspended'];
   readonly mapping?: () => StorageState['mapping'];
   readonly clock: Clock;
 }
@@ -49,6 +50,7 @@ export function watchStorage(parts: StorageOptions): Storage & { stop(): void } 
       unsaved: unsaved(),
       lost: lost && { ...lost, atMs: started.dateMs },
       restored: parts.restored?.(),
+      suspended: parts.suspended?.(),
       mapping: parts.mapping?.(),
       markers,
       isReplica,

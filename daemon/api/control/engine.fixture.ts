@@ -31,6 +31,7 @@ export function engineOf(
     setSelective: never,
     setSuccessions: never,
     acceptKey: never,
+    confirmState: never,
     siteServices: (site) => [
       registered('orders', '10.0.0.1:80', ...(site === 'beijing' ? [] : ['10.0.0.2:80'])),
       ...(site === 'beijing' ? [registered('=tax', '10.0.0.3:80')] : []),

@@ -1,4 +1,5 @@
-// `syncer accept`: confirms that this machine is the site, that another registry is the right one, the new key of a site, or a syncer that waits.
+// `syncer accept`: confirms that this machine is the site, that another registry is the right one, the new key of a site,
+// a syncer that waits, or a restore.
 
 import { isIP } from 'node:net';
 import { accept } from '../../../proto/actions/accept.ts';
@@ -34,9 +35,12 @@ export const acceptCommand: CommandSpec = {
         throw new SyncerError('request.not-found', { kind: 'cluster', name: peer });
     }
     const asJson = (
-      { site, registry, peer: found = '', addresses }: AcceptResponse,
+      { site, registry, peer: found = '', addresses, suspended }: AcceptResponse,
       accepted: boolean,
-    ) => (peer === undefined ? { site, registry, accepted } : { peer: found, addresses, accepted });
+    ) =>
+      peer === undefined
+        ? { site, registry, suspended, accepted }
+        : { peer: found, addresses, accepted };
     return actionCommand({
       action: accept(peer),
       planJson: (plan) => asJson(plan, false),

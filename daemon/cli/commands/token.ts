@@ -59,7 +59,11 @@ const listCommand: CommandSpec = {
           ? t('cli.state.token-over')
           : time(expiresMs, t('cli.state.token-endless'));
       session.table(tokens, [
-        { title: t('cli.column.name'), cell: ({ name }) => name },
+        {
+          title: t('cli.column.name'),
+          cell: ({ name, isSuspended }) =>
+            isSuspended ? t('cli.state.suspended', { name }) : name,
+        },
         { title: t('cli.column.role'), cell: ({ role }) => role },
         { title: t('cli.column.ends'), cell: end },
         {

@@ -29,7 +29,10 @@ const listCommand: CommandSpec = {
       session.table(managers, [
         {
           title: t('cli.column.name'),
-          cell: ({ site, inPool }) => (inPool ? site : t('cli.fleet.not-in-pool', { site })),
+          cell: ({ site, inPool, isSuspended }) => {
+            if (!inPool) return t('cli.fleet.not-in-pool', { site });
+            return isSuspended ? t('cli.state.suspended', { name: site }) : site;
+          },
         },
         { title: t('cli.column.role'), cell: ({ role }) => role },
         { title: t('cli.column.since'), cell: ({ createdMs }) => words.time(createdMs) },

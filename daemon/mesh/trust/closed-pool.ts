@@ -52,6 +52,8 @@ export class ClosedPool {
   readonly sinceStart: Statement[] = [];
   /** Missing until the daemon has started. */
   siteService: SiteService | undefined;
+  /** Whether this member comes from a backup that nobody has confirmed. */
+  isRestored = (): boolean => false;
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
@@ -206,6 +208,7 @@ export class ClosedPool {
 
   /** Takes in what another member knows. */
   learn({ statements, keys }: Pick<PoolState, 'statements' | 'keys'>): void {
+    if (this.isRestored() && this.#hasNoWitness) return;
     const added = this.roster.merge(statements);
     const before = JSON.stringify(this.#keys);
     this.#keys = newestOf([...this.#keys, ...keys]);
@@ -305,6 +308,12 @@ export class ClosedPool {
   /** Returns the site of a root, even after its expulsion. */
   siteOfExpelled({ root }: Expulsion): string {
     return this.#nameOf(root);
+  }
+
+  /** The only other site may have been expelled since a backup, and no member would void what it signs. */
+  get #hasNoWitness(): boolean {
+    const { isClosed, siteNames } = this.roster;
+    return isClosed && siteNames.length <= 2 && this.roster.rootsOf(this.site).length <= 1;
   }
 
   #nameOf(root: RootId): string {

@@ -38,8 +38,18 @@ export function identitiesOf(
       .filter(({ isRename }) => isRename)
       .map(({ site, admits }) => [site, admits?.id ?? '']),
   );
+  const rootsByName = Map.groupBy(admissions, ({ site }) => site);
   const identities = [...traced].map(([site, { firstKey, firstName }]) => {
-    const identity = { firstKey, firstName, renamedFrom: [] as string[] };
+    const earlierKey = rootsByName
+      .get(site)
+      ?.map(({ admits }) => trace(site, admits?.id ?? '').firstKey)
+      .find((key) => key !== firstKey);
+    const identity = {
+      firstKey,
+      ...(earlierKey && { earlierKey }),
+      firstName,
+      renamedFrom: [] as string[],
+    };
     // Former names stay with the name, so that rules still apply to a site that has lost its key and joined again.
     const open = new Map(renames);
     for (let name = site; open.has(name); name = identity.firstName) {

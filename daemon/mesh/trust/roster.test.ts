@@ -107,6 +107,7 @@ it('a renamed site keeps its former names when it joins again with a new key', (
   roster.merge(texts([expulsion, admit(a, e, 'd')]));
   expect(roster.identities.get('d')).toEqual({
     firstKey: e.id,
+    earlierKey: b.id,
     firstName: 'b',
     renamedFrom: ['b'],
   });

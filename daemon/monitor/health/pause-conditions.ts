@@ -16,10 +16,14 @@ export function pauseConditions(
   );
   const sendsNothing = new Set(peers.filter(hasPausedExport).map(({ cluster }) => cluster));
   const begins = new Map(pausedThere.map(({ cluster, sinceMs }) => [cluster, sinceMs]));
-  const { reviewReason: why } = sync;
+  const { reviewReason: why, unconfirmed: cause } = sync;
   return [
     ...(why === undefined ? [] : [condition('upgrade-review', { subject: '', values: { why } })]),
-    ...(sync.pausedAll ? [condition('paused-all', factsOf('', sync, stillReceiving))] : []),
+    ...(cause ? [condition('state-unconfirmed', { subject: '', values: { cause } })] : []),
+    // Its remedy, `syncer resume`, does not end the wait for a confirmation.
+    ...(sync.pausedAll && !cause
+      ? [condition('paused-all', factsOf('', sync, stillReceiving))]
+      : []),
     ...here.map((peer) => {
       const still = stillReceiving.filter((site) => site === peer.cluster);
       return condition('peer-paused', factsOf(peer.cluster, peer, still));

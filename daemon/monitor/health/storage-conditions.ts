@@ -1,5 +1,7 @@
 // Problems of what is stored: decisions that the disk refuses, and state that was lost or restored.
 
+import type { Suspended } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { suspendedLists } from '../../../proto/status/suspended.ts';
 import { restoreShownMs } from '../../store/data-dir/restore.ts';
 import type { MappingLocation } from '../../store/ports.ts';
 import { condition, type Condition } from './condition.ts';
@@ -20,6 +22,7 @@ export interface StorageState {
     | { readonly atMs: number; readonly detail: string; readonly orders: string }
     | undefined;
   readonly restored?: RestoreReport | undefined;
+  readonly suspended?: Suspended | undefined;
   /** Set if the mapping belongs in etcd. Replicas that run their own have no `addresses`. */
   readonly mapping?: (MappingLocation & { readonly addresses: readonly string[] }) | undefined;
   /** The files that say that a `waiting` site was in a closed pool. */
@@ -33,7 +36,7 @@ const lossShownMs = 86_400_000;
 
 /** `storeProblem` is that of the state file, which has a condition of its own. */
 export function storageConditions(
-  { unsaved, lost, restored }: StorageState,
+  { unsaved, lost, restored, suspended }: StorageState,
   storeProblem: string | undefined,
   nowMs: number,
 ): readonly Condition[] {
@@ -45,7 +48,10 @@ export function storageConditions(
     const { atMs: sinceMs, ...values } = lost;
     found.push(condition('state-lost', { subject: '', sinceMs, values }));
   }
-  if (restored !== undefined && nowMs - restored.atMs < restoreShownMs) {
+  const lists = suspended && suspendedLists(suspended);
+  if (lists !== undefined)
+    found.push(condition('access-suspended', { subject: '', values: lists }));
+  if (suspended === undefined && restored !== undefined && nowMs - restored.atMs < restoreShownMs) {
     const { atMs: sinceMs, ...values } = restored;
     found.push(condition('state-restored', { subject: '', sinceMs, values }));
   }

@@ -13,7 +13,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { fileIdOf } from './file-id.ts';
 import { readJson, writeJson } from './json.ts';
-import { handleRestore, restoreShownMs } from './restore.ts';
+import { confirmRestore, handleRestore, isRestoreUnconfirmed, restoreShownMs } from './restore.ts';
+import { StoredFile } from './stored-file.ts';
 
 const nowMs = Date.now();
 const tokens = { format: 1, tokens: [], withdrawn: [{ hash: 'a' }] };
@@ -37,15 +38,22 @@ function backUp(): Buffer {
   return backup;
 }
 
-it.each(['as a new file', 'in place'])('reports a file that is restored %s, for a day', (how) => {
-  const backup = backUp();
-  if (how === 'as a new file') rmSync(file);
-  writeFileSync(file, backup);
-  expect(handleRestore(dataDir, nowMs)).toBe(nowMs);
-  expect(readJson(dataDir, 'tokens.json')).toEqual(tokens);
-  expect(handleRestore(dataDir, nowMs + 1)).toBe(nowMs);
-  expect(handleRestore(dataDir, nowMs + restoreShownMs)).toBeUndefined();
-});
+it.each(['as a new file', 'in place'])(
+  'reports a file that is restored %s, for a day or until its confirmation',
+  (how) => {
+    const backup = backUp();
+    if (how === 'as a new file') rmSync(file);
+    writeFileSync(file, backup);
+    expect(handleRestore(dataDir, nowMs)).toBe(nowMs);
+    expect(readJson(dataDir, 'tokens.json')).toEqual(tokens);
+    expect(handleRestore(dataDir, nowMs + restoreShownMs)).toBe(nowMs);
+    expect(isRestoreUnconfirmed(dataDir)).toBe(true);
+    confirmRestore(dataDir, new StoredFile(dataDir, 'restored.json'));
+    expect(isRestoreUnconfirmed(dataDir)).toBe(false);
+    expect(handleRestore(dataDir, nowMs + 1)).toBe(nowMs);
+    expect(handleRestore(dataDir, nowMs + restoreShownMs)).toBeUndefined();
+  },
+);
 
 it('ends the sessions of the web UI, which may have been signed out since', () => {
   const person = { name: 'li', via: 'local', role: 'viewer' };
@@ -83,6 +91,19 @@ it.for([
     expect(handleRestore(dataDir, startMs)).toBe(found);
   },
 );
+
+it('takes no upgrade for a restore that the earlier version has seen', { tags: 'linux' }, () => {
+  const rules = join(dataDir, 'rules-in-force.json');
+  writeFileSync(rules, '{}');
+  utimesSync(rules, 1, 1);
+  expect(handleRestore(dataDir, nowMs)).toBeUndefined();
+});
+
+it('takes a damaged record for an unconfirmed restore', () => {
+  writeFileSync(join(dataDir, 'restored.json'), '');
+  handleRestore(dataDir, nowMs);
+  expect(isRestoreUnconfirmed(dataDir)).toBe(true);
+});
 
 it.each(['{"format":', 'null', '[]'])('leaves the damaged file %s to its owner', (text) => {
   writeFileSync(file, text);

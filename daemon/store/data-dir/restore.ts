@@ -1,8 +1,8 @@
-// Notices that the data directory comes from a backup, and ends the access that may have been used up or ended since.
+// Notices that the data directory comes from a backup, and ends or suspends the access that may have ended since.
 
 import { readFileSync } from 'node:fs';
 import { copiedAtMs, fileIdOf } from './file-id.ts';
-import { removeDataFile } from './files.ts';
+import { hasDataFile, removeDataFile } from './files.ts';
 import { readJson, writeJson, type ContentOf } from './json.ts';
 import { schemas } from './schemas.ts';
 import { StoredFile } from './stored-file.ts';
@@ -15,8 +15,8 @@ interface AccessFile {
   readonly name: DataFileName;
   /** With the fields that this version does not know. */
   readonly content: object;
-  /** `unknown`: written by a version before 0.3.0. */
-  readonly origin: 'original' | 'copy' | 'unknown';
+  /** The last two have no `fileId`, because an earlier version has written them. */
+  readonly origin: 'original' | 'copy' | 'recent-copy' | 'unknown';
 }
 
 /**
@@ -27,19 +27,32 @@ export function handleRestore(dataDir: string, nowMs: number): number | undefine
   const files = dataFileNames
     .filter((name) => dataFiles[name].grantsAccess)
     .flatMap((name) => inspect(dataDir, name, nowMs) ?? []);
-  const isRestored = files.some(({ origin }) => origin === 'copy');
+  const origins = new Set(files.map(({ origin }) => origin));
+  // An original shows that the earlier version has run since the copy was made.
+  const isRestored =
+    origins.has('copy') || (origins.has('recent-copy') && !origins.has('original'));
   // This comes first, because a copy that is written again becomes an original.
-  if (isRestored) writeJson(dataDir, 'restored.json', { atMs: nowMs });
+  if (isRestored) writeJson(dataDir, 'restored.json', { atMs: nowMs, isUnconfirmed: true });
   for (const { name, content, origin } of files) {
     if (!isRestored && origin === 'original') continue;
     const kept = isRestored ? afterRestore(name, content, nowMs) : content;
     new StoredFile(dataDir, name).write(JSON.stringify(kept));
   }
 
-  const atMs = readJson(dataDir, 'restored.json')?.atMs;
-  if (atMs === undefined || nowMs - atMs < restoreShownMs) return atMs;
+  const { atMs, isUnconfirmed = false } = readJson(dataDir, 'restored.json') ?? {};
+  if (atMs === undefined || isUnconfirmed || nowMs - atMs < restoreShownMs) return atMs;
   removeDataFile(dataDir, 'restored.json');
   return undefined;
+}
+
+export function isRestoreUnconfirmed(dataDir: string): boolean {
+  const record = readJson(dataDir, 'restored.json');
+  return record ? record.isUnconfirmed === true : hasDataFile(dataDir, 'restored.json');
+}
+
+/** `file` is restored.json. */
+export function confirmRestore(dataDir: string, file: StoredFile): void {
+  file.save(JSON.stringify({ atMs: readJson(dataDir, 'restored.json')?.atMs ?? 0 }));
 }
 
 function inspect(dataDir: string, name: DataFileName, nowMs: number): AccessFile | undefined {
@@ -51,7 +64,7 @@ function inspect(dataDir: string, name: DataFileName, nowMs: number): AccessFile
   }
   // An older copy has been in use since, so this start is an upgrade.
   const isRecentCopy = nowMs - (copiedAtMs(file) ?? -Infinity) < restoreShownMs;
-  return { name, content, origin: isRecentCopy ? 'copy' : 'unknown' };
+  return { name, content, origin: isRecentCopy ? 'recent-copy' : 'unknown' };
 }
 
 function readObject(file: string): object | undefined {
@@ -64,13 +77,20 @@ function readObject(file: string): object | undefined {
   }
 }
 
-/** Tokens stay valid, because scripts and monitoring depend on them. */
 function afterRestore(name: DataFileName, content: object, nowMs: number): object {
   if (name === 'page-sessions.json') return {};
+  const access = name === 'tokens.json' ? schemas[name].safeParse(content).data : undefined;
+  if (access !== undefined) {
+    const { tokens, managers } = access;
+    return { ...content, tokens: tokens.map(suspended), managers: managers?.map(suspended) };
+  }
   const pool = name === 'pool.json' ? schemas[name].safeParse(content).data : undefined;
   if (pool === undefined) return content;
   return { ...content, invitations: pool.invitations.map((one) => voided(one, nowMs)) };
 }
+
+/** Not ended, because scripts and monitoring depend on their secrets. */
+const suspended = (token: object): object => ({ ...token, isSuspended: true });
 
 type Invitation = ContentOf<'pool.json'>['invitations'][number];
 

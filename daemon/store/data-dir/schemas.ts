@@ -211,6 +211,7 @@ export const schemas = {
           createdMs: z.number(),
           expiresMs: z.number().exactOptional(),
           isOver: z.boolean().exactOptional(),
+          isSuspended: z.boolean().exactOptional(),
           usedMs: z.number().exactOptional(),
           by: person(),
         }),
@@ -224,6 +225,7 @@ export const schemas = {
             key: z.string(),
             role: z.enum(roles),
             createdMs: z.number(),
+            isSuspended: z.boolean().exactOptional(),
             by: person(),
           }),
         )
@@ -234,6 +236,9 @@ export const schemas = {
         .default([]),
     }),
   ),
+
+  /** See `RevokedKeys`. */
+  'revoked-keys.json': z.lazy(() => z.object({ keys: strings(), isIncomplete: z.boolean() })),
 
   /** By the hash of their secret. A damaged session does not end the others. */
   'page-sessions.json': z.lazy(() => {
@@ -255,7 +260,9 @@ export const schemas = {
   }),
 
   /** When a start found that the directory comes from a backup. */
-  'restored.json': z.lazy(() => z.object({ atMs: z.number() })),
+  'restored.json': z.lazy(() =>
+    z.object({ atMs: z.number(), isUnconfirmed: z.boolean().optional() }),
+  ),
 
   /** See `Notified`. */
   'notified.json': z.lazy(() => {

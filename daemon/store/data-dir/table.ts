@@ -8,7 +8,7 @@ export interface DataFile {
   readonly owner: 'site' | 'machine';
   /**
    * - `ignore`: it counts as missing.
-   * - `restrict`: it has no content, but its presence still stops the export until `syncer accept`.
+   * - `restrict`: it has no content, but what it may have denied stays denied until `syncer accept`.
    * - `set-aside`: it is renamed to `<name>.broken-<time>`, and then counts as missing.
    * - `fail`: the daemon does not start.
    *
@@ -28,7 +28,8 @@ const table = {
   'orders.json': { owner: 'site', ifDamaged: 'ignore' },
   'site.json': { owner: 'site', ifDamaged: 'ignore' },
   'sites.json': { owner: 'site', ifDamaged: 'ignore' },
-  'rules-in-force.json': { owner: 'site', ifDamaged: 'ignore' },
+  // Every site has this one, so a restore is also noticed without a pool and tokens.
+  'rules-in-force.json': { owner: 'site', ifDamaged: 'ignore', grantsAccess: true },
   'level.json': { owner: 'site', ifDamaged: 'ignore' },
   'migration.json': { owner: 'site', ifDamaged: 'ignore' },
   'registry.json': { owner: 'site', ifDamaged: 'restrict' },
@@ -53,7 +54,8 @@ const table = {
     backup: 'optional',
     grantsAccess: true,
   },
-  'restored.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
+  'revoked-keys.json': { owner: 'machine', ifDamaged: 'restrict' },
+  'restored.json': { owner: 'machine', ifDamaged: 'restrict', backup: 'optional' },
   'notified.json': { owner: 'machine', ifDamaged: 'ignore' },
   'keyring.json': { owner: 'machine', ifDamaged: 'fail' },
   'gossip.snapshot': { owner: 'machine', ifDamaged: 'ignore' },
@@ -66,7 +68,8 @@ const table = {
   'trial.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'setup.pending': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'site-files': { owner: 'machine' },
-  programs: { owner: 'machine', backup: 'optional' },
+  // An old copy would undo later upgrades.
+  programs: { owner: 'machine', backup: 'never' },
   installers: { owner: 'machine', backup: 'optional' },
   // A member cannot continue from an old copy.
   etcd: { owner: 'machine', backup: 'never' },

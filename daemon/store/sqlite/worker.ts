@@ -10,7 +10,7 @@ import { NewerVersionError } from './migrations.ts';
 import { openDatabase } from './open-database.ts';
 import type { Operation } from './operations.ts';
 import { OverrideBackup } from './override-backup.ts';
-import { needsBackup } from '../overrides.ts';
+import { needsBackup, overrideKeys } from '../overrides.ts';
 import type { Store } from '../ports.ts';
 import { auditBound, operationWriter, readAudit, readExportHead } from './rows.ts';
 import { readExportKeys, readHeld, readMappingRows, readState } from './rows.ts';
@@ -61,7 +61,7 @@ interface Dependencies {
   readonly backup: OverrideBackup;
 }
 
-/** Gives a new file the overrides of the one that it replaces, and returns its origin. */
+/** Gives a new file the overrides of the one that it replaces, notes if some may be missing, and returns its origin. */
 function recoverOverrides(
   database: Database,
   dependencies: Dependencies,
@@ -70,6 +70,12 @@ function recoverOverrides(
   const { found } = dependencies.backup;
   const isReplaced = origin.kind !== 'opened' && found !== undefined;
   if (isReplaced) write(database, dependencies, { puts: [], operations: found });
+  const key = overrideKeys.unconfirmed;
+  const isInDoubt = dependencies.backup.mayLackOverrides(database, origin.kind);
+  if (isInDoubt && !new Map(readState(database)).has(key)) {
+    const operations = [{ type: 'put-state', key, value: 'damaged' } as const];
+    write(database, dependencies, { puts: [], operations });
+  }
   dependencies.backup.update(database);
   if (!isReplaced) return origin;
   const detail = origin.kind === 'fresh' ? 'the file was missing' : origin.detail;

@@ -126,6 +126,16 @@ describe('grants', () => {
     expect(log.offerFor('b').health).not.toHaveProperty('calls');
   });
 
+  it('wait for the confirmation of a restore', async () => {
+    const { register, granted, peers, grants } = await exportingSite([allowing]);
+    Object.assign(peers, { pauses: { unconfirmed: 'restored' } });
+    register('orders', ['10.0.0.1:80']);
+    expect(granted()).toEqual([]);
+    Object.assign(peers, { pauses: {} });
+    grants.update();
+    expect(granted()).toEqual(['b 10.0.0.1']);
+  });
+
   it('have what goes to the site, at its registered address, before a stream hears of it', async () => {
     const { register, granted, log, serve } = await exportingSite([
       { match: { address: '10.0.0.2' }, action: 'exclude' },

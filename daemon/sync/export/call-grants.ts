@@ -18,6 +18,7 @@ import type { RegistryChange } from '../../registry/driver.ts';
 import type { Clock } from '../../support/clock.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { LocalView } from '../local/local-view.ts';
+import type { Pauses } from '../peers/pauses.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import {
@@ -51,7 +52,10 @@ interface GrantDependencies {
   readonly state: {
     readonly cluster: string;
     readonly view: LocalView;
-    readonly peers: { readonly all: ReadonlyMap<string, Pick<PeerState, 'closed'>> };
+    readonly peers: {
+      readonly all: ReadonlyMap<string, Pick<PeerState, 'closed'>>;
+      readonly pauses?: Pick<Pauses, 'unconfirmed'>;
+    };
     readonly rules: CompiledRules;
     readonly leads: boolean;
     readonly viewed: boolean;
@@ -180,7 +184,9 @@ export class CallGrants implements CallExchange {
 
   #openSites(): readonly string[] {
     const { state, log } = this.#deps;
-    const { all } = state.peers;
+    const { all, pauses } = state.peers;
+    // Any of them may have been retired or expelled, or have another key than the rules mean.
+    if (pauses?.unconfirmed !== undefined) return [];
     const known = new Set([...all.keys(), ...log.readers, ...this.#requested.keys()]);
     return [...known].filter(
       (site) => site !== state.cluster && all.get(site)?.closed !== 'retired',

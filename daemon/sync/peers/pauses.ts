@@ -1,7 +1,7 @@
 // Which peers a person has paused, since when and until when. Kept across restarts.
 
 import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
-import type { ReviewReason } from '../../model/review.ts';
+import type { ReviewReason, UnconfirmedCause } from '../../model/review.ts';
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
@@ -40,6 +40,7 @@ export class Pauses {
   readonly #pauses = new Map<string | undefined, Running>();
   readonly #ended = new Map<string | undefined, Moment>();
   #isReviewed = false;
+  #unconfirmed: UnconfirmedCause | undefined;
 
   constructor(overrides: OverrideStore, clock: Clock) {
     this.#overrides = overrides;
@@ -49,6 +50,7 @@ export class Pauses {
   /** Takes a stored override, or one from another replica; without a `value` the pause has ended. */
   take(key: string, value: string | undefined): void {
     if (key === reviewedKey) this.#isReviewed = value !== undefined;
+    if (key === overrideKeys.unconfirmed) this.#setUnconfirmed(value);
     if (key !== allKey && !key.startsWith(onePrefix)) return;
     const site = key === allKey ? undefined : key.slice(onePrefix.length);
     if (value === undefined) this.#forget(site);
@@ -63,20 +65,31 @@ export class Pauses {
     return this.#isReviewed ? undefined : this.needsReview();
   }
 
+  /** Set while all peers are paused, because pauses and other decisions may be missing. */
+  get unconfirmed(): UnconfirmedCause | undefined {
+    return this.#unconfirmed;
+  }
+
+  /** Ends that pause, and leaves those that people have set. */
+  confirm(): void {
+    this.#setUnconfirmed(undefined);
+    this.#overrides.deleteState(overrideKeys.unconfirmed);
+  }
+
   /** The pause of all peers. */
   get all(): Pause | undefined {
-    return this.reviewReason === undefined ? this.#shown(undefined) : reviewPause;
+    return this.#awaitsReview ? reviewPause : this.#shown(undefined);
   }
 
   /** Returns the pause that applies to a peer. */
   of(site: string): Pause | undefined {
-    if (this.reviewReason !== undefined) return reviewPause;
+    if (this.#awaitsReview) return reviewPause;
     if (this.#pauses.size === 0) return undefined;
     return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
   stopsExportTo(site: string): boolean {
-    if (this.reviewReason !== undefined) return true;
+    if (this.#awaitsReview) return true;
     if (this.#pauses.size === 0) return false;
     return [undefined, ...this.#namesOf(site)].some(
       (name) => this.#pauses.get(name)?.shown.stopsExport === true,
@@ -127,6 +140,18 @@ export class Pauses {
     }
     for (const site of due) this.#end(site);
     return due;
+  }
+
+  get #awaitsReview(): boolean {
+    return this.#unconfirmed !== undefined || this.reviewReason !== undefined;
+  }
+
+  #setUnconfirmed(value: string | undefined): void {
+    if (value !== undefined) this.#unconfirmed = value === 'restored' ? value : 'damaged';
+    else if (this.#unconfirmed !== undefined) {
+      this.#unconfirmed = undefined;
+      this.#ended.set(undefined, new Moment(this.#clock));
+    }
   }
 
   #shown(site: string | undefined): Pause | undefined {

@@ -1,6 +1,6 @@
 // The status of the engine and of its peers.
 
-import type { ReviewReason } from '../../model/review.ts';
+import type { ReviewReason, UnconfirmedCause } from '../../model/review.ts';
 import type {
   InvisibleServices,
   UnexportedList,
@@ -135,6 +135,8 @@ export interface SyncStatus {
   readonly pausedAll: boolean;
   /** Set if that pause follows an upgrade. */
   readonly reviewReason?: ReviewReason | undefined;
+  /** Set while all peers are paused until `syncer accept`. */
+  readonly unconfirmed?: UnconfirmedCause | undefined;
   /** As for a peer. */
   readonly exportPaused?: true | undefined;
   readonly pausedSinceMs?: number | undefined;

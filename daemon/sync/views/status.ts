@@ -74,6 +74,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     conditionSinceMs: state.conditionSinceMs,
     pausedAll: peers.pauses.all !== undefined,
     reviewReason: peers.pauses.reviewReason,
+    unconfirmed: peers.pauses.unconfirmed,
     exportPaused: peers.pauses.all?.stopsExport,
     pausedSinceMs: peers.pauses.all?.sinceMs,
     pausedUntilMs: peers.pauses.all?.untilMs,

@@ -100,6 +100,7 @@ const table: readonly Advice[] = [
     applies: ({ found, condition }) =>
       !found.some(({ service, status }) => service.endsWith(condition.subject) && status === 'UP'),
   },
+  { remedy: /“syncer (accept)” at this machine/ },
   {
     remedy: /“syncer (accept)”/,
     applies: ({ state }) => state?.identity?.node.includes('-duplicate') === true,

@@ -198,6 +198,7 @@ export const faults: Operations = {
       await real.kill();
       real.restore();
       await real.start();
+      await real.syncer.run('accept');
     },
     apply(target) {
       const { site, machine } = target;

@@ -47,7 +47,7 @@ export class Managers {
   /** Returns the role of each manager in the pool. */
   roles(): ReadonlyMap<string, Role> {
     const found = new Map<string, Role>();
-    for (const { key, role } of this.#tokens.grants) {
+    for (const { key, role } of this.#valid) {
       // Two replicas may have granted different roles at the same time.
       for (const site of this.#holdersOf(key)) {
         found.set(site, lowerRole(role, found.get(site) ?? role));
@@ -94,9 +94,13 @@ export class Managers {
     };
   }
 
+  get #valid(): readonly Grant[] {
+    return this.#tokens.grants.filter((grant) => this.#tokens.counts(grant));
+  }
+
   #roleOf(root: string): Role | undefined {
     const lineage = this.#pool.roster.lineageOf(root);
-    const granted = this.#tokens.grants.filter(({ key }) => lineage.has(key));
+    const granted = this.#valid.filter(({ key }) => lineage.has(key));
     return roles.find((role) => granted.some((grant) => grant.role === role));
   }
 

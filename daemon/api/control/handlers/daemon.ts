@@ -149,6 +149,10 @@ export function daemonHandlers(
         return { site: '', registry: '', peer: isNew ? peer : '', addresses };
       }
       const accepted = backend.accept(dryRun);
+      if (!dryRun && accepted.suspended !== undefined) {
+        audit(backend, by, 'configured', because('state-confirmed'));
+        await backend.storage.confirmOverrides();
+      }
       const what = [accepted.site, accepted.registry].filter((text) => text !== '').join(', ');
       if (dryRun || what === '') return accepted;
       audit(backend, by, 'accepted', because('accepted', { what }));

@@ -55,6 +55,7 @@ export function syncHandlers(
       return pausedNow(backend, cluster);
     }),
     resume: serve.unary(async ({ cluster }, _signal, by) => {
+      if (engine.status().unconfirmed !== undefined) throw new SyncerError('store.unconfirmed');
       engine.resume(knownPeer(backend, cluster), by);
       await storage.confirmOverrides();
       return pausedNow(backend, cluster);

@@ -1717,7 +1717,11 @@ export interface Token {
     | number
     | undefined;
   /** Who made it. */
-  by: Person | undefined;
+  by:
+    | Person
+    | undefined;
+  /** It comes from a backup, and does not work until `syncer accept`. */
+  isSuspended?: boolean | undefined;
 }
 
 export interface ListTokensRequest {
@@ -1764,7 +1768,11 @@ export interface Manager {
   /** The names that it had before a rename or a move. Other members may have them now. */
   formerNames: string[];
   /** Only in a plan: its name may be meant for another key, which had it before. */
-  isNamesake?: boolean | undefined;
+  isNamesake?:
+    | boolean
+    | undefined;
+  /** As for a token. */
+  isSuspended?: boolean | undefined;
 }
 
 export interface ListManagersRequest {
@@ -1946,6 +1954,19 @@ export interface AcceptResponse {
     | undefined;
   /** The addresses that an open pool admits. */
   addresses: string[];
+  /** Absent if nothing is suspended, or if the request names a site. */
+  suspended?: Suspended | undefined;
+}
+
+/** What waits for a confirmation, because a restore or damage may have undone a denial. */
+export interface Suspended {
+  /** Why nothing is exchanged with other sites: `restored` or `damaged`. Empty if the exchange runs. */
+  exchange: string;
+  /** Each as `name (role)`. */
+  tokens: string[];
+  managers: string[];
+  /** Pinned upgrade keys. */
+  keys: string[];
 }
 
 export interface ProbeAddressRequest {
@@ -17023,7 +17044,15 @@ export const Person: MessageFns<Person> = {
 };
 
 function createBaseToken(): Token {
-  return { name: "", role: "", createdMs: 0, expiresMs: undefined, usedMs: undefined, by: undefined };
+  return {
+    name: "",
+    role: "",
+    createdMs: 0,
+    expiresMs: undefined,
+    usedMs: undefined,
+    by: undefined,
+    isSuspended: undefined,
+  };
 }
 
 export const Token: MessageFns<Token> = {
@@ -17045,6 +17074,9 @@ export const Token: MessageFns<Token> = {
     }
     if (message.by !== undefined) {
       Person.encode(message.by, writer.uint32(50).fork()).join();
+    }
+    if (message.isSuspended !== undefined) {
+      writer.uint32(56).bool(message.isSuspended);
     }
     return writer;
   },
@@ -17110,6 +17142,14 @@ export const Token: MessageFns<Token> = {
             message.by = Person.decode(reader, reader.uint32());
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isSuspended = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17133,6 +17173,7 @@ export const Token: MessageFns<Token> = {
     message.expiresMs = object.expiresMs ?? undefined;
     message.usedMs = object.usedMs ?? undefined;
     message.by = (object.by !== undefined && object.by !== null) ? Person.fromPartial(object.by) : undefined;
+    message.isSuspended = object.isSuspended ?? undefined;
     return message;
   },
 };
@@ -17489,6 +17530,7 @@ function createBaseManager(): Manager {
     inPool: false,
     formerNames: [],
     isNamesake: undefined,
+    isSuspended: undefined,
   };
 }
 
@@ -17517,6 +17559,9 @@ export const Manager: MessageFns<Manager> = {
     }
     if (message.isNamesake !== undefined) {
       writer.uint32(64).bool(message.isNamesake);
+    }
+    if (message.isSuspended !== undefined) {
+      writer.uint32(72).bool(message.isSuspended);
     }
     return writer;
   },
@@ -17598,6 +17643,14 @@ export const Manager: MessageFns<Manager> = {
             message.isNamesake = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.isSuspended = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17623,6 +17676,7 @@ export const Manager: MessageFns<Manager> = {
     message.inPool = object.inPool ?? false;
     message.formerNames = object.formerNames?.map((e) => e) || [];
     message.isNamesake = object.isNamesake ?? undefined;
+    message.isSuspended = object.isSuspended ?? undefined;
     return message;
   },
 };
@@ -19226,7 +19280,7 @@ export const AcceptRequest: MessageFns<AcceptRequest> = {
 };
 
 function createBaseAcceptResponse(): AcceptResponse {
-  return { site: "", registry: "", peer: undefined, addresses: [] };
+  return { site: "", registry: "", peer: undefined, addresses: [], suspended: undefined };
 }
 
 export const AcceptResponse: MessageFns<AcceptResponse> = {
@@ -19242,6 +19296,9 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     }
     for (const v of message.addresses) {
       writer.uint32(34).string(v!);
+    }
+    if (message.suspended !== undefined) {
+      Suspended.encode(message.suspended, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -19291,6 +19348,14 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
             message.addresses.push(reader.string());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.suspended = Suspended.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19312,6 +19377,100 @@ export const AcceptResponse: MessageFns<AcceptResponse> = {
     message.registry = object.registry ?? "";
     message.peer = object.peer ?? undefined;
     message.addresses = object.addresses?.map((e) => e) || [];
+    message.suspended = (object.suspended !== undefined && object.suspended !== null)
+      ? Suspended.fromPartial(object.suspended)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseSuspended(): Suspended {
+  return { exchange: "", tokens: [], managers: [], keys: [] };
+}
+
+export const Suspended: MessageFns<Suspended> = {
+  encode(message: Suspended, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.exchange !== "") {
+      writer.uint32(10).string(message.exchange);
+    }
+    for (const v of message.tokens) {
+      writer.uint32(18).string(v!);
+    }
+    for (const v of message.managers) {
+      writer.uint32(26).string(v!);
+    }
+    for (const v of message.keys) {
+      writer.uint32(34).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Suspended {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSuspended();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.exchange = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.tokens.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.managers.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.keys.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Suspended>): Suspended {
+    return Suspended.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Suspended>): Suspended {
+    const message = createBaseSuspended();
+    message.exchange = object.exchange ?? "";
+    message.tokens = object.tokens?.map((e) => e) || [];
+    message.managers = object.managers?.map((e) => e) || [];
+    message.keys = object.keys?.map((e) => e) || [];
     return message;
   },
 };
