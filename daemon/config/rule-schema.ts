@@ -68,6 +68,7 @@ export const exportRule = ruleSchema
     to: z.array(text).min(1).max(1000).exactOptional(),
     except: z.array(siteName).min(1).max(1000).exactOptional(),
     calls: callers.exactOptional(),
+    secrets: z.array(text).min(1).max(1000).exactOptional(),
   })
   .superRefine(checkNames(nameFields.filter((field) => field !== 'cluster')))
   .superRefine(checkChoice)

@@ -77,6 +77,8 @@ export interface Rule {
   readonly except?: readonly string[];
   /** Export rules only: which of the sites that get the service may call it through the pool. `true`: all of them. */
   readonly calls?: boolean | readonly Pattern[];
+  /** Export rules only: the keys that cross although they look like secrets (sync/rules/secrets.ts). */
+  readonly secrets?: readonly Pattern[];
   /** Import rules only: the copies get ports of this syncer, which carries their calls through the pool. */
   readonly via?: 'pool';
   /** Import rules only. */

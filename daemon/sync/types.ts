@@ -57,6 +57,11 @@ export interface Queries {
   copiedServices(): readonly CopiedService[];
   /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
   knowsMove(): boolean;
+  /** The exported services of this site whose secrets stay here, with their names. */
+  keptSecrets(): Iterable<{
+    readonly service: InstanceRow['key'];
+    readonly names: readonly string[];
+  }>;
   /** What other sync tools have written into the registry. */
   toolCopies(): Iterable<ToolCopy>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */

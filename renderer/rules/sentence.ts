@@ -32,6 +32,7 @@ const knownKeys = [
   'unreachable',
   'merge',
   'calls',
+  'secrets',
   'via',
 ];
 
@@ -115,6 +116,7 @@ export function buildSentence(
   const sites = (key: string) => listOf(rule[key]).map((_, index) => slot([key, index], 'site'));
   const [to, except] = [sites('to'), sites('except')];
   const callers = typeof rule.calls === 'boolean' ? [slot(['calls'], 'calls')] : sites('calls');
+  const secrets = listOf(rule.secrets).map((_, index) => slot(['secrets', index], 'secret'));
   const names = Object.keys(recordOf(rule.rename)).map((field) =>
     labelled(['rename', field], field),
   );
@@ -161,6 +163,7 @@ export function buildSentence(
       ...ports,
     ]),
     ...(callers.length > 0 ? say('calls', { sites: callers }) : []),
+    ...(secrets.length > 0 ? say('secrets', { names: secrets }) : []),
     ...setting('via'),
     ...setting('absence'),
     ...setting('unreachable'),

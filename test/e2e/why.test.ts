@@ -93,3 +93,44 @@ it('says at one site what happened to the services of the other', async () => {
   expect(await askThere('loans', 'lost')).toMatch(/^The registry here has lost .+ at \d\d:\d\d,/);
   expect(await ask('never-there', 'not-known-there')).toContain('the registry of shanghai');
 });
+
+it('keeps secrets at their origin unless a rule names them, and says so at both ends', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'syncer-why-'));
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const config = join(directory, 'shanghai.yaml');
+  await writeFile(config, 'rules: { export: [{ action: include, secrets: [apiKey] }] }\n');
+  const sites = await startSites('lab', 2, (index) =>
+    index === 0 ? {} : { flags: ['--config', config] },
+  );
+  onTestFinished(() => sites.close());
+  onTestFailed(sites.printLogs);
+  const [beijing, shanghai] = sites.all as [Site, Site];
+  const { applications } = shanghai;
+  const orders = await applications.service({
+    serviceName: 'orders',
+    properties: { 'db.secret': 'hunter2' },
+  });
+  await applications.instance(orders, {
+    endpoints,
+    properties: { 'user.name': 'sba-admin', 'user.password': 'hunter2', apiKey: 'for-all' },
+  });
+
+  for (const { dataDir } of [beijing, shanghai]) {
+    for (const words of [['diff'], ['why', 'orders']]) {
+      await poll(
+        async () => {
+          const { out } = await askSyncer(dataDir, [...words, '--json']);
+          expect(out).toContain('db.secret, user.password');
+          return true;
+        },
+        60_000,
+        200,
+      );
+    }
+  }
+  const dump = await fetch(`${beijing.registry.url}/v4/default/admin/dump`);
+  const registered = await dump.text();
+  expect(registered).toContain('sba-admin');
+  expect(registered).toContain('for-all');
+  expect(registered).not.toMatch(/hunter2|syncer-not-copied/);
+});

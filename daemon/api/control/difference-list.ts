@@ -23,6 +23,7 @@ import { pageOf } from './page-request.ts';
 import type { ControlBackend } from './ports.ts';
 import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
+import { secretDifferences } from '../../registry/codec/uncopied-fields.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
 /** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
@@ -70,16 +71,22 @@ export function compareSites(
   const status = sites.status();
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
   const { unexported = [] } = status;
-  const isOwnAsked = cluster === '' || (cluster === status.cluster && unexported.length > 0);
-  if (!isOwnAsked && peers.length === 0) {
+  const isOwnAsked = cluster === '' || cluster === status.cluster;
+  const ownRows = isOwnAsked
+    ? [
+        ...unexported.map((service) => unexportedRow(status.cluster, service)),
+        ...[...engine.keptSecrets()].flatMap(({ service, names }) =>
+          secretDifferences(names).map((each) => serviceRow(status.cluster, service, each)),
+        ),
+      ]
+    : [];
+  if (cluster !== '' && ownRows.length + peers.length === 0) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
   const counts = new Map<string, number>();
   const unreachable = new Map<string, Unreachable>();
   const isWanted = ({ kind }: Listed): boolean => !except.includes(kind);
-  const own = (isOwnAsked ? unexported : [])
-    .map((service) => unexportedRow(status.cluster, service))
-    .filter(isWanted);
+  const own = ownRows.filter(isWanted);
   const ownCount = own.filter(({ kind }) => kind === 'unexported').length;
   /** Those that their site counts, but does not name. */
   let unnamed = 0;
@@ -140,15 +147,26 @@ export function compareSites(
   };
 }
 
-/** Since when the service is left out is not known. */
 function unexportedRow(
   originCluster: string,
   { name, reason, isInsideOnly = false }: UnexportedService,
 ): Listed {
   const key = { domain: '', project: '', environment: '', app: '', name, version: '' };
+  return serviceRow(originCluster, key, {
+    kind: isInsideOnly ? 'inside-only' : 'unexported',
+    reason,
+  });
+}
+
+/** Since when a whole service differs is not known. */
+function serviceRow(
+  originCluster: string,
+  key: Listed['row']['key'],
+  { kind, reason }: Pick<Listed, 'kind' | 'reason'>,
+): Listed {
   const instance = { instanceId: '', endpoints: [] };
   const row = { key, instance, originCluster, originServiceId: '', originInstanceId: '' };
-  return { kind: isInsideOnly ? 'inside-only' : 'unexported', row, reason, sinceMs: 0 };
+  return { kind, row, reason, sinceMs: 0 };
 }
 
 function compareSite(

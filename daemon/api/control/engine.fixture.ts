@@ -97,6 +97,7 @@ export function engineOf(
     callChains: () => [],
     callRequests: () => [],
     toolCopies: () => [],
+    keptSecrets: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(
         (row) =>

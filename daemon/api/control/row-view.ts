@@ -1,5 +1,8 @@
 // Converts rows of lists to messages.
 
+import { redacted } from '../../../proto/text/redact.ts';
+import { uncopiedKey } from '../../model/stamp.ts';
+import { instanceWithoutSecrets, withoutCredentials } from '../../sync/rules/secrets.ts';
 import type { ServiceKey } from '../../model/service.ts';
 import type {
   ExplainStep,
@@ -45,7 +48,7 @@ export function viewInstance(row: InstanceRow): InstanceRowMessage {
     key: viewKey(row.key),
     serviceId: row.instance.serviceId,
     instanceId: row.instance.instanceId,
-    endpoints: [...row.instance.endpoints],
+    endpoints: row.instance.endpoints.map(withoutCredentials),
     hostName: row.instance.hostName,
     status: row.instance.status,
     originCluster: row.originCluster,
@@ -61,12 +64,16 @@ export function viewInstance(row: InstanceRow): InstanceRowMessage {
   };
 }
 
+/** Hides secrets, because a manager at another site may ask. */
 export function viewInstanceDetail(row: InstanceRow): InstanceDetail {
   const { instance } = row;
-  const check = instance.healthCheck;
+  const { properties: shown, healthCheck: check } = instanceWithoutSecrets(instance);
+  const properties = Object.entries(instance.properties).map(
+    ([key, value]) => [key, key === uncopiedKey ? value : (shown[key] ?? redacted)] as const,
+  );
   return {
     row: viewInstance(row),
-    properties: { ...instance.properties },
+    properties: Object.fromEntries(properties),
     version: instance.version,
     healthCheck: check && {
       mode: check.mode,

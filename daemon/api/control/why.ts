@@ -113,7 +113,10 @@ export async function why(
     instances: listed.slice(0, shownInstances).map(viewInstance),
     total: listed.length,
     history: facts.decisions.map(viewActivity),
-    view: viewOf(listed),
+    view: viewOf(
+      listed,
+      listed.flatMap((row) => facts.traces.get(row)?.secrets ?? []),
+    ),
     frameworks,
     chain: tried?.chain,
     probe: tried?.probe ?? chooseProbe(listed, sources.clock.nowMs()),

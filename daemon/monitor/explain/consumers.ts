@@ -4,6 +4,7 @@ import type { ConsumerView, Probe } from '../../../proto/gen/syncer/control/v1/c
 import { textOf } from '../../../proto/status/health.ts';
 import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
 import { writeReason } from '../../model/reason.ts';
+import { secretDifferences } from '../../registry/codec/uncopied-fields.ts';
 import type { InstanceRow } from '../../sync/types.ts';
 import { endpointOf } from './present.ts';
 
@@ -13,8 +14,11 @@ const freshMs = 60_000;
 /** What tells most comes first. */
 const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader', 'not-offered'];
 
-/** Returns the name that consumers ask for, and the first differences of these instances. */
-export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {
+/** Returns the name that consumers ask for, and the first differences of these instances. `secrets` are those of natives. */
+export function viewOf(
+  rows: readonly InstanceRow[],
+  secrets: readonly string[] = [],
+): ConsumerView | undefined {
   const differences = new Map<string, ViewDifference>();
   let first: ComparedView | undefined;
   for (const { view } of rows) {
@@ -22,7 +26,9 @@ export function viewOf(rows: readonly InstanceRow[]): ConsumerView | undefined {
     for (const each of view?.differences ?? []) differences.set(writeReason(each.reason), each);
     if (differences.size >= maxDifferences) break;
   }
-  return first && { name: first.name, differences: [...differences.values()] };
+  for (const each of secretDifferences(secrets)) differences.set(writeReason(each.reason), each);
+  if (first === undefined && differences.size === 0) return undefined;
+  return { name: first?.name ?? '', differences: [...differences.values()] };
 }
 
 /** Returns the most telling attempt to connect to one of these instances. */

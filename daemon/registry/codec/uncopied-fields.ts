@@ -20,6 +20,29 @@ export function uncopiedProperty(inUse: Readonly<Record<string, boolean>>): Stri
   return fields.length === 0 ? {} : { [uncopiedKey]: fields.join(',') };
 }
 
+/** Marks the name of a secret among the fields. */
+const secretPrefix = 'secret:';
+
+/** Returns the properties with the names of the secrets that their origin has taken out. */
+export function withSecretNames(properties: StringMap, names: Iterable<string>): StringMap {
+  // In a rule, `?` matches the comma.
+  const added = Array.from(names, (name) => secretPrefix + name.replaceAll(',', '?')).sort();
+  const fields = [properties[uncopiedKey] ?? [], added].flat();
+  return { ...properties, [uncopiedKey]: fields.join(',') };
+}
+
+export function secretNamesIn({ [uncopiedKey]: fields }: StringMap): readonly string[] {
+  const secrets = fields?.split(',').filter((field) => field.startsWith(secretPrefix)) ?? [];
+  return secrets.map((field) => field.slice(secretPrefix.length));
+}
+
+/** Returns the difference that the lack of these secrets makes; none without any. */
+export function secretDifferences(names: readonly string[]): readonly ViewDifference[] {
+  if (names.length === 0) return [];
+  const reason = because('view-secrets', { names: [...new Set(names)].sort().join(', ') });
+  return [{ kind: 'incomplete', reason }];
+}
+
 /** Consumers of another kind of registry read none of these fields, but they lack the ports, too. */
 export function uncopiedDifferences(
   { [uncopiedKey]: fields, [namedPortsKey]: ports }: StringMap,
@@ -30,7 +53,9 @@ export function uncopiedDifferences(
     const reason = because('view-named-ports', { ports: ports.replaceAll(',', ', ') });
     found.push({ kind: isSameKind ? 'changed' : 'incomplete', reason });
   }
-  const missed = fields?.split(',').filter((field) => isSameKind || portField.test(field)) ?? [];
+  const missed = (fields?.split(',') ?? []).filter(
+    (field) => !field.startsWith(secretPrefix) && (isSameKind || portField.test(field)),
+  );
   if (missed.length > 0) {
     const later = missed.filter((field) => furtherField.test(field)).join(', ');
     const reason = because('view-fields-missing', {

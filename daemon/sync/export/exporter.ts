@@ -1,5 +1,5 @@
-// Brings native instances from the local registry into the export log, after the export rules. Copies carry a stamp and
-// are never exported again, so nothing can echo.
+// Brings native instances from the local registry into the export log, after the export rules and without secrets.
+// Every way out reads that log. Copies carry a stamp and are never exported again, so nothing can echo.
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import { Emitter } from '../../../proto/system/emitter.ts';
@@ -22,6 +22,7 @@ import { isLoss, mayHaveEndedLeases } from '../local/condition.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import { instanceWithoutSecrets, serviceWithoutSecrets } from '../rules/secrets.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 import { everybody, type ExportLog } from './export-log.ts';
 import type { StartGap } from './start-gap.ts';
@@ -305,7 +306,7 @@ export class Exporter {
       return this.#removeService(service.serviceId, 'tombstone', nowMs);
     }
     const own = { ...service, properties: withoutStamp(service.properties) };
-    const outgoing = verdict.rename?.(own, '') ?? own;
+    const outgoing = serviceWithoutSecrets(verdict.rename?.(own, '') ?? own, verdict.secrets);
     const { offeredTo } = verdict;
     const payload = this.#encode(local, key, encodeService, outgoing);
     if (payload === undefined) return false;
@@ -331,7 +332,8 @@ export class Exporter {
     if (!choiceFor(verdict, instance, local.service).included) {
       return this.#log.remove(key, 'tombstone', nowMs);
     }
-    const outgoing = rewriteEndpoints(instance, verdict.endpoints);
+    const shared = instanceWithoutSecrets(instance, verdict.secrets);
+    const outgoing = rewriteEndpoints(shared, verdict.endpoints);
     const payload = this.#encode(local, key, encodeInstance, outgoing);
     if (payload === undefined) return false;
     const { fromMs, toMs } = since ?? { fromMs: nowMs, toMs: nowMs };

@@ -18,7 +18,11 @@ import {
   type ServiceKey,
 } from '../../model/service.ts';
 import { compareView } from '../../registry/codec/compare-view.ts';
-import { uncopiedDifferences } from '../../registry/codec/uncopied-fields.ts';
+import {
+  secretDifferences,
+  secretNamesIn,
+  uncopiedDifferences,
+} from '../../registry/codec/uncopied-fields.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { originalOf } from '../peers/peer-records.ts';
@@ -234,17 +238,25 @@ export class ConsumerViews {
     const { driver, state } = this.#options;
     const { consumerView } = driver;
     if (route?.isReady === false) return undefined;
-    const ofRoute = route && routeDifferences(originalOf(source), route);
-    if (consumerView === undefined)
-      return ofRoute && { name: contribution.service.name, differences: ofRoute };
+    const original = originalOf(source);
+    const secrets = [original, contribution.exported].flatMap((one) =>
+      secretNamesIn(one.properties),
+    );
+    const ofAnyKind = [
+      ...(route ? routeDifferences(original, route) : []),
+      ...secretDifferences(secrets),
+    ];
+    if (consumerView === undefined) {
+      const isKnown = route !== undefined || ofAnyKind.length > 0;
+      return isKnown ? { name: contribution.service.name, differences: ofAnyKind } : undefined;
+    }
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
     const content = { quarantined: false, epoch: 0, localServiceId, copyId, route };
-    const original = originalOf(source);
     const copy = copyOf(contribution, original, content);
     const { name, differences } = comparedView(consumerView, copy, contribution);
     const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
     const lost = [
-      ...(ofRoute ?? []),
+      ...ofAnyKind,
       ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
       // Access lists concern consumers of every kind.
       ...uncopiedDifferences(contribution.exported.properties, true),

@@ -23,6 +23,8 @@ export interface RuleVerdict {
   readonly offeredTo: readonly string[] | undefined;
   /** Those of them that may call it through the pool, in the same form; `undefined` if none may. */
   readonly calls: readonly string[] | undefined;
+  /** The keys that cross although they look like secrets. */
+  readonly secrets: Rule['secrets'];
   /** Set if its copies are called through the pool. */
   readonly via: Rule['via'];
   /** The position of the rule that decided in its list; `undefined` if none matched. */

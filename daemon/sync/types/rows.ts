@@ -45,6 +45,8 @@ export interface Trace {
   readonly mayBeLost?: boolean;
   /** The export rule that keeps this native instance from other sites. */
   readonly withheldBy?: string;
+  /** The names of the secrets that this native instance and its service are exported without. */
+  readonly secrets?: readonly string[];
 }
 
 /** An endpoint that is different at other sites, by an export rule, or at its origin, by an import rule. */

@@ -3,7 +3,8 @@
 
 import { RecordError } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
-import type { Instance } from '../../model/service.ts';
+import type { Instance, Service } from '../../model/service.ts';
+import { secretNamesIn } from '../../registry/codec/uncopied-fields.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
@@ -12,7 +13,9 @@ import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor } from '../rules/rules.ts';
-import type { InstanceRow, Rewritten, Trace } from '../types.ts';
+import { instanceWithoutSecrets, serviceWithoutSecrets } from '../rules/secrets.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
+import type { InstanceRow, Queries, Rewritten, Trace } from '../types.ts';
 
 export function buildTrace(
   state: SyncState,
@@ -31,8 +34,34 @@ export function buildTrace(
   }
   const service = row.state === 'native' ? state.view.byId(instance.serviceId)?.service : undefined;
   if (service === undefined) return {};
-  const { included, ruleName } = choiceFor(state.rules.exportVerdict(service), instance, service);
-  return included ? {} : { withheldBy: ruleName };
+  const verdict = state.rules.exportVerdict(service);
+  const { included, ruleName } = choiceFor(verdict, instance, service);
+  if (!included) return { withheldBy: ruleName };
+  const secrets = secretsOf(service, [instance], verdict);
+  return secrets.length === 0 ? {} : { secrets };
+}
+
+/** Yields the exported services that have secrets, with the names of those that stay here. */
+export function* keptSecrets({ view, rules }: SyncState): ReturnType<Queries['keptSecrets']> {
+  for (const { service, natives } of view.services()) {
+    const verdict = rules.exportVerdict(service);
+    const exported = [...natives.values()].filter(
+      (each) => choiceFor(verdict, each, service).included,
+    );
+    const names = exported.length === 0 ? [] : secretsOf(service, exported, verdict);
+    if (names.length > 0) yield { service, names };
+  }
+}
+
+function secretsOf(
+  service: Service,
+  instances: readonly Instance[],
+  { secrets }: RuleVerdict,
+): readonly string[] {
+  return [
+    serviceWithoutSecrets(service, secrets),
+    ...instances.map((each) => instanceWithoutSecrets(each, secrets)),
+  ].flatMap(({ properties }) => secretNamesIn(properties));
 }
 
 /** Yields the endpoints that a rule of this site rewrites, and whose form at the other end of the rule has `host`. */
