@@ -27,7 +27,7 @@ export interface CallDestination {
 export interface PortTable {
   /** The local addresses to bind. */
   readonly hosts: readonly string[];
-  /** The networks of the consumers that may connect. Empty: all. */
+  /** The networks of the consumers that may connect. Empty: private addresses, and this machine. */
   readonly from: readonly string[];
   /** A port without `to` stays bound, so that no other program gets its callers, and resets each connection. */
   readonly ports: readonly {

@@ -54,6 +54,14 @@ export function privateNetworkOf(host: string): string | undefined {
   return privateNetworks.find(({ has }) => has(host))?.network;
 }
 
+const isOnLink = inNetworks(['127.0.0.0/8', '::1', '169.254.0.0/16', 'fe80::/10']);
+
+/** Whether a connection from this address cannot have come over the internet. */
+export function isPrivateAddress(address: string): boolean {
+  const [host = ''] = address.split('%');
+  return isOnLink(host) || privateNetworkOf(host) !== undefined;
+}
+
 /**
  * Addresses that no peer may make us connect to: loopback, unspecified, link-local, multicast and reserved ones, those
  * that embed an IPv4 address, and the metadata services of clouds, which hand out secrets.

@@ -9,7 +9,7 @@ import type {
   CallTrial,
   PortTable,
 } from '../../model/calls.ts';
-import { inNetworks } from '../../model/network.ts';
+import { inNetworks, isPrivateAddress } from '../../model/network.ts';
 import { plainAddress } from '../../support/address.ts';
 import { readFailureCode } from './call-error.ts';
 import type { Connector } from './connector.ts';
@@ -78,9 +78,10 @@ export class Outgoing {
       return;
     }
     const counter = this.#options.traffic.of(to.site, 'out');
+    const caller = plainAddress(socket.remoteAddress ?? '');
+    const isNear = isPrivateAddress(caller) || caller === plainAddress(socket.localAddress ?? '');
     const isAllowed = (): boolean =>
-      this.#sites.get(port) === to.site &&
-      this.#isConsumer?.(plainAddress(socket.remoteAddress ?? '')) !== false;
+      this.#sites.get(port) === to.site && (this.#isConsumer?.(caller) ?? isNear);
     const settle = (result: CallResult): void => {
       // A consumer that has given up says nothing about the way.
       if (socket.destroyed && result === 'no-route') return;
