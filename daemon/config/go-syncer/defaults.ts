@@ -144,7 +144,7 @@ function* serviceCenterDefaults({
   if (rules.length > 0) yield ['rules.import', rules];
 }
 
-/** 1.3 reads certificates from a default folder. 1.4 never checks the certificate of the registry. */
+/** 1.3 reads certificates from a default folder. */
 function* registryTlsDefaults(
   version: GoVersion,
   values: Values,
@@ -152,12 +152,7 @@ function* registryTlsDefaults(
 ): Generator<readonly [string, unknown]> {
   const addresses = values.get('registry.addresses')?.value;
   const isSet = [...values.keys()].some((key) => key.startsWith('registry.tls.'));
-  if (isSet || !String(addresses).startsWith('https:')) return;
-  if (version === '1.4') {
-    replacement.notices.push({ key: 'notices.go-syncer.unverified', parameters: {} });
-    yield ['registry.tls.verify', false];
-    return;
-  }
+  if (version === '1.4' || isSet || !String(addresses).startsWith('https:')) return;
   for (const name of ['ca', 'cert', 'key'] as const) {
     const file = defaultFile('servicecenter', name, replacement);
     if (replacement.machine.goSyncer?.exists(file) === true) yield [`registry.tls.${name}`, file];

@@ -146,12 +146,21 @@ servicecenter:
   });
 });
 
-it('reaches a registry with https as each version did', () => {
+it('checks the certificate of a registry with https, with the files of 1.3 if there are any', () => {
   const flags = { scAddr: 'https://10.0.0.9:30100' };
-  expect(goSite('syncer-data').load(flags).config?.registry.tls).toEqual({ verify: false });
+  expect(goSite('syncer-data').load(flags).config?.registry.tls).toEqual({ verify: true });
   const site = goSite('syncer-data/north-1');
   const [ca, cert, key] = ['trust.cer', 'server.cer', 'server_key.pem'].map((name) =>
     path.join(site.home, site.write(`certs/servicecenter/${name}`, '')),
   );
   expect(site.load(flags).config?.registry.tls).toEqual({ verify: true, ca, cert, key });
+});
+
+it.each([
+  ['', true],
+  [', verify_peer: false', false],
+])('checks the certificate of the registry unless a file of 1.3 says no: %j', (more, verify) => {
+  const site = goSite('syncer-data/north-1');
+  const config = site.write('go.yaml', `servicecenter: { tls_config: { enabled: true${more} } }\n`);
+  expect(site.load({ config }).config?.registry.tls.verify).toBe(verify);
 });

@@ -143,7 +143,7 @@ function* valuesOf14(keys: Keys): Generator<readonly [string, RawValue]> {
 }
 
 function* valuesOf13(keys: Keys, context: GoFileContext): Generator<readonly [string, RawValue]> {
-  const pool = tlsSection(keys, 'tls_config');
+  const pool = tlsSection(keys, 'tls_config', false);
   if (pool !== undefined) {
     // Its server never asked for a certificate.
     yield ['tls.verify', rawValue(pool.verifies ? 'server' : 'none', pool.source)];
@@ -151,7 +151,7 @@ function* valuesOf13(keys: Keys, context: GoFileContext): Generator<readonly [st
       yield [`tls.${name}`, file ?? rawValue(defaultFile('', name, context), pool.source)];
     }
   }
-  const registry = tlsSection(keys, 'servicecenter.tls_config');
+  const registry = tlsSection(keys, 'servicecenter.tls_config', true);
   if (registry !== undefined) {
     yield ['registry.tls.verify', rawValue(registry.verifies, registry.source)];
     // Unlike above, a file that is not named has no default.
@@ -162,13 +162,13 @@ function* valuesOf13(keys: Keys, context: GoFileContext): Generator<readonly [st
 }
 
 /** Returns a section if it is enabled. */
-function tlsSection(keys: Keys, section: string) {
+function tlsSection(keys: Keys, section: string, verifiesByDefault: boolean) {
   const enabled = take(keys, `${section}.enabled`);
   if (enabled === undefined || !isTrue(enabled.value)) {
     for (const key of keys.keys()) if (key.startsWith(`${section}.`)) keys.delete(key);
     return undefined;
   }
-  const verifies = isTrue(take(keys, `${section}.verify_peer`)?.value);
+  const verifies = isTrue(take(keys, `${section}.verify_peer`)?.value ?? verifiesByDefault);
   const files = (['ca', 'cert', 'key'] as const)
     .map((name) => [name, take(keys, `${section}.${name}_file`)] as const)
     .filter(([name]) => verifies || name !== 'ca');
