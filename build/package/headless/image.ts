@@ -18,8 +18,8 @@ const user = 10001;
 const dataDirectory = '/var/lib/syncer';
 export const application = '/usr/lib/servicecenter-syncer';
 const metricsPort = 30193;
-/** IPv4 and IPv6, because the kubelet probes the first address of the pod. */
-export const metricsAddress = `[::]:${metricsPort}`;
+/** Loopback, because the container may share the network of its host. The chart widens it. */
+export const metricsAddress = `127.0.0.1:${metricsPort}`;
 
 interface Blob {
   readonly mediaType: string;

@@ -119,6 +119,8 @@ spec:
             {{- if kindIs "bool" (.Values.pool).closed }}
             - { name: SYNCER_POOL_CLOSED, value: {{ quote .Values.pool.closed }} }
             {{- end }}
+            # For the probes and for Prometheus, over IPv4 and IPv6.
+            - { name: SYNCER_METRICS_ADDR, value: '[::]:30193' }
             {{- if .Values.config }}
             - { name: SYNCER_CONFIG, value: /etc/syncer/config/syncer.yaml }
             {{- end }}
