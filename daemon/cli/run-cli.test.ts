@@ -126,7 +126,7 @@ it.each([
   const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['shanghai'] };
   const view = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool);
   onTestFinished(() => view.mockRestore());
-  const { code, out, error } = await run(['expel', 'shanghai', '--remove-copies'], {
+  const { code, out, error } = await run(['expel', 'shanghai'], {
     terminal: true,
   });
   expect(error).toBe('');
@@ -146,7 +146,7 @@ it('previews an expulsion, with the refusals of the real one', async () => {
   onTestFinished(() => closed.mockRestore());
   expect(await json('beijing')).toContain('pool.expel-itself');
   expect((await preview('nowhere')).code).toBe(exitCodes.notFound);
-  expect(JSON.parse((await preview('shanghai', '--json')).out)).toEqual({
+  expect(JSON.parse((await preview('shanghai', '--keep-copies', '--json')).out)).toEqual({
     site: 'shanghai',
     dryRun: true,
     losses: [],

@@ -15,7 +15,7 @@
   }
   const { site, copies, onclose }: Props = $props();
   const { t } = language;
-  let fate = $state<'stay' | 'go'>('stay');
+  let fate = $state<'stay' | 'go'>('go');
 
   /** Sites that it has invited stay in the pool, and the dialog stays open to say so. */
   function ondone({ told, present, invited }: ExpelResponse): boolean {
@@ -29,7 +29,7 @@
     <Choice
       label={t('ui.expel.copies', { count: copies })}
       value={fate}
-      options={(['stay', 'go'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
+      options={(['go', 'stay'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
       onchange={(value: typeof fate) => (fate = value)}
       shown
     />

@@ -69,7 +69,7 @@ it('closes while everything stays in sync, and an expelled site hears nothing wi
   await sites.inSync(limitMs);
   await watched.end();
 
-  await json(beijing, 'expel', 'shanghai', '--remove-copies', '--yes');
+  await json(beijing, 'expel', 'shanghai', '--yes');
   const expelledMs = sites.clock.monotonicMs();
   await poll(async () => (await countCopies([beijing]))[0] === 0 || undefined, limitMs, 250);
   await sites.clock.pass(Math.max(0, expelledWithinMs - (sites.clock.monotonicMs() - expelledMs)));

@@ -133,17 +133,15 @@ export const expelCommand: CommandSpec = {
   name: 'expel',
   arguments: '<site>',
   about: 'cli.about.expel',
-  examples: ['syncer expel shanghai', 'syncer expel shanghai --remove-copies --dry-run'],
-  options: [
-    { flags: '--remove-copies', about: 'cli.option.remove-copies' },
-    yesOption,
-    dryRunOption,
-  ],
+  examples: ['syncer expel shanghai', 'syncer expel shanghai --keep-copies --dry-run'],
+  options: [{ flags: '--keep-copies', about: 'cli.option.keep-copies' }, yesOption, dryRunOption],
+  retiredFlags: ['--remove-copies'],
   exits: ['notFound', 'permission'],
   ...atOneSite((session, [site = ''], options) => {
-    const action = expel(site, options.removeCopies === true);
+    const removeCopies = options.keepCopies !== true;
+    const action = expel(site, removeCopies);
     const lossesOf = (services: NonNullable<typeof action.unplanned>) =>
-      (options.removeCopies === true ? services : []).map(({ key, copies: count }) => ({
+      (removeCopies ? services : []).map(({ key, copies: count }) => ({
         service: key === undefined ? '' : serviceTitle(key),
         cluster: site,
         count,

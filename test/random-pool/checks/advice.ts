@@ -279,7 +279,7 @@ async function joinAgain({
   changeIdentity(site);
   if (inviting !== site) Object.assign(site, { hasNewKey: true, isLimited: false });
   if (inviting !== site && condition.remedy.includes('expel this site')) {
-    await there.run(`expel ${registry} --yes`);
+    await there.run(`expel ${registry} --keep-copies --yes`);
   }
   const invite = site.isLimited ? 'invite --own-site' : 'invite';
   if (await admit(there, syncer, { invite })) own.hasLostKey = false;

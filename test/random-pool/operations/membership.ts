@@ -73,7 +73,7 @@ export const membership: Operations = {
     choices(place) {
       const { model, site, machine } = place;
       const fits = (other: Site): boolean => isMember(other) && other !== model.sites[0];
-      const choices = others(place, fits, [{}, ...values(['--remove-copies'])]);
+      const choices = others(place, fits, [{}, ...values(['--keep-copies'])]);
       // In a pool of one, there would be nothing left to check.
       const leavesTwo = model.sites.filter(isMember).length > 2;
       return when(model.isClosed && isMember(site) && !machine.hasLostKey && leavesTwo, choices);
@@ -90,7 +90,7 @@ export const membership: Operations = {
       other.membership = isCertain ? 'expelled' : 'unknown';
       // The other daemons of the site learn of it like any member.
       const isKnown = isCertain && (!hasReplicas(site) || isHealthy(site));
-      other.expulsion = { knownAt: isKnown ? [site.id] : [], removesCopies: value !== '' };
+      other.expulsion = { knownAt: isKnown ? [site.id] : [], removesCopies: value === '' };
       other.recent.outage = true;
     },
   },
