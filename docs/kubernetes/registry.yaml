@@ -136,6 +136,8 @@ spec:
             # - { name: SYNCER_ADVERTISE_ADDR, value: '203.0.113.7:30190' }
             # A new site that joins no other one is closed. SYNCER_POOL_CLOSED=false starts an open pool instead.
             - { name: SYNCER_POOL_CLOSED_BY_DEFAULT, value: 'true' }
+            # For the probes and for Prometheus, over IPv4 and IPv6.
+            - { name: SYNCER_METRICS_ADDR, value: '[::]:30193' }
           ports:
             - { name: gossip, containerPort: 30190, protocol: TCP }
             - { name: gossip-udp, containerPort: 30190, protocol: UDP }

@@ -85,3 +85,8 @@ it.each<[string, () => Given | Promise<Given>, string[]]>([
   expect(differing.some((key) => place.test(key))).toBe(true);
   expect(differing.filter((key) => !place.test(key)).sort()).toEqual(own);
 });
+
+it('serves the metrics of the image on loopback, unless a manifest widens that', () => {
+  const addresses = [image(), chart()].map(({ environment }) => environment?.SYNCER_METRICS_ADDR);
+  expect(addresses).toEqual(['127.0.0.1:30193', '[::]:30193']);
+});
