@@ -128,7 +128,7 @@ servicecenter:
     });
     expect(config?.registry).toMatchObject({
       addresses: ['http://127.0.0.1:30100'],
-      tls: { verify: false },
+      tls: { verify: true, ca: 'ca.cer' },
     });
     expect(withoutEffect(notices)).toEqual([
       'join_addr',
