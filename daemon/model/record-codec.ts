@@ -27,6 +27,10 @@ export function encodeService(service: Service): Uint8Array {
       framework: service.framework,
       properties: pairs(withoutUncopied(service.properties)),
       notCopied: service.properties[uncopiedKey],
+      accessList: service.accessList && {
+        ...service.accessList,
+        rules: [...service.accessList.rules],
+      },
       tags: pairs(service.tags),
       schemas: [...service.schemas],
       paths: service.paths.map(({ path, property }) => ({ path, property: pairs(property) })),
@@ -36,7 +40,9 @@ export function encodeService(service: Service): Uint8Array {
 
 /** Returns the service in `payload`; throws `RecordError`. */
 export function decodeService(payload: Uint8Array): Service {
-  const { notCopied, ...message } = parse('service', () => ServiceMessage.decode(payload));
+  const { notCopied, accessList, ...message } = parse('service', () =>
+    ServiceMessage.decode(payload),
+  );
   if (message.serviceId === '' || message.name === '') {
     throw new RecordError(`service record without ${message.serviceId === '' ? 'id' : 'name'}`);
   }
@@ -47,6 +53,7 @@ export function decodeService(payload: Uint8Array): Service {
     schemas: message.schemas.map(({ id, summary, text }) => ({ id, summary, text })),
     paths: message.paths.map(({ path, property }) => ({ path, property: map(property) })),
     framework: message.framework,
+    ...(accessList && { accessList }),
   };
 }
 

@@ -141,8 +141,8 @@ export interface ExportSource {
   bucket(index: number): Iterable<ExportRecord>;
   /** Calls `listener` after every change of revision or health; returns a function that ends this. */
   onChange(listener: () => void): () => void;
-  /** The part that is offered to `site`. If missing, everybody gets everything. */
-  offerFor?(site: string): ExportSource;
+  /** The part that is offered to `site`. If missing, everybody gets everything. `heedsLists` is as in its last hello by default. */
+  offerFor?(site: string, heedsLists?: boolean): ExportSource;
   /** Whether a person has paused the export to `site`. `onChange` reports a change of that. */
   isPausedFor?(site: string): boolean;
   /** Takes `ImportReport.calls` of a site. */
@@ -152,6 +152,8 @@ export interface ExportSource {
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */
 export interface ImportSink {
   readonly cluster: string;
+  /** Whether services with an access list may be sent. */
+  readonly heedsAccessLists?: boolean;
   /** Where to resume, or `undefined` for a snapshot. */
   readonly position: Position | undefined;
   /**

@@ -28,6 +28,22 @@ export interface ServicePath {
 
 export type StringMap = Readonly<Record<string, string>>;
 
+/** An entry of a blacklist or whitelist of consumers. */
+export interface AccessRule {
+  /** BLACK or WHITE. */
+  readonly type: string;
+  readonly attribute: string;
+  readonly pattern: string;
+}
+
+/** Which consumers may find a service. */
+export interface AccessList {
+  /** Sorted by `accessRuleText`, and never empty. */
+  readonly rules: readonly AccessRule[];
+  /** An export rule names the service, so it also goes where the list has no effect. */
+  readonly isOptional: boolean;
+}
+
 /** A service in one registry. */
 export interface Service extends ServiceKey {
   /** The id in its own registry; opaque elsewhere. */
@@ -46,6 +62,8 @@ export interface Service extends ServiceKey {
   /** In the registry's order, or else sorted by id. */
   readonly schemas: readonly Schema[];
   readonly paths: readonly ServicePath[];
+  /** Only a ServiceCenter 1.x has one. */
+  readonly accessList?: AccessList;
 }
 
 /** The content of a service without its identity. */
@@ -107,6 +125,18 @@ export function leaseSecondsOf(instance: Pick<Instance, 'healthCheck'>): number 
 export function serviceKeyText(key: ServiceKey): string {
   const { domain, project, environment, app, name, version } = key;
   return [domain, project, environment, app, name, version].map(withoutBars).join('|');
+}
+
+export function accessRuleText({ type, attribute, pattern }: AccessRule): string {
+  return JSON.stringify([type, attribute, pattern]);
+}
+
+export function isSameAccessList(
+  left: Pick<Service, 'accessList'>,
+  right: Pick<Service, 'accessList'>,
+): boolean {
+  const textOf = ({ accessList }: typeof left) => accessList?.rules.map(accessRuleText).join();
+  return textOf(left) === textOf(right);
 }
 
 export function isSameKey(left: ServiceKey, right: ServiceKey): boolean {

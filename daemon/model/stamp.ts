@@ -19,6 +19,8 @@ export const stampKeys = {
   alias: 'syncer-alias',
   /** The ports of a copy that is called through the pool, with their owners (sync/rules/routed-copy.ts). */
   ports: 'syncer-pool-ports',
+  /** Marks a service whose access list is that of its origin (sync/plan/access-lists.ts). */
+  accessList: 'syncer-access-list',
   /** Marks the canary (sync/measure/canary.ts). Its text differs with every change. */
   canary: 'syncer-canary',
 } as const;

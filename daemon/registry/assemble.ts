@@ -59,6 +59,7 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly traits?: Traits;
   readonly servers?: MonitoredServers | undefined;
   readonly replication?: BuiltInFeatures['replication'];
+  readonly keepsAccessLists?: BuiltInFeatures['keepsAccessLists'];
   readonly scopeOf?: BuiltInFeatures['scopeOf'];
   readonly otherContent?: BuiltInFeatures['otherContent'];
   /** Returns `undefined` if the registry does not tell who asks for this service. */
@@ -172,6 +173,7 @@ export function assembleDriver<Raw, Data = undefined>(
       writeIgnored: (agoMs) => parts.servers?.writeIgnored(agoMs),
       toolCopies: tools.copies,
       replication: parts.replication,
+      keepsAccessLists: parts.keepsAccessLists,
       scopeOf: parts.scopeOf,
       async otherContent(signal) {
         signal.throwIfAborted();

@@ -358,6 +358,8 @@ export interface BuiltInFeatures {
   readonly writeIgnored?: (agoMs: number) => void;
   /** What other sync tools have written. It is in no `RegistryChange`. */
   readonly toolCopies: ToolCopies;
+  /** Set for kinds that can have access lists. Returns whether this registry does. */
+  readonly keepsAccessLists?: (() => boolean) | undefined;
   /** Set for kinds whose consumers only find services in their own scope. */
   readonly scopeOf?: ((service: Service) => LookupScope) | undefined;
   /** Set for kinds that can replicate by themselves. Returns `undefined` while this registry does not. */

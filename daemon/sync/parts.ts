@@ -100,6 +100,7 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     reportTo: (peer) => importReport(parts, peer),
     roomFor: (peer) => roomFor(peer, parts.state.peers.all, parts.log.size, capacity),
     isAnswering: () => parts.state.isAnswering,
+    heedsAccessLists: () => parts.driver.builtIn?.keepsAccessLists !== undefined,
     usesCalls: () => parts.state.rules.hasVia,
   });
   const exporting = addExport(planning, coordinator);
@@ -265,7 +266,12 @@ function addExport(parts: Planning, coordinator: EngineCoordinator) {
   const noteUnexported = (): void => {
     const places = parts.driver.blindSpots?.() ?? {};
     const unexported = [...(places.unexported ?? []), ...exporter.invalid];
-    if (!log.unexported.update({ ...places, unexported }, state.rules)) return;
+    const withRestricted = { ...places, unexported: [...unexported, ...exporter.restricted] };
+    const changes = [
+      log.unexported.update({ ...places, unexported }, state.rules),
+      log.unexportedOrRestricted.update(withRestricted, state.rules),
+    ];
+    if (!changes.includes(true)) return;
     log.updateHealth({ unexported: log.unexported.listFor(undefined) });
     parts.changed();
   };

@@ -1,6 +1,7 @@
 // The interface of this folder to the rest of the daemon: the export for replication, a sink per peer, and the
 // queries and commands of people. engine.ts implements it, and api/control shows it.
 
+import type { ViewDifference } from '../model/consumer-view.ts';
 import type { PauseDirection } from '../../proto/control/pause-choices.ts';
 import type { QuarantineResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { CallRequest } from '../model/call-consent.ts';
@@ -57,10 +58,10 @@ export interface Queries {
   copiedServices(): readonly CopiedService[];
   /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
   knowsMove(): boolean;
-  /** The exported services of this site whose secrets stay here, with their names. */
-  keptSecrets(): Iterable<{
+  /** What stays here of the services that this site exports: secrets, and those with access lists. */
+  keptAtHome(): Iterable<{
     readonly service: InstanceRow['key'];
-    readonly names: readonly string[];
+    readonly difference: ViewDifference;
   }>;
   /** What other sync tools have written into the registry. */
   toolCopies(): Iterable<ToolCopy>;

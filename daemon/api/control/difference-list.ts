@@ -23,7 +23,6 @@ import { pageOf } from './page-request.ts';
 import type { ControlBackend } from './ports.ts';
 import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
-import { secretDifferences } from '../../registry/codec/uncopied-fields.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 
 /** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
@@ -75,8 +74,8 @@ export function compareSites(
   const ownRows = isOwnAsked
     ? [
         ...unexported.map((service) => unexportedRow(status.cluster, service)),
-        ...[...engine.keptSecrets()].flatMap(({ service, names }) =>
-          secretDifferences(names).map((each) => serviceRow(status.cluster, service, each)),
+        ...Array.from(engine.keptAtHome(), ({ service, difference }) =>
+          serviceRow(status.cluster, service, difference),
         ),
       ]
     : [];

@@ -97,7 +97,7 @@ export function engineOf(
     callChains: () => [],
     callRequests: () => [],
     toolCopies: () => [],
-    keptSecrets: () => [],
+    keptAtHome: () => [],
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(
         (row) =>

@@ -115,7 +115,7 @@ export async function why(
     history: facts.decisions.map(viewActivity),
     view: viewOf(
       listed,
-      listed.flatMap((row) => facts.traces.get(row)?.secrets ?? []),
+      listed.flatMap((row) => facts.traces.get(row)?.keptAtHome ?? []),
     ),
     frameworks,
     chain: tried?.chain,

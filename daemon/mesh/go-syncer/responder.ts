@@ -110,7 +110,8 @@ export class Responder {
 
   #exportFor(site: string): CompleteExport {
     const { source } = this.#options;
-    const offer = this.#exports.get(site) ?? new CompleteExport(source.offerFor?.(site) ?? source);
+    const offer =
+      this.#exports.get(site) ?? new CompleteExport(source.offerFor?.(site, false) ?? source);
     this.#exports.set(site, offer);
     return offer;
   }

@@ -211,7 +211,7 @@ export class ExporterSession {
       return whole.isPausedFor?.(hello.cluster) === true ? pausedReason : undefined;
     };
     const isPaused = (): boolean => pauseReason() !== undefined;
-    source = source.offerFor?.(hello.cluster) ?? source;
+    source = source.offerFor?.(hello.cluster, hello.heedsAccessLists === true) ?? source;
     this.#options = { ...this.#options, source };
     // A window smaller than a frame would block the stream.
     this.#window.open(Math.min(limits.windowBytes, Math.max(limits.frameBytes, hello.windowBytes)));

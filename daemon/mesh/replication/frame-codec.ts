@@ -70,6 +70,7 @@ export function decodeImporterFrame(bytes: Uint8Array): ImporterFrame {
             : { epoch: name('epoch', hello.epoch), revision: hello.revision },
         windowBytes: hello.windowBytes,
         wantedCluster: name('wanted_cluster', hello.wantedCluster),
+        ...(hello.heedsAccessLists === true && { heedsAccessLists: true }),
         ...predecessorsOf(hello.predecessors),
       };
     }

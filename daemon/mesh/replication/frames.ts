@@ -25,6 +25,7 @@ export interface ImporterHello {
   readonly position: Position | undefined;
   readonly windowBytes: number;
   readonly wantedCluster: string;
+  readonly heedsAccessLists?: boolean | undefined;
   readonly predecessors?: readonly string[] | undefined;
 }
 

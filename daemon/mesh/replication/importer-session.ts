@@ -371,6 +371,7 @@ export class ImporterSession {
       position: sink.position,
       windowBytes: limits.windowBytes,
       wantedCluster: sink.cluster,
+      ...(sink.heedsAccessLists === true && { heedsAccessLists: true }),
       predecessors: this.#options.successors?.predecessorsOf(cluster),
     });
   }

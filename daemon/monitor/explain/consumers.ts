@@ -4,7 +4,6 @@ import type { ConsumerView, Probe } from '../../../proto/gen/syncer/control/v1/c
 import { textOf } from '../../../proto/status/health.ts';
 import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
 import { writeReason } from '../../model/reason.ts';
-import { secretDifferences } from '../../registry/codec/uncopied-fields.ts';
 import type { InstanceRow } from '../../sync/types.ts';
 import { endpointOf } from './present.ts';
 
@@ -14,10 +13,10 @@ const freshMs = 60_000;
 /** What tells most comes first. */
 const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader', 'not-offered'];
 
-/** Returns the name that consumers ask for, and the first differences of these instances. `secrets` are those of natives. */
+/** Returns the name that consumers ask for, and the first differences of these instances. `kept` are those of natives. */
 export function viewOf(
   rows: readonly InstanceRow[],
-  secrets: readonly string[] = [],
+  kept: readonly ViewDifference[] = [],
 ): ConsumerView | undefined {
   const differences = new Map<string, ViewDifference>();
   let first: ComparedView | undefined;
@@ -26,7 +25,9 @@ export function viewOf(
     for (const each of view?.differences ?? []) differences.set(writeReason(each.reason), each);
     if (differences.size >= maxDifferences) break;
   }
-  for (const each of secretDifferences(secrets)) differences.set(writeReason(each.reason), each);
+  for (const each of kept) {
+    if (differences.size < 2 * maxDifferences) differences.set(writeReason(each.reason), each);
+  }
   if (first === undefined && differences.size === 0) return undefined;
   return { name: first?.name ?? '', differences: [...differences.values()] };
 }

@@ -30,6 +30,7 @@ const situations = [
   'doubtful',
   'paused',
   'excluded',
+  'restricted',
   'refused',
   'conflict',
   'expired',
@@ -127,6 +128,7 @@ function leftOut(reason: Reason | undefined): Situation {
   const key = reason?.key ?? '';
   if (isRegisteredTwice(reason)) return 'registered-twice';
   if (key === 'reason.excluded' || key === 'reason.reserve') return 'excluded';
+  if (key === 'reason.restricted') return 'restricted';
   if (key === 'reason.policy-over') return 'expired';
   if (key.startsWith('reason.endpoint-')) return 'conflict';
   if (key.startsWith('reason.failed-')) return 'refused';
@@ -209,6 +211,8 @@ function answerFor(
       const rule = argument('rule');
       return answer('excluded', { service, site, rule }, 'edit-rule', rule);
     }
+    case 'restricted':
+      return answer('restricted', { service, site }, 'show-differences', site);
     case 'refused': {
       const detail = argument('detail');
       return answer('refused', { service, site, detail }, 'show-activity', name);

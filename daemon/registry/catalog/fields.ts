@@ -61,7 +61,7 @@ const instanceMeanings: Readonly<Record<keyof Instance, string>> = {
   version: 'the version of its service',
 };
 
-const serviceMeanings: Readonly<Record<keyof Service, string>> = {
+const serviceMeanings: Readonly<Record<Exclude<keyof Service, 'accessList'>, string>> = {
   domain: 'tenant',
   project: 'part of a tenant; a namespace',
   environment:

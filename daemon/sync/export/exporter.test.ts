@@ -5,6 +5,7 @@ import { LocalView } from '../local/local-view.ts';
 import { canaryService } from '../measure/canary.ts';
 import { leaseCheck } from '../rules/copy.ts';
 import { compileRules } from '../rules/rules.ts';
+import { lookupExport } from './lookup.ts';
 import { Exporter } from './exporter.ts';
 import { endedGap } from './start-gap.fixture.ts';
 import { nullStore, OfferingLog } from './offers.ts';
@@ -38,9 +39,9 @@ async function setUp(rules: readonly Rule[]) {
     view.apply(change);
     exporter.changed(change);
   };
-  const offered = (site: string): readonly string[] =>
-    [...log.offerFor(site).records()].map(({ key }) => key).sort();
-  return { read, offered, exporter };
+  const offered = (site: string, heedsLists = false): readonly string[] =>
+    [...log.offerFor(site, heedsLists).records()].map(({ key }) => key).sort();
+  return { read, offered, exporter, log };
 }
 
 it('exports the instances of a service again if a new tag makes another rule apply', async () => {
@@ -71,4 +72,41 @@ it.each([
   read([service], [{ ...instance, instanceId: '2', ...odd }, instance]);
   expect(offered('b')).toEqual(['i/s/1', 's/s']);
   expect(exporter.invalid.map(({ name }) => name)).toEqual([`${service.app}/orders`]);
+});
+
+const rules = [{ type: 'WHITE', attribute: 'ServiceName', pattern: 'hr' }];
+const restricted: Service = { ...service, accessList: { rules, isOptional: false } };
+const both = ['i/s/1', 's/s'];
+
+it('offers a service that gets an access list only to syncers that heed it, and to no lookup', async () => {
+  const { read, offered, exporter, log } = await setUp([]);
+  read([service], [instance]);
+  expect(offered('b')).toEqual(both);
+  read([restricted], []);
+  expect([offered('b'), offered('b', true)]).toEqual([[], both]);
+  expect(log.offerFor('b', false).removed?.()).toMatchObject([{ key: 'i/s/1' }]);
+  expect([...lookupExport(log, 'orders', undefined)]).toEqual([]);
+  expect(exporter.restricted.map(({ name }) => name)).toEqual([`${service.app}/orders`]);
+  read([service], []);
+  expect(offered('b')).toEqual(both);
+});
+
+it.each<[Rule, readonly string[], readonly string[]]>([
+  [{ match: { service: 'orders' }, action: 'include' }, both, both],
+  [{ match: { service: 'ord*' }, action: 'include' }, [], both],
+  [{ match: {}, action: 'include', to: ['c'] }, [], []],
+  [{ match: {}, action: 'include', except: ['b'] }, [], []],
+])('offers a service with an access list under %j', async (rule, toOthers, toHeeding) => {
+  const { read, offered } = await setUp([rule]);
+  read([restricted], [instance]);
+  expect([offered('b'), offered('b', true)]).toEqual([toOthers, toHeeding]);
+});
+
+it('puts no secret into the log, which Go syncers, lookups and queries read', async () => {
+  const { read, offered, log } = await setUp([]);
+  const properties = { 'user.password': 'hunter2' };
+  read([{ ...service, properties }], [{ ...instance, properties }]);
+  expect(offered('b')).toEqual(both);
+  const payloads = Array.from(log.records(), ({ payload }) => payload);
+  expect(Buffer.concat(payloads).toString()).not.toContain('hunter2');
 });

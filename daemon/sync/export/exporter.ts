@@ -14,14 +14,15 @@ import {
   splitRecordKey,
   type RemovalProof,
 } from '../../model/records.ts';
-import type { Instance } from '../../model/service.ts';
+import type { Instance, Service } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
 import { toleranceMs } from '../../support/clock.ts';
 import { isLoss, mayHaveEndedLeases } from '../local/condition.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
+import { onlyHeeding } from '../rules/audience.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
-import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import { choiceFor, isRestricted, type CompiledRules } from '../rules/rules.ts';
 import { instanceWithoutSecrets, serviceWithoutSecrets } from '../rules/secrets.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 import { everybody, type ExportLog } from './export-log.ts';
@@ -63,6 +64,19 @@ export class Exporter {
   get invalid(): readonly UnexportedService[] {
     for (const key of this.#invalid.keys()) if (!this.#isInView(key)) this.#invalid.delete(key);
     return [...new Map(Array.from(this.#invalid.values(), (each) => [each.name, each])).values()];
+  }
+
+  /** The services with instances that only go where their access lists are in force. */
+  get restricted(): readonly UnexportedService[] {
+    const names = new Set<string>();
+    for (const { service, natives } of this.#view.services()) {
+      if (service.accessList === undefined || natives.size === 0) continue;
+      const verdict = this.#rules.exportVerdict(service);
+      const isPlain =
+        verdict.included && (verdict.offeredTo ?? verdict.rename ?? verdict.choose) === undefined;
+      if (isPlain && isRestricted(service, verdict)) names.add(`${service.app}/${service.name}`);
+    }
+    return Array.from(names, (name) => ({ name, reason: because('restricted') }));
   }
 
   /** Whether the driver misses nothing, and only instances of an earlier process are waited for. */
@@ -129,9 +143,13 @@ export class Exporter {
     if (!this.#log.ready && this.#hasLostNewest && this.#gap.isKept) this.#log.setPartial(false);
     if (!this.#log.ready && this.#isRestored && change.kept !== true) this.#log.setPartial(true);
     let wrote = false;
+    const reoffered = new Set<string>();
     for (const serviceId of this.#servicesOf(change)) {
       const local = this.#view.byId(serviceId);
+      const audience = () => this.#log.record(serviceRecordKey({ serviceId }))?.offeredTo?.join();
+      const before = audience();
       if (local !== undefined) wrote = this.#putService(local, nowMs) || wrote;
+      if (audience() !== before) reoffered.add(serviceId);
     }
     for (const { serviceId, instanceId } of change.instances) {
       const local = this.#view.byId(serviceId);
@@ -145,7 +163,7 @@ export class Exporter {
     }
     for (const { serviceId } of change.services) {
       const local = this.#view.byId(serviceId);
-      if (local !== undefined && this.#rules.readServices) {
+      if (local !== undefined && (this.#rules.readServices || reoffered.has(serviceId))) {
         wrote = this.#putInstances(local, nowMs) || wrote;
       }
     }
@@ -305,9 +323,17 @@ export class Exporter {
     if (!native || !this.#isExported(local, verdict)) {
       return this.#removeService(service.serviceId, 'tombstone', nowMs);
     }
-    const own = { ...service, properties: withoutStamp(service.properties) };
+    const accessList = service.accessList && {
+      ...service.accessList,
+      isOptional: !isRestricted(service, verdict),
+    };
+    const own = {
+      ...service,
+      properties: withoutStamp(service.properties),
+      ...(accessList && { accessList }),
+    };
     const outgoing = serviceWithoutSecrets(verdict.rename?.(own, '') ?? own, verdict.secrets);
-    const { offeredTo } = verdict;
+    const offeredTo = audienceFor(service, verdict);
     const payload = this.#encode(local, key, encodeService, outgoing);
     if (payload === undefined) return false;
     return this.#log.upsert('service', key, payload, nowMs, { offeredTo });
@@ -338,7 +364,7 @@ export class Exporter {
     if (payload === undefined) return false;
     const { fromMs, toMs } = since ?? { fromMs: nowMs, toMs: nowMs };
     const spreadMs = since === undefined ? undefined : (toMs - fromMs) / 2;
-    const { offeredTo } = verdict;
+    const offeredTo = audienceFor(local.service, verdict);
     return this.#log.upsert('instance', key, payload, (fromMs + toMs) / 2, { spreadMs, offeredTo });
   }
 
@@ -366,4 +392,8 @@ export class Exporter {
     this.#invalid.set(key, { name: `${service.app}/${service.name}`, reason });
     return undefined;
   }
+}
+
+function audienceFor(service: Service, verdict: RuleVerdict): RuleVerdict['offeredTo'] {
+  return isRestricted(service, verdict) ? onlyHeeding(verdict.offeredTo) : verdict.offeredTo;
 }

@@ -5,7 +5,7 @@ import { serviceRecordKey } from '../../model/records.ts';
 import type { Rule, ServiceMatch } from '../../model/rules.ts';
 import type { ServiceKey } from '../../model/service.ts';
 import type { LocalView } from '../local/local-view.ts';
-import { isWithin } from '../rules/audience.ts';
+import { forHeeding, isWithin } from '../rules/audience.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import type { ExportLog } from './export-log.ts';
 
@@ -25,8 +25,8 @@ export function withheldRules(
     const key = serviceRecordKey(service);
     const rule = { name: 'withheld by the former leader', match: matchOf(service) };
     if (!log.has(key)) return log.health.withheld === 0 ? [] : [{ ...rule, action: 'exclude' }];
-    const to = log.record(key)?.offeredTo;
-    if (to === undefined || isWithin(verdict.offeredTo, to)) return [];
+    const to = forHeeding(log.record(key)?.offeredTo);
+    if (to === undefined || to.join() === '*' || isWithin(verdict.offeredTo, to)) return [];
     return [{ ...rule, action: 'include', to }];
   });
 }

@@ -90,6 +90,7 @@ export class MirroredExports {
       away: (forMs) => sink.away?.(forMs),
       digests: () => sink.digests(),
       bucket: (index) => sink.bucket(index),
+      heedsAccessLists: sink.heedsAccessLists === true,
       isAnswering: () => sink.isAnswering?.() !== false,
       report: () => sink.report(),
     };

@@ -15,7 +15,7 @@ import type {
 import type { Successions } from '../../model/succession.ts';
 import type { ExportStateStore, StateStore } from '../../store/ports.ts';
 import type { ClockSteps, Redate } from '../../support/clock.ts';
-import { withSuccessions } from '../rules/audience.ts';
+import { forHeeding, withSuccessions } from '../rules/audience.ts';
 import { isOfferedTo } from '../rules/rules.ts';
 import { ExportLog } from './export-log.ts';
 import { Unexported } from './unexported.ts';
@@ -34,12 +34,15 @@ export interface CallExchange {
 /** An export log that gives each site its part. */
 export class OfferingLog extends ExportLog {
   readonly unexported = new Unexported();
+  /** For the syncers that do not heed access lists. */
+  readonly unexportedOrRestricted = new Unexported();
   /** A follower may know of a successor before the leader does, whose rules have written the records. */
   successions: Successions | undefined;
   pauses: { stopsExportTo(site: string): boolean } | undefined;
   calls: CallExchange | undefined;
   clockSteps: Pick<ClockSteps, 'take'> | undefined;
-  readonly #offers = new Map<string, Offer>();
+  /** By site, the last one asked for at the end. A site has two if only some of its syncers heed access lists. */
+  readonly #offers = new Map<string, readonly Offer[]>();
 
   /** A new key must not read the part that was built for the earlier one. */
   setSuccessions(successions: Successions): void {
@@ -47,20 +50,20 @@ export class OfferingLog extends ExportLog {
     this.successions = successions;
     for (const [site, { hasNewKey }] of successions) {
       if (hasNewKey === true && before?.get(site)?.hasNewKey !== true)
-        this.#offers.get(site)?.rebuild();
+        for (const offer of this.#offers.get(site) ?? []) offer.rebuild();
     }
   }
 
   override forgetOldRemovals(nowMs: number): void {
     super.forgetOldRemovals(nowMs);
-    for (const offer of this.#offers.values()) offer.forgetOldRemovals(nowMs);
+    for (const offer of [...this.#offers.values()].flat()) offer.forgetOldRemovals(nowMs);
   }
 
   /** Corrects the dates of the records if the wall clock was set. Other sites measure their delay from them. */
   followClock(): void {
     const redate = this.clockSteps?.take();
     if (redate === undefined) return;
-    for (const log of [this, ...this.#offers.values()]) log.redate(redate);
+    for (const log of [this, ...this.#offers.values()].flat()) log.redate(redate);
   }
 
   /** The sites that have asked this process for the export. */
@@ -76,12 +79,15 @@ export class OfferingLog extends ExportLog {
     return site !== this.cluster && this.pauses?.stopsExportTo(site) === true;
   }
 
-  offerFor(site: string): ExportSource {
+  offerFor(site: string, heedsLists?: boolean): ExportSource {
     this.followClock();
     // A replica of our own cluster needs everything, so that it can offer the same parts.
     if (site === this.cluster) return this;
-    let offer = this.#offers.get(site);
-    if (offer === undefined) this.#offers.set(site, (offer = new Offer(this, site)));
+    const offers = this.#offers.get(site) ?? [];
+    const offer =
+      offers.findLast((each) => each.heedsLists === (heedsLists ?? each.heedsLists)) ??
+      new Offer(this, site, heedsLists === true);
+    this.#offers.set(site, [...offers.filter((each) => each !== offer), offer]);
     this.calls?.update();
     return offer;
   }
@@ -89,6 +95,7 @@ export class OfferingLog extends ExportLog {
 
 /** The whole log while everything is offered to everybody; after that, a separate log that follows it. */
 class Offer implements ExportSource {
+  readonly heedsLists: boolean;
   readonly #full: OfferingLog;
   readonly #peer: string;
   readonly #changes = new Emitter();
@@ -97,7 +104,8 @@ class Offer implements ExportSource {
   /** Up to where the part has followed. */
   #at: Position = { epoch: '', revision: 0 };
 
-  constructor(full: OfferingLog, peer: string) {
+  constructor(full: OfferingLog, peer: string, heedsLists: boolean) {
+    this.heedsLists = heedsLists;
     this.#full = full;
     this.#peer = peer;
     full.onChange(() => {
@@ -135,7 +143,8 @@ class Offer implements ExportSource {
     if (this.#part === undefined) return health;
     const held = instancesOf(this.#full) - instancesOf(this.#part);
     // Nobody mirrors a limited export, so it may name what is meant for this peer alone.
-    const unexported = this.#full.unexported.listFor(this.#peer);
+    const lists = this.heedsLists ? this.#full.unexported : this.#full.unexportedOrRestricted;
+    const unexported = lists.listFor(this.#peer);
     return { ...health, withheld: (health.withheld ?? 0) + held, unexported, limited: true };
   }
 
@@ -243,7 +252,8 @@ class Offer implements ExportSource {
   }
 
   #isOffered({ offeredTo }: Pick<ExportRecord, 'offeredTo'>): boolean {
-    return isOfferedTo(this.#peer, withSuccessions(offeredTo, this.#full.successions));
+    const audience = this.heedsLists ? forHeeding(offeredTo) : offeredTo;
+    return isOfferedTo(this.#peer, withSuccessions(audience, this.#full.successions));
   }
 }
 

@@ -22,6 +22,7 @@ import {
   secretDifferences,
   secretNamesIn,
   uncopiedDifferences,
+  uncopiedProperty,
 } from '../../registry/codec/uncopied-fields.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
@@ -255,11 +256,14 @@ export class ConsumerViews {
     const copy = copyOf(contribution, original, content);
     const { name, differences } = comparedView(consumerView, copy, contribution);
     const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
+    const lacksList =
+      contribution.service.accessList !== undefined && !state.desired.keepsAccessLists();
     const lost = [
       ...ofAnyKind,
       ...(original.status === 'UP' ? uncopiedDifferences(original.properties, isSameKind) : []),
-      // Access lists concern consumers of every kind.
+      // Access lists concern consumers of every kind. An origin with 0.5.0 only names them in a property.
       ...uncopiedDifferences(contribution.exported.properties, true),
+      ...uncopiedDifferences(uncopiedProperty({ 'blacklist/whitelist': lacksList }), true),
     ];
     const all = [...differences, ...lost];
     const view = { name, differences: all.sort(bySeverity) };

@@ -37,6 +37,8 @@ export interface PeerObserver {
   roomFor?(peer: PeerState): number;
   /** Whether the registry here answers. */
   isAnswering?(): boolean;
+  /** Whether the registry here is of a kind that can have access lists. */
+  heedsAccessLists?(): boolean;
   /** Whether any copy may depend on `callConsent`. */
   usesCalls?(): boolean;
   /** The peer's canary has just changed. */
@@ -359,6 +361,9 @@ export class PeerState implements ImportSink {
   /** See `SilenceClock`. */
   frozen(forMs: number): void {
     this.#silence.frozen(forMs);
+  }
+  get heedsAccessLists(): boolean {
+    return this.#observer.heedsAccessLists?.() === true;
   }
   isAnswering(): boolean {
     return this.#observer.isAnswering?.() !== false;

@@ -10,6 +10,7 @@ import { absencePhase, type AbsencePhase } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
+import { copiesUnderList } from './access-lists.ts';
 import { Contributions } from './contributions.ts';
 import { DerivedCopies, type Derived, type DerivedOptions } from './derived-copies.ts';
 import type {
@@ -35,6 +36,7 @@ export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
   ) => Route | undefined;
   /** The registry here treats `Orders` and `orders` as the same name. */
   readonly ignoresCase: boolean;
+  readonly keepsAccessLists: () => boolean;
   readonly view: DerivedOptions['view'] & SpellingsOptions['view'] & Pick<LocalView, 'byKey'>;
   readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
@@ -47,6 +49,7 @@ export class DesiredState extends Contributions {
   readonly #routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
+  readonly keepsAccessLists: () => boolean;
 
   constructor(rules: CompiledRules, options: DesiredOptions) {
     super(rules, options.ignoresCase ? undefined : new Spellings(options));
@@ -63,6 +66,7 @@ export class DesiredState extends Contributions {
     };
     this.#view = options.view;
     this.#moves = options.moves;
+    this.keepsAccessLists = options.keepsAccessLists;
   }
 
   /** Yields the ids of all copies that a service may get, before conflicts are resolved. */
@@ -123,6 +127,7 @@ export class DesiredState extends Contributions {
     const { peer, source, verdict } = contribution;
     if (peer.isClosed) return;
     const copies = this.#view.byKey(contribution.keyText)?.copies;
+    const permitted = this.#permittedCopies(contribution);
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
     for (const instance of source.instances.values()) {
@@ -137,7 +142,9 @@ export class DesiredState extends Contributions {
         verdict.unreachable === 'show' ? undefined : this.#unreachableReason(derived, instance);
       if (!verdict.included) out('import-rule', because('excluded', { rule: verdict.ruleName }));
       else if (problem !== undefined) out(problem.code, problem.reason);
-      else if (phase.phase === 'expired') {
+      else if (permitted === 'none' || (permitted === 'present' && copies?.has(copyId) !== true)) {
+        out('import-rule', because('restricted'));
+      } else if (phase.phase === 'expired') {
         const { cluster } = peer;
         out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
       } else if (peer.hasEnded && copies?.has(copyId) !== true) {
@@ -158,6 +165,14 @@ export class DesiredState extends Contributions {
         instances.push(isUsual ? derived : { ...content, kept, marked, route });
       }
     }
+  }
+
+  #permittedCopies(contribution: Contribution): ReturnType<typeof copiesUnderList> {
+    const { service, keyText } = contribution;
+    if (service.accessList?.isOptional !== false) return 'all';
+    if (!this.keepsAccessLists()) return 'none';
+    const rivals = [...this.withAliases(keyText)].filter(({ verdict }) => verdict.included);
+    return copiesUnderList(contribution, this.#view.byKey(keyText), rivals);
   }
 
   #unreachableReason(

@@ -5,6 +5,7 @@ import { because } from '../../model/reason.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { serviceContentHash } from '../rules/copy.ts';
+import { isListOutdated } from './access-lists.ts';
 import { contentOwner } from './conflicts.ts';
 import { whenEmpty, withContracts, type EmptyService } from './contracts.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
@@ -52,6 +53,7 @@ export interface PlanInput {
   readonly abandoned: boolean;
   /** Set if a syncer made the service at a registry that stores contracts. */
   readonly contracts?: EmptyService | undefined;
+  readonly keepsAccessLists?: boolean;
   readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
@@ -80,6 +82,7 @@ export function computePlan(
     desired,
     contributions: offered.filter(isWanted),
     contracts,
+    keepsAccessLists: desiredState.keepsAccessLists(),
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
       echoCause(state, copy) ??
@@ -139,7 +142,7 @@ export function planService(input: PlanInput): ServicePlan {
     keyText,
     create: local === undefined && adds.length > 0 ? owner : undefined,
     update:
-      ours && !release && !remove && content !== undefined && differs(local, content)
+      ours && !release && !remove && content !== undefined && differs(local, content, input)
         ? content
         : undefined,
     release,
@@ -169,8 +172,9 @@ function ownerOf(
     .sort((left, right) => (left.source.serviceId < right.source.serviceId ? -1 : 1))[0];
 }
 
-function differs(local: LocalService, owner: Contribution): boolean {
+function differs(local: LocalService, owner: Contribution, input: PlanInput): boolean {
   return (
+    (input.keepsAccessLists === true && isListOutdated(local.service, owner.service)) ||
     local.madeBy !== owner.peer.cluster ||
     serviceContentHash(local.service) !== serviceContentHash(owner.service)
   );

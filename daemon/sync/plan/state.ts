@@ -115,6 +115,7 @@ export class SyncState {
       routeOf,
       kind: driver.kind,
       ignoresCase: driver.ignoresCase === true,
+      keepsAccessLists: () => driver.builtIn?.keepsAccessLists?.() === true,
       lowersCase: lowersCase(driver.kind),
       minLeaseSeconds: this.#minLeaseSeconds,
       normalise: (instance) => driver.normalise(instance),

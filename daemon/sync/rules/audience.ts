@@ -7,6 +7,21 @@ import { compilePattern } from './patterns.ts';
 /** Marks a site of `except` in that list. No name of a site begins with a space. */
 const notPrefix = ' not ';
 
+/** Marks a pattern that only admits syncers which heed access lists. For code that does not know it, it matches no site. */
+const heedingPrefix = ' heeding ';
+
+/** Returns the list for those of its sites that heed access lists. */
+export function onlyHeeding(offeredTo: Rule['to'] = ['*']): Rule['to'] {
+  return offeredTo.map((entry) => (entry.startsWith(notPrefix) ? entry : heedingPrefix + entry));
+}
+
+/** Returns the list as it applies to a syncer that heeds access lists. */
+export function forHeeding(offeredTo: Rule['to']): Rule['to'] {
+  return offeredTo?.map((one) =>
+    one.startsWith(heedingPrefix) ? one.slice(heedingPrefix.length) : one,
+  );
+}
+
 /** Returns the list for a rule; `undefined` if the rule offers its services to all sites. */
 export function offeredToOf({ to, except }: Pick<Rule, 'to' | 'except'>): Rule['to'] {
   return except === undefined ? to : [...(to ?? ['*']), ...except.map((site) => notPrefix + site)];

@@ -108,6 +108,13 @@ export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tag
   return verdict.choose?.(instance, service) ?? verdict;
 }
 
+/** Whether a native service may only go where its access list is in force: no rule includes it by its exact name. */
+export function isRestricted({ accessList }: Service, { sources }: RuleVerdict): boolean {
+  const isNaming = ({ action, match }: Rule) =>
+    action === 'include' && !/[*?]/.test(match.service ?? '*');
+  return accessList !== undefined && !sources.slice(-1).some(isNaming);
+}
+
 /** Whether a service with this `offeredTo` goes to `site`. */
 export function isOfferedTo(site: string, patterns: readonly string[] | undefined): boolean {
   return admits(patterns, site);

@@ -1,6 +1,6 @@
 // Services and instances as lists show them.
 
-import type { ComparedView } from '../../model/consumer-view.ts';
+import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
@@ -45,8 +45,8 @@ export interface Trace {
   readonly mayBeLost?: boolean;
   /** The export rule that keeps this native instance from other sites. */
   readonly withheldBy?: string;
-  /** The names of the secrets that this native instance and its service are exported without. */
-  readonly secrets?: readonly string[];
+  /** What stays here of this native instance and its service. */
+  readonly keptAtHome?: readonly ViewDifference[];
 }
 
 /** An endpoint that is different at other sites, by an export rule, or at its origin, by an import rule. */

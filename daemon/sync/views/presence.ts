@@ -1,6 +1,7 @@
 // Counts the instances of each service by site and status. Only services that have changed are counted again.
 
 import { affectsCalls } from '../../model/consumer-view.ts';
+import { serviceCenterKind } from '../../model/frameworks.ts';
 import { type InstanceStatus, type ServiceKey } from '../../model/service.ts';
 import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
 import type { LocalService } from '../local/local-view.ts';
@@ -8,7 +9,7 @@ import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
-import { choiceFor, type CompiledRules } from '../rules/rules.ts';
+import { choiceFor, isOfferedTo, isRestricted, type CompiledRules } from '../rules/rules.ts';
 import { shownPeers } from './peer-copies.ts';
 import { keyOf } from './plan-view.ts';
 import { payloadOf, type RowSources } from './rows.ts';
@@ -156,7 +157,11 @@ function countNatives(counts: Counts, { service, natives }: LocalService, state:
   counts.registered = counts.found = natives.size;
   counts.registeredUp = counts.foundUp = up;
   counts.exportedUp = exportedUp;
-  counts.offeredTo = verdict.offeredTo;
+  counts.offeredTo = isRestricted(service, verdict)
+    ? [...state.peers.all.values()]
+        .filter((peer) => peer.registryKind === serviceCenterKind)
+        .flatMap(({ cluster }) => (isOfferedTo(cluster, verdict.offeredTo) ? cluster : []))
+    : verdict.offeredTo;
 }
 
 function statusAtOrigin({ source, contribution }: DesiredInstance | LeftOut): InstanceStatus {

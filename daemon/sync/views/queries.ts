@@ -47,7 +47,7 @@ import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { copiedServices, siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
-import { originalEndpoints, rewrittenAt, buildTrace, keptSecrets } from './traces.ts';
+import { originalEndpoints, rewrittenAt, buildTrace, keptAtHome } from './traces.ts';
 import { countUnreadable } from './unplanned.ts';
 
 /** The parts of the engine that the answers need. */
@@ -113,7 +113,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     explain: async (subject) =>
       explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
     trace: (row) => buildTrace(state, deps.driver, row),
-    keptSecrets: () => keptSecrets(state),
+    keptAtHome: () => keptAtHome(state),
     frameworkFacts: (key) => frameworkFacts(state, key),
     ...calls,
     tryAddresses: createAddressTrial(

@@ -1,10 +1,12 @@
 // What the rows of instances do not show: that the registry has lost one, and what rules do to one on its way between
 // sites. Worked out on request, for `why`.
 
+import type { ViewDifference } from '../../model/consumer-view.ts';
+import { because } from '../../model/reason.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance, Service } from '../../model/service.ts';
-import { secretNamesIn } from '../../registry/codec/uncopied-fields.ts';
+import { secretDifferences, secretNamesIn } from '../../registry/codec/uncopied-fields.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
@@ -12,7 +14,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
-import { choiceFor } from '../rules/rules.ts';
+import { choiceFor, isRestricted } from '../rules/rules.ts';
 import { instanceWithoutSecrets, serviceWithoutSecrets } from '../rules/secrets.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 import type { InstanceRow, Queries, Rewritten, Trace } from '../types.ts';
@@ -37,31 +39,33 @@ export function buildTrace(
   const verdict = state.rules.exportVerdict(service);
   const { included, ruleName } = choiceFor(verdict, instance, service);
   if (!included) return { withheldBy: ruleName };
-  const secrets = secretsOf(service, [instance], verdict);
-  return secrets.length === 0 ? {} : { secrets };
+  const kept = keptOf(service, [instance], verdict);
+  return kept.length === 0 ? {} : { keptAtHome: kept };
 }
 
-/** Yields the exported services that have secrets, with the names of those that stay here. */
-export function* keptSecrets({ view, rules }: SyncState): ReturnType<Queries['keptSecrets']> {
+/** Yields what stays here of the exported services. */
+export function* keptAtHome({ view, rules }: SyncState): ReturnType<Queries['keptAtHome']> {
   for (const { service, natives } of view.services()) {
     const verdict = rules.exportVerdict(service);
     const exported = [...natives.values()].filter(
       (each) => choiceFor(verdict, each, service).included,
     );
-    const names = exported.length === 0 ? [] : secretsOf(service, exported, verdict);
-    if (names.length > 0) yield { service, names };
+    if (exported.length === 0) continue;
+    for (const difference of keptOf(service, exported, verdict)) yield { service, difference };
   }
 }
 
-function secretsOf(
+function keptOf(
   service: Service,
   instances: readonly Instance[],
-  { secrets }: RuleVerdict,
-): readonly string[] {
-  return [
-    serviceWithoutSecrets(service, secrets),
-    ...instances.map((each) => instanceWithoutSecrets(each, secrets)),
+  verdict: RuleVerdict,
+): readonly ViewDifference[] {
+  const names = [
+    serviceWithoutSecrets(service, verdict.secrets),
+    ...instances.map((each) => instanceWithoutSecrets(each, verdict.secrets)),
   ].flatMap(({ properties }) => secretNamesIn(properties));
+  const list = { kind: 'incomplete', reason: because('view-restricted') } as const;
+  return [...(isRestricted(service, verdict) ? [list] : []), ...secretDifferences(names)];
 }
 
 /** Yields the endpoints that a rule of this site rewrites, and whose form at the other end of the rule has `host`. */

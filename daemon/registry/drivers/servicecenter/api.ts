@@ -12,6 +12,7 @@ import { isUnscoped, unchanged, type Call, type Client } from './client.ts';
 import type { Tenant } from './options.ts';
 import { isAddressable } from './service-id.ts';
 import {
+  decodeAccessRule,
   decodeInstance,
   decodeInstances,
   decodeSchemas,
@@ -103,6 +104,12 @@ export interface ServiceCenterApi {
     signal: AbortSignal,
   ): Promise<Result<readonly Consumer[]>>;
   tags(tenant: Tenant, serviceId: string, signal?: AbortSignal): Promise<Result<StringMap>>;
+  /** Returns the blacklist or whitelist. Later versions of 2.x do not have this route. */
+  accessRules(
+    tenant: Tenant,
+    serviceId: string,
+    signal?: AbortSignal,
+  ): Promise<Result<readonly ReturnType<typeof decodeAccessRule>[]>>;
   schemas(
     tenant: Tenant,
     serviceId: string,
@@ -261,6 +268,10 @@ export function createApi(http: Client): ServiceCenterApi {
       get(tenant, `${serviceAt(serviceId)}/consumers`, { signal }, decodeConsumers),
     tags: (tenant, serviceId, signal) =>
       get(tenant, `${serviceAt(serviceId)}/tags?noCache=1`, { signal }, decodeTags),
+    accessRules: (tenant, serviceId, signal) =>
+      get(tenant, `${serviceAt(serviceId)}/rules?noCache=1`, { signal }, (body) =>
+        listIn(objectOf(body ?? {}, 'rules').rules, 'rules').map(decodeAccessRule),
+      ),
     schemas(tenant, serviceId, ids, signal) {
       const path = `${serviceAt(serviceId)}/schemas?withSchema=1&noCache=1`;
       return get(tenant, path, { large: true, signal }, (body) => decodeSchemas(body, ids));

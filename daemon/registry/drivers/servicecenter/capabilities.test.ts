@@ -97,6 +97,7 @@ it('does not replace a copy again and again because the server raises its health
       api,
       clock: new VirtualClock(),
       capabilities,
+      keepsAccessLists: () => false,
       mongodb: new MongoDb(api, capabilities),
       defaults: createServerDefaults(capabilities, () => 0),
       informer: { wrote: () => undefined, deleted: () => undefined, cacheOf: () => new Cache() },

@@ -29,6 +29,8 @@ export interface Capabilities {
   readonly ttlSeconds: number | undefined;
   readonly quota: { readonly services: number; readonly instances: number } | undefined;
   readonly rbac: boolean;
+  /** Whether services can have blacklists and whitelists. */
+  readonly accessLists: boolean;
   readonly replication: SelfReplication | undefined;
 }
 
@@ -73,6 +75,7 @@ export async function findCapabilities(
           ? { services: quota.service, instances: quota.instance }
           : undefined,
       rbac: config.enableRBAC === true,
+      accessLists: (await probeAccessLists(api, tenant)) ?? !is2x,
       replication: is2x ? await probeReplication(api) : undefined,
     },
   };
@@ -96,6 +99,16 @@ export function findingsOf(found: Capabilities): Record<string, string> {
     rbac: found.rbac ? 'on' : 'off',
     ...(found.replication && { 'replicates-to': found.replication.peers.join(', ') || '?' }),
   };
+}
+
+/** Asks for the list of an unknown service. Returns `undefined` if the answer does not tell whether the route exists. */
+async function probeAccessLists(
+  api: ServiceCenterApi,
+  tenant: Tenant,
+): Promise<boolean | undefined> {
+  const answer = await api.raw(tenant, 'GET', `/registry/microservices/${nobody}/rules`);
+  if (isRefusal(answer, codes.serviceGone)) return true;
+  return answer.kind === 'refused' && [404, 405].includes(answer.status) ? false : undefined;
 }
 
 /**

@@ -1,11 +1,17 @@
-// Reads the tags and schema texts of a service, and the dump, which shows where they have changed.
+// Reads the tags, schema texts and access list of a service, and the dump, which shows where they have changed.
 
-import type { Service, StringMap } from '../../../model/service.ts';
+import {
+  accessRuleText,
+  type AccessRule,
+  type Service,
+  type StringMap,
+} from '../../../model/service.ts';
+import { compareStrings } from '../../../support/compare-strings.ts';
 import { listIn, objectOf } from '../../http/json.ts';
 import type { Result } from '../../result.ts';
 import type { ServiceCenterApi } from './api.ts';
 import type { Tenant } from './options.ts';
-import type { ListedService } from './wire.ts';
+import { decodeAccessRule, type ListedService } from './wire.ts';
 
 export type Details = Pick<Service, 'tags' | 'schemas'>;
 
@@ -24,6 +30,27 @@ export async function readDetails(
   return { ok: true, value: { tags: tags.value, schemas: schemas.value } };
 }
 
+export type Access = Pick<Service, 'accessList'>;
+
+export async function readAccess(
+  api: ServiceCenterApi,
+  tenant: Tenant,
+  serviceId: string,
+): Promise<Result<Access>> {
+  const read = await api.accessRules(tenant, serviceId);
+  if (read.ok) return { ok: true, value: accessOf(read.value) };
+  // The servers of a registry are upgraded one by one.
+  const lacksRoute = read.error.kind === 'refused' && read.error.status === 404;
+  return lacksRoute ? { ok: true, value: {} } : read;
+}
+
+function accessOf(all: readonly AccessRule[]): Access {
+  const rules = all
+    .map(({ type, attribute, pattern }) => ({ type, attribute, pattern }))
+    .sort((left, right) => compareStrings(accessRuleText(left), accessRuleText(right)));
+  return rules.length === 0 ? {} : { accessList: { rules, isOptional: false } };
+}
+
 /** The content of a dump for one tenant (servicecenter.md §8). */
 export interface DumpedTenant {
   readonly tags: ReadonlyMap<string, StringMap>;
@@ -31,8 +58,8 @@ export interface DumpedTenant {
   readonly summaries: ReadonlyMap<string, string>;
   /** `serviceId/instanceId` of every instance. */
   readonly instances: ReadonlySet<string>;
-  /** The ids of the services with a blacklist or a whitelist. */
-  readonly restricted: ReadonlySet<string>;
+  /** By service. */
+  readonly access: ReadonlyMap<string, Access>;
 }
 
 /**
@@ -57,9 +84,15 @@ export function readDump(cache: Readonly<Record<string, unknown>>, tenant: Tenan
   for (const { parts } of elements(cache.instances, 'files', tenant, 2)) {
     instances.add(parts.join('/'));
   }
-  const rules = [...elements(cache.serviceRules, 'rules', tenant, 2)];
-  const restricted = new Set(rules.map(({ parts }) => parts[0] ?? ''));
-  return { tags, summaries, instances, restricted };
+  const rules = Map.groupBy(
+    elements(cache.serviceRules, 'rules', tenant, 2),
+    ({ parts }) => parts[0] ?? '',
+  );
+  const access = new Map<string, Access>();
+  for (const [serviceId, list] of rules) {
+    access.set(serviceId, accessOf(list.map(({ value }) => decodeAccessRule(value))));
+  }
+  return { tags, summaries, instances, access };
 }
 
 /**

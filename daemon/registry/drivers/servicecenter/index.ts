@@ -75,11 +75,13 @@ export function createDriver(
         createHealthCheck(client, tenantsOf(settings), () => source.hasSeveralDatabases),
       ),
       replication: () => source.replication,
+      keepsAccessLists: () => source.keepsAccessLists,
       sink: createSink({
         ...shared,
         lacks: (ref) => lacks(ref) && !source.isUnreadable(ref),
         lacksService,
         capabilities,
+        keepsAccessLists: () => source.keepsAccessLists,
         creating: () => source.creating(),
         detailsWritten,
       }),

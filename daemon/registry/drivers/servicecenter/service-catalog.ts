@@ -3,15 +3,20 @@
 // dump or our own write shows that they may have changed, and in a slow sweep.
 
 import { isDeepStrictEqual } from 'node:util';
-import { uncopiedKey } from '../../../model/stamp.ts';
+import { isSameAccessList } from '../../../model/service.ts';
 import type { CacheView, Group, InformerContext, PageOutput, Page } from '../../assemble.ts';
-import { uncopiedProperty } from '../../codec/uncopied-fields.ts';
 import { eachLimited, untilError } from '../../each-limited.ts';
 import type { RegistryError } from '../../result.ts';
 import { codes, isRefusal, type ServiceCenterApi } from './api.ts';
 import { equalMaps } from './content.ts';
 import { restoreService } from './codec.ts';
-import { readDetails, type Details, type DumpedTenant } from './details.ts';
+import {
+  readAccess,
+  readDetails,
+  type Access,
+  type Details,
+  type DumpedTenant,
+} from './details.ts';
 import { noRevision, type NameKey } from './find-bodies.ts';
 import type { Tenant } from './options.ts';
 import { mayBeOfOneService, UnreadableServices } from './unreadable.ts';
@@ -53,6 +58,7 @@ export class ServiceCatalog {
   readonly #api: ServiceCenterApi;
   readonly #informer: Pick<InformerContext, 'cacheOf'>;
   readonly #now: () => number;
+  readonly #hasAccessLists: () => boolean;
   readonly #services = new Map<string, KnownService>();
   readonly #names = new Map<Group, Name>();
   /** The ids in the last list. */
@@ -67,14 +73,15 @@ export class ServiceCatalog {
   #sweep: Iterator<string, undefined> = this.#services.keys();
   #sweeps = 0;
   #summaries: DumpedTenant['summaries'] | undefined;
-  #restricted: DumpedTenant['restricted'] = new Set();
 
   constructor(
     tenant: Tenant,
     api: ServiceCenterApi,
     informer: Pick<InformerContext, 'cacheOf'>,
     now: () => number,
+    hasAccessLists: () => boolean,
   ) {
+    this.#hasAccessLists = hasAccessLists;
     this.tenant = tenant;
     this.#api = api;
     this.#informer = informer;
@@ -200,13 +207,12 @@ export class ServiceCatalog {
     const { cache } = this;
     const before = this.#summaries ?? dumped.summaries;
     this.#summaries = dumped.summaries;
-    this.#restricted = dumped.restricted;
-    for (const [serviceId, { listed }] of this.#services) {
-      const { tags = {}, properties = {} } = cache.service(serviceId) ?? {};
+    for (const serviceId of this.#services.keys()) {
+      const cached = cache.service(serviceId);
       const isSame =
-        properties[uncopiedKey] === this.#propertiesOf(listed)[uncopiedKey] &&
+        isSameAccessList(cached ?? {}, dumped.access.get(serviceId) ?? {}) &&
         before.get(serviceId) === dumped.summaries.get(serviceId) &&
-        equalMaps(tags, dumped.tags.get(serviceId) ?? {});
+        equalMaps(cached?.tags ?? {}, dumped.tags.get(serviceId) ?? {});
       if (!isSame) this.#dirty.add(serviceId);
     }
     for (const { key, serviceId } of cache.entries()) {
@@ -215,11 +221,6 @@ export class ServiceCatalog {
     for (const key of dumped.instances) {
       if (cache.get(key) === undefined) this.resetRevision(key.slice(0, key.indexOf('/')));
     }
-  }
-
-  #propertiesOf({ serviceId, properties }: ListedService): ListedService['properties'] {
-    if (!this.#restricted.has(serviceId)) return properties;
-    return { ...properties, ...uncopiedProperty({ 'blacklist/whitelist': true }) };
   }
 
   /** Whether a schema text of this service may change without a sign in the dump. */
@@ -255,13 +256,18 @@ export class ServiceCatalog {
   ): Promise<RegistryError | undefined> {
     return untilError(services, parallelReads, async (listed) => {
       const { serviceId } = listed;
-      const details = await readDetails(this.#api, this.tenant, listed);
+      const read = this.#hasAccessLists()
+        ? await readAccess(this.#api, this.tenant, serviceId)
+        : undefined;
+      const access = read?.ok === true ? read.value : {};
+      const details = read?.ok === false ? read : await readDetails(this.#api, this.tenant, listed);
       if (details.ok || isRefusal(details.error, codes.serviceGone)) {
         this.unreadable.succeeded(serviceId);
         // The service was removed after the list was read. The next list shows that.
         if (!details.ok) return undefined;
         // Another list was applied meanwhile, and may name other schemas than we have read.
-        if (isCurrent(listed)) this.#put(listed, details.value, requestedMs, output);
+        if (isCurrent(listed))
+          this.#put(listed, { ...details.value, ...access }, requestedMs, output);
         else this.#dirty.add(serviceId);
         return undefined;
       }
@@ -271,7 +277,7 @@ export class ServiceCatalog {
       if (!this.unreadable.failed(listed, error, this.#now()) && !this.#synced) return error;
       // A new service stays out, because a rule may withhold it by its tags. An exported one keeps its instances.
       if (this.exported.has(serviceId) && !this.#services.has(serviceId)) {
-        this.#put(listed, { tags: {}, schemas: [] }, requestedMs, output);
+        this.#put(listed, { tags: {}, schemas: [], ...access }, requestedMs, output);
       }
       return undefined;
     });
@@ -279,7 +285,7 @@ export class ServiceCatalog {
 
   #put(
     listed: ListedService,
-    { tags, schemas }: Details,
+    details: Details & Access,
     requestedMs: number,
     output: PageOutput<undefined>,
   ): void {
@@ -304,8 +310,7 @@ export class ServiceCatalog {
     }
     this.#services.set(serviceId, { listed, name });
     if (!this.#listedIds.has(serviceId)) this.#equalsList = false;
-    const properties = this.#propertiesOf(listed);
-    const services = [restoreService({ ...fields, properties, tags, schemas })];
+    const services = [restoreService({ ...fields, ...details })];
     output.emit({ database: { tenant }, requestedMs, services });
   }
 

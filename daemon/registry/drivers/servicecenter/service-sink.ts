@@ -10,6 +10,7 @@ import {
 import {
   readInstanceStamp,
   readServiceStamp,
+  stampKeys,
   stampService,
   withoutStamp,
 } from '../../../model/stamp.ts';
@@ -22,6 +23,7 @@ import type { EnsuredService, ServiceRef, WriteResult } from '../../driver.ts';
 import { AnswerError, decodedCall, objectOf, stringAt } from '../../http/json.ts';
 import { conflict, done } from '../../write-failure.ts';
 import type { Result } from '../../result.ts';
+import { writeAccessRules } from './access-lists.ts';
 import { codes, isRefusal, isRefused, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { fitKey, fitService } from './codec.ts';
@@ -42,6 +44,7 @@ export interface ServiceSinkOptions {
   readonly api: ServiceCenterApi;
   readonly logger: Logger;
   readonly capabilities: () => Capabilities | undefined;
+  readonly keepsAccessLists: () => boolean;
   readonly creating: () => void;
   /** The tags and schemas of a service were written. */
   readonly detailsWritten: (ref: ServiceRef) => void;
@@ -50,6 +53,14 @@ export interface ServiceSinkOptions {
 export function createServiceSink(options: ServiceSinkOptions): StoredServices<ListedService> {
   const { api, logger } = options;
   const justCreated = expiringMap<string, true>(options.clock, unlisted);
+
+  /** Returns the service as this registry can have it. */
+  const fit = (wanted: Service): Service => {
+    const { accessList, ...service } = fitService(wanted);
+    if (accessList === undefined || !options.keepsAccessLists()) return service;
+    const properties = { ...service.properties, [stampKeys.accessList]: 'copied' };
+    return { ...service, properties, accessList };
+  };
 
   /** Returns the service with exactly this key, bypassing the cache. */
   const find = async (
@@ -115,6 +126,15 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     const ours = readServiceStamp(made.value.properties) === readServiceStamp(service.properties);
     // An application created it first.
     if (!ours) return existed(made.value);
+    if (service.accessList !== undefined) {
+      const listed = await writeAccessRules(api, made.value, service.accessList.rules, signal);
+      options.detailsWritten(made.value);
+      if (!listed.ok) {
+        // The next attempt would take it for complete, and put copies into it.
+        await api.raw(service, 'DELETE', `/registry/microservices/${encodeURIComponent(id.value)}`);
+        return listed;
+      }
+    }
     if (Object.keys(service.tags).length + service.schemas.length > 0) {
       const details = await writeFirstDetails(api, made.value, service, signal);
       options.detailsWritten(made.value);
@@ -201,12 +221,23 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
     create(service, signal) {
       options.creating();
       justCreated.set(serviceKeyText(service), true);
-      const fitted = fitService(service);
+      const fitted = fit(service);
       return create(fitted, fitted.alias, signal);
     },
 
     async update(existing, service, signal) {
-      const wanted = fitService(service);
+      const wanted = fit(service);
+      const hadList = options.keepsAccessLists() && stampKeys.accessList in existing.properties;
+      if (hadList || wanted.accessList !== undefined) {
+        const listed = await writeAccessRules(
+          api,
+          existing,
+          wanted.accessList?.rules ?? [],
+          signal,
+        );
+        options.detailsWritten(existing);
+        if (!listed.ok) return listed;
+      }
       if (!equalMaps(existing.properties, wanted.properties)) {
         const put = await putServiceProperties(api, existing, wanted.properties, signal);
         // The registry accepts more when it creates a service.

@@ -95,6 +95,8 @@ export class ServiceCenterSource implements Source {
   };
   /** `undefined` while no server answers. */
   capabilities: Capabilities | undefined;
+  /** As last found: unlike `capabilities`, it stays while the registry is away. */
+  keepsAccessLists = false;
   /** Of the last server that answered. */
   replication: Capabilities['replication'];
   readonly #options: SourceOptions;
@@ -122,7 +124,13 @@ export class ServiceCenterSource implements Source {
     this.#options = options;
     this.#clock = clock;
     this.#tenants = tenantsOf(settings).map((tenant) => {
-      const catalog = new ServiceCatalog(tenant, api, informer, () => clock.monotonicMs());
+      const catalog = new ServiceCatalog(
+        tenant,
+        api,
+        informer,
+        () => clock.monotonicMs(),
+        () => this.keepsAccessLists,
+      );
       const lookups = new Lookups(catalog, api, clock);
       return { catalog, lookups, listStep: { ...listStep }, needsList: false };
     });
@@ -353,6 +361,7 @@ export class ServiceCenterSource implements Source {
       logger.info({ ...found.value, address: api.address }, 'found a ServiceCenter');
     }
     this.capabilities = found.value;
+    this.keepsAccessLists = found.value.accessLists;
     this.replication = found.value.replication;
     // A rebuilt registry may reach the same revisions by chance.
     for (const { names } of this.#catalogs)

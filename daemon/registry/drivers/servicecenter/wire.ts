@@ -3,6 +3,7 @@
 // `AnswerError`.
 
 import type {
+  AccessRule,
   DataCenterInfo,
   HealthCheck,
   Instance,
@@ -119,6 +120,17 @@ export function decodeSchemas(body: unknown, ids: readonly string[]): Schema[] {
 /** Returns the tags of `GET .../tags`. */
 export function decodeTags(body: unknown): StringMap {
   return stringMapIn(objectOf(body ?? {}, 'tags').tags, 'tags');
+}
+
+/** Returns an entry of a blacklist or whitelist, with its id. */
+export function decodeAccessRule(value: unknown): AccessRule & { readonly id: string } {
+  const json = objectOf(value, 'rule');
+  return {
+    id: stringAt(json, 'ruleId'),
+    type: stringAt(json, 'ruleType'),
+    attribute: stringAt(json, 'attribute'),
+    pattern: stringAt(json, 'pattern'),
+  };
 }
 
 /** Returns the body of a registration. */

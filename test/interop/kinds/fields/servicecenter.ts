@@ -13,10 +13,11 @@ const rules = [{ ruleType: 'BLACK', attribute: 'ServiceName', pattern: 'stranger
 export const servicecenter: FieldCase = {
   kind: 'servicecenter',
   missing: undefined,
-  named: { hidden: 'invisible', ...(isReal && { rules: 'blacklist' }) },
+  named: { hidden: 'invisible' },
   exempt: {
     'identifies the entry': [
       ...['serviceId', ...times].map((field) => `service.${field}`),
+      ...(isReal ? ['ruleId', ...times].map((field) => `rules.0.${field}`) : []),
       ...['serviceId', 'instanceId', ...times].map((field) => `instance.${field}`),
     ],
     'the lease of a copy is the syncer’s': ['instance.healthCheck'],

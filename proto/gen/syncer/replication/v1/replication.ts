@@ -86,7 +86,11 @@ export interface ImporterHello {
   wantedCluster: string;
   /** Identity of the registry that the importer's cluster serves: tells two sites of one name apart. */
   registry: string;
-  predecessors: Predecessors | undefined;
+  predecessors:
+    | Predecessors
+    | undefined;
+  /** The importer writes copies of a service with an `access_list` only where that list is in force. */
+  heedsAccessLists?: boolean | undefined;
 }
 
 /** The sites whose place a cluster has taken by moves, the nearest first. Absent if the sender does not know. */
@@ -700,6 +704,21 @@ export interface Service {
   paths: Path[];
   /** As in `Instance`. */
   notCopied?: string | undefined;
+  accessList: AccessList | undefined;
+}
+
+/** The blacklist or whitelist of a service's consumers. */
+export interface AccessList {
+  rules: AccessRule[];
+  /** Copies may also exist where the list has no effect. */
+  isOptional: boolean;
+}
+
+export interface AccessRule {
+  /** BLACK or WHITE. */
+  type: string;
+  attribute: string;
+  pattern: string;
 }
 
 export interface Framework {
@@ -1034,6 +1053,7 @@ function createBaseImporterHello(): ImporterHello {
     wantedCluster: "",
     registry: "",
     predecessors: undefined,
+    heedsAccessLists: undefined,
   };
 }
 
@@ -1068,6 +1088,9 @@ export const ImporterHello: MessageFns<ImporterHello> = {
     }
     if (message.predecessors !== undefined) {
       Predecessors.encode(message.predecessors, writer.uint32(82).fork()).join();
+    }
+    if (message.heedsAccessLists !== undefined) {
+      writer.uint32(88).bool(message.heedsAccessLists);
     }
     return writer;
   },
@@ -1165,6 +1188,14 @@ export const ImporterHello: MessageFns<ImporterHello> = {
             message.predecessors = Predecessors.decode(reader, reader.uint32());
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.heedsAccessLists = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1194,6 +1225,7 @@ export const ImporterHello: MessageFns<ImporterHello> = {
     message.predecessors = (object.predecessors !== undefined && object.predecessors !== null)
       ? Predecessors.fromPartial(object.predecessors)
       : undefined;
+    message.heedsAccessLists = object.heedsAccessLists ?? undefined;
     return message;
   },
 };
@@ -6384,6 +6416,7 @@ function createBaseService(): Service {
     schemas: [],
     paths: [],
     notCopied: undefined,
+    accessList: undefined,
   };
 }
 
@@ -6442,6 +6475,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.notCopied !== undefined) {
       writer.uint32(146).string(message.notCopied);
+    }
+    if (message.accessList !== undefined) {
+      AccessList.encode(message.accessList, writer.uint32(154).fork()).join();
     }
     return writer;
   },
@@ -6603,6 +6639,14 @@ export const Service: MessageFns<Service> = {
             message.notCopied = reader.string();
             continue;
           }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.accessList = AccessList.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6640,6 +6684,155 @@ export const Service: MessageFns<Service> = {
     message.schemas = object.schemas?.map((e) => Schema.fromPartial(e)) || [];
     message.paths = object.paths?.map((e) => Path.fromPartial(e)) || [];
     message.notCopied = object.notCopied ?? undefined;
+    message.accessList = (object.accessList !== undefined && object.accessList !== null)
+      ? AccessList.fromPartial(object.accessList)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseAccessList(): AccessList {
+  return { rules: [], isOptional: false };
+}
+
+export const AccessList: MessageFns<AccessList> = {
+  encode(message: AccessList, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.rules) {
+      AccessRule.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.isOptional !== false) {
+      writer.uint32(16).bool(message.isOptional);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AccessList {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAccessList();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.rules.push(AccessRule.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.isOptional = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AccessList>): AccessList {
+    return AccessList.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AccessList>): AccessList {
+    const message = createBaseAccessList();
+    message.rules = object.rules?.map((e) => AccessRule.fromPartial(e)) || [];
+    message.isOptional = object.isOptional ?? false;
+    return message;
+  },
+};
+
+function createBaseAccessRule(): AccessRule {
+  return { type: "", attribute: "", pattern: "" };
+}
+
+export const AccessRule: MessageFns<AccessRule> = {
+  encode(message: AccessRule, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.type !== "") {
+      writer.uint32(10).string(message.type);
+    }
+    if (message.attribute !== "") {
+      writer.uint32(18).string(message.attribute);
+    }
+    if (message.pattern !== "") {
+      writer.uint32(26).string(message.pattern);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AccessRule {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAccessRule();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.type = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.attribute = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.pattern = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AccessRule>): AccessRule {
+    return AccessRule.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AccessRule>): AccessRule {
+    const message = createBaseAccessRule();
+    message.type = object.type ?? "";
+    message.attribute = object.attribute ?? "";
+    message.pattern = object.pattern ?? "";
     return message;
   },
 };
