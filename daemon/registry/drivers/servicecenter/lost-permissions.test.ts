@@ -18,6 +18,7 @@ function start(memory?: RegistryMemory, domains = ['default']) {
         const listed = [...services].filter((id) => domain !== 'default' || !hidden.has(id));
         return ok({ services: listed.map((id) => ({ serviceId: id, serviceName: id })) });
       }
+      if (path.endsWith('/rules')) return refused(404);
       const [, id] = /\/microservices\/([^/?]+)/.exec(path) ?? [];
       if (id !== undefined) {
         if (!path.includes('/tags')) asked.push(id);
