@@ -10,7 +10,7 @@ const admitting = (pattern: string): Service => ({
   accessList: { rules: [{ type: 'WHITE', attribute: 'ServiceName', pattern }], isOptional: false },
 });
 const from = (cluster: string, service: Service) =>
-  ({ peer: { cluster }, service }) as Contribution;
+  ({ peer: { cluster }, service }) as unknown as Contribution;
 const here = (service: Service, madeBy?: string) =>
   ({ service, madeBy, natives: new Map() }) as unknown as LocalService;
 const payroll = from('a', admitting('hr'));

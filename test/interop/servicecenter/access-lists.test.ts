@@ -41,7 +41,9 @@ async function startSite(kind: RegistryKind) {
   const ask = async (...words: string[]) => (await askSyncer(dataDir, words)).out;
   const start = async (cluster: string, more: Partial<DaemonOptions>) => {
     const daemon = await startDaemon({ cluster, registries: [registry.url], dataDir, ...more });
-    onTestFinished(async () => void (await daemon.stop('SIGKILL')));
+    onTestFinished(async () => {
+      await daemon.stop('SIGKILL');
+    });
     return daemon;
   };
   return { start, base, applications, dataDir, finders, ask };
