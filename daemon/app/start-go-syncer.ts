@@ -51,6 +51,7 @@ export function createGoAdapter(
       !isWorkstation(config) &&
       // A pause does not stop this exchange.
       (site.reviewReason() === undefined || engine.status().reviewReason === undefined) &&
+      engine.unconfirmed === undefined &&
       security.mode !== 'waiting' &&
       security.pool?.roster.isClosed !== true,
     isLeader,

@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { Emitter } from '../../../proto/system/emitter.ts';
-import { inNetworks, privateNetworkOf } from '../../model/network.ts';
+import { isPrivateAddress } from '../../model/network.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import { hostPort, readAddress } from '../../support/address.ts';
 import { every, type Clock, type Timer } from '../../support/clock.ts';
@@ -38,9 +38,6 @@ export interface AdmittedHostsOptions extends AdmissionSettings {
   readonly clock: Clock;
   readonly logger: Logger;
 }
-
-const isOnLink = inNetworks(['127.0.0.0/8', '::1', '169.254.0.0/16', 'fe80::/10']);
-const isPrivate = (host: string): boolean => isOnLink(host) || privateNetworkOf(host) !== undefined;
 
 const otherReplicas = 2;
 const resolveEveryMs = 30_000;
@@ -102,7 +99,7 @@ export class AdmittedHosts implements HostCheck {
   admits(given: string): boolean {
     if (!this.isOpen) return true;
     const host = canonicalHost(given);
-    return this.#named.has(host) || (this.#guard === undefined && isPrivate(host));
+    return this.#named.has(host) || (this.#guard === undefined && isPrivateAddress(host));
   }
 
   /** Whether another site may admit somebody whom this one would refuse. */
@@ -153,7 +150,11 @@ export class AdmittedHosts implements HostCheck {
     );
     return [...bySite].map(([site, syncers]) => {
       const hosts = [...new Set(syncers.map(({ host }) => host))].sort();
-      return { site, hosts, why: hosts.every(isPrivate) ? (this.#guard ?? 'public') : 'public' };
+      return {
+        site,
+        hosts,
+        why: hosts.every(isPrivateAddress) ? (this.#guard ?? 'public') : 'public',
+      };
     });
   }
 
@@ -193,7 +194,7 @@ export class AdmittedHosts implements HostCheck {
     const { site: own, hasReplicas } = this.#options;
     if (!hasReplicas || site !== own || this.#guard === undefined) return false;
     const known = [...this.#stored].filter(([at, of]) => of === own && at !== this.#ownHost);
-    return known.length < otherReplicas && (isPrivate(host) || this.admits(host));
+    return known.length < otherReplicas && (isPrivateAddress(host) || this.admits(host));
   }
 
   #isExpected({ site }: SeenSyncer): boolean {

@@ -29,7 +29,7 @@ export interface GoAdapterOptions extends Omit<ResponderOptions, 'sites' | 'inhe
   readonly storedExport: StoredExport | undefined;
   sinkFor(site: string): ImportSink;
   connect(site: string, address: string, tls: boolean): GoClient;
-  /** False in a closed pool, and while the rules wait for a review after an upgrade. */
+  /** False in a closed pool, and while the site waits for a review after an upgrade or a restore. */
   isOffered(): boolean;
   isLeader(): boolean;
   readonly logger: Logger;

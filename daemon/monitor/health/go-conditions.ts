@@ -32,7 +32,7 @@ export function goConditions({
     ...sites.flatMap(siteConditions),
     ...unsupported.map(({ cluster: subject }) => {
       const isVersion2 = view?.goSites?.some(({ cluster }) => cluster === subject) === true;
-      // In an open pool, only a review after an upgrade turns the exchange off.
+      // In an open pool, only a review after an upgrade or a restore turns the exchange off.
       const refusal = pool?.standing === 'closed' ? 'closed' : 'review';
       const values = { why: isVersion2 ? 'version' : refusal };
       return condition('peer-foreign-version', { subject, values });
