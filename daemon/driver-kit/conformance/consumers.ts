@@ -4,6 +4,7 @@ import type { ConsumerView } from '../../model/consumer-view.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { readInstanceStamp, stampInstance } from '../../model/stamp.ts';
 import type { InstanceRef, WriteResult } from '../../registry/driver.ts';
+import { eachLimited } from '../../registry/each-limited.ts';
 import { expect, it, type PromiseContext } from './harness.ts';
 import {
   sampleInstance,
@@ -83,7 +84,9 @@ export function consumerPromises(sceneOf: () => Scene): void {
   it('keeps services with odd names apart, or refuses them with a reason', async (context) => {
     const scene = sceneOf();
     const { observed } = scene;
-    const results = await Promise.all(oddNames.map((name) => write(scene, name)));
+    const results: WriteResult<Written>[] = [];
+    // All at once, their handshakes would make each other time out on a busy machine, at every attempt.
+    await eachLimited(oddNames, 4, async (name) => void results.push(await write(scene, name)));
     for (const result of results) {
       if (!result.ok) expect(result.failure.detail).not.toBe('');
     }
