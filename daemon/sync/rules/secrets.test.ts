@@ -43,6 +43,7 @@ it.each<StringMap>([
   { side: 'provider', interface: 'a.Api', token: 'abc', 'default.token': 'abc' },
   { 'dubbo.metadata.revision': '1', token: 'abc' },
   { urls: '["dubbo://10.0.0.1:20880/a.Api?token=abc&side=provider"]' },
+  { home: 'http://host:80/@team', page: 'http://[fd00::1]:80/@team', options: '-Xmx1g -Dzone=a' },
   { owner: '{"home":"http://host:80","mail":"a@example.com"}' },
 ])('lets switches, and what a call needs, cross: %j', (properties) => {
   expect(crossing(properties)).toEqual([properties, []]);
@@ -53,6 +54,13 @@ it.each([
   ['jdbc:mysql://db/shop?password=x&ssl=true', 'jdbc:mysql://db/shop?ssl=true'],
   ['https://host/health?access_token=x', 'https://host/health'],
   ['Server=db;Password=x;Database=shop', 'Server=db;Database=shop'],
+  ['https://u:ab/x@h/y', 'https://h/y'],
+  ['https://u:ab#x@h/y', 'https://h/y'],
+  ['jdbc:oracle:thin:scott/x@h:1521:shop', 'jdbc:oracle:thin:@h:1521:shop'],
+  ['root:x@tcp(h:3306)/shop', 'tcp(h:3306)/shop'],
+  ['host=h user=a password=x', 'host=h user=a'],
+  ['-Xmx1g -Ddb.password=x', '-Xmx1g'],
+  ['Module required username="a" password="x y";', 'Module required username="a"'],
   ['{"db":{"password":"x"}}', undefined],
   ['-----BEGIN EC PRIVATE KEY-----\nx', undefined],
 ])('finds the secret in the value %j', (note, rest) => {
@@ -83,13 +91,14 @@ it('cleans endpoints and the health check', () => {
 it('cleans the properties, tags and paths of a service', () => {
   const service = serviceWithoutSecrets({
     ...blankService,
+    description: 'Log in with password=hunter2',
     properties: { password: 'hunter2' },
     tags: { apiKey: 'hunter2', tier: 'gold' },
     paths: [{ path: '/', property: { token: 'hunter2' } }],
   });
   expect(JSON.stringify(service)).not.toContain('hunter2');
   expect(service.tags).toEqual({ tier: 'gold' });
-  expect(secretNamesIn(service.properties)).toEqual(['apiKey', 'password', 'token']);
+  expect(secretNamesIn(service.properties)).toEqual(['apiKey', 'description', 'password', 'token']);
 });
 
 it('lets only those cross that a rule names', () => {

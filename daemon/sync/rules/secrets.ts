@@ -24,8 +24,10 @@ export function serviceWithoutSecrets(service: Service, allowed?: readonly Patte
   const filter = new SecretFilter(allowed);
   const [properties, tags] = [filter.map(service.properties), filter.map(service.tags)];
   const paths = service.paths.map((each) => ({ ...each, property: filter.map(each.property) }));
+  const description = filter.address('description', service.description);
   if (filter.names.size === 0) return service;
-  return { ...service, tags, paths, properties: withSecretNames(properties, filter.names) };
+  const named = withSecretNames(properties, filter.names);
+  return { ...service, description, tags, paths, properties: named };
 }
 
 class SecretFilter {
@@ -109,14 +111,23 @@ function hasSecretField(value: string): boolean {
   return fields.some(([, key = '', inner = '']) => isSecret(key, inner));
 }
 
-/** Returns a text without the logins and secret parameters of the URLs and connection strings in it. */
+/** `user:password@` in a URL. A password may have a `/` or `#`, unless it begins like a port. */
+const urlLogin = /(?<=:\/\/)[^\s/?#:"[]*:(?:[^\s/?#"]*|(?!\d*[/?#])[^\s"@]{1,200})@/g;
+/** The logins of Oracle's driver for Java, and of MySQL's for Go. */
+const driverLogin =
+  /(?<=jdbc:oracle:\w+:)[^\s@]{1,300}(?=@)|^[\w.-]+:\S{0,200}@(?=(?:tcp|unix)\()/g;
+/** `key=value` in a URL, a connection string or a command line. */
+const parameter = /(?<=^|[?&;\s])([\w.-]+)=("[^"]*"|'[^']*'|[^\s&;#"]*)[&;]?/g;
+
+/** Returns a text without the logins and secret parameters of the URLs, connection strings and options in it. */
 export function withoutCredentials(text: string): string {
   if (!/[@=]/.test(text)) return text;
   const isDubbo = /\b(dubbo|tri):\/\//.test(text);
   const rest = text
-    .replaceAll(/(?<=:\/\/)[^\s/?#:"]*:[^\s/?#"]*@/g, '')
-    .replaceAll(/(?<=^|[?&;])([\w.-]+)=([^\s&;#"]*)[&;]?/g, (pair, key: string, value: string) =>
+    .replaceAll(urlLogin, '')
+    .replaceAll(driverLogin, '')
+    .replaceAll(parameter, (pair, key: string, value: string) =>
       isSecret(key, value) && !(isDubbo && /^(default\.)?token$/.test(key)) ? '' : pair,
     );
-  return rest === text ? text : rest.replace(/[?&;]$/, '');
+  return rest === text ? text : rest.replace(/[?&; ]$/, '');
 }
