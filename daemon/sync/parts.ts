@@ -100,7 +100,7 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     reportTo: (peer) => importReport(parts, peer),
     roomFor: (peer) => roomFor(peer, parts.state.peers.all, parts.log.size, capacity),
     isAnswering: () => parts.state.isAnswering,
-    heedsAccessLists: () => parts.driver.builtIn?.keepsAccessLists !== undefined,
+    heedsAccessLists: () => parts.driver.builtIn?.keepsAccessLists?.() === true,
     usesCalls: () => parts.state.rules.hasVia,
   });
   const exporting = addExport(planning, coordinator);

@@ -78,6 +78,8 @@ export class ImporterSession {
   #isAccepted = false;
   /** Whether the peer was too old at any time of this session. Its records are dropped from then on. */
   #wasTooOld = false;
+  /** As our Hello has said. */
+  #heedsLists = false;
   #noCalls: PeerHeartbeat['noCalls'];
   /** The last report that was sent to the exporter, and when, monotonic. */
   #echo: { readonly reported: readonly unknown[]; readonly atMs: number } | undefined;
@@ -336,6 +338,10 @@ export class ImporterSession {
       this.#end({ code: 'lost', reason: 'it was upgraded, and its export is asked for again' });
       return true;
     }
+    if (this.#heedsLists !== (sink.heedsAccessLists === true)) {
+      this.#end({ code: 'lost', reason: 'the registry here is another kind of server' });
+      return true;
+    }
     const refusedMs = this.#incoming.refusedMs ?? Infinity;
     if (clock.monotonicMs() - refusedMs < limits.refusedForMs) return false;
     this.#end({ code: 'lost', reason: 'its export was too large, and is asked for again' });
@@ -371,7 +377,7 @@ export class ImporterSession {
       position: sink.position,
       windowBytes: limits.windowBytes,
       wantedCluster: sink.cluster,
-      ...(sink.heedsAccessLists === true && { heedsAccessLists: true }),
+      ...((this.#heedsLists = sink.heedsAccessLists === true) && { heedsAccessLists: true }),
       predecessors: this.#options.successors?.predecessorsOf(cluster),
     });
   }

@@ -90,7 +90,9 @@ export class MirroredExports {
       away: (forMs) => sink.away?.(forMs),
       digests: () => sink.digests(),
       bucket: (index) => sink.bucket(index),
-      heedsAccessLists: sink.heedsAccessLists === true,
+      get heedsAccessLists() {
+        return sink.heedsAccessLists === true;
+      },
       isAnswering: () => sink.isAnswering?.() !== false,
       report: () => sink.report(),
     };

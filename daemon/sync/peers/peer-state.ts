@@ -37,7 +37,7 @@ export interface PeerObserver {
   roomFor?(peer: PeerState): number;
   /** Whether the registry here answers. */
   isAnswering?(): boolean;
-  /** Whether the registry here is of a kind that can have access lists. */
+  /** Whether the registry here has access lists. */
   heedsAccessLists?(): boolean;
   /** Whether any copy may depend on `callConsent`. */
   usesCalls?(): boolean;

@@ -75,7 +75,10 @@ it.skipIf(missing !== undefined)(
     await Promise.all([other.start('other', { join }), lab.start('lab', { join })]);
 
     await expect.poll(other.finders, patiently).toEqual(['hr']);
-    await expect.poll(() => lab.ask('why', 'payroll', '--json'), patiently).toContain('restricted');
+    await expect
+      .poll(() => lab.ask('why', 'payroll', '--json'), patiently)
+      .toContain('unexported-there');
+    expect(await lab.ask('instances', 'payroll', '--json')).not.toContain('payroll.invalid');
     expect(await lab.finders()).toEqual([]);
     expect(await home.ask('diff', '--json')).toContain('It has a blacklist or whitelist');
 

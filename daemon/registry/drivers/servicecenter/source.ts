@@ -95,8 +95,8 @@ export class ServiceCenterSource implements Source {
   };
   /** `undefined` while no server answers. */
   capabilities: Capabilities | undefined;
-  /** As last found: unlike `capabilities`, it stays while the registry is away. */
-  keepsAccessLists = false;
+  /** As last found: unlike `capabilities`, it stays while the registry is away. True until then, or origins would withdraw copies. */
+  keepsAccessLists = true;
   /** Of the last server that answered. */
   replication: Capabilities['replication'];
   readonly #options: SourceOptions;
