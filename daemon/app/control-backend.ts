@@ -88,6 +88,7 @@ export function controlBackend(
       waiting: () => parts.hosts.waiting(),
       meantBy: (word) => parts.hosts.meantBy(word),
       admit: (syncers) => parts.hosts.admit(syncers),
+      forget: (name) => parts.hosts.forget(name),
       hasStrangers: () => parts.gossip.hasStrangers(),
       waitingMembers: () => parts.gossip.hidden(),
     },

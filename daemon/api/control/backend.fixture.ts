@@ -254,6 +254,7 @@ export function fixtureBackend(
       waiting: () => [],
       meantBy: () => [],
       admit: () => undefined,
+      forget: () => undefined,
       hasStrangers: () => false,
       waitingMembers: () => [],
     },

@@ -190,7 +190,7 @@ export interface ControlBackend {
   /** Stores another name for this site, and restarts (app/rename.ts). */
   rename(name: string, dryRun: boolean): Promise<void>;
   /** Who waits to take part in an open pool. */
-  readonly admission: Pick<AdmittedHosts, 'waiting' | 'meantBy' | 'admit'> & {
+  readonly admission: Pick<AdmittedHosts, 'waiting' | 'meantBy' | 'admit' | 'forget'> & {
     hasStrangers(): boolean;
     waitingMembers(): ReturnType<Directory['members']>;
   };

@@ -8,7 +8,7 @@ const actions: readonly string[] = ['', 'plan', 'close', 'reopen'];
 
 /** `named` is empty for all copies. Throws if the site is unknown or connected. */
 export function closeSite(
-  backend: Pick<ControlBackend, 'identity' | 'engine' | 'sites' | 'closeSite'>,
+  backend: Pick<ControlBackend, 'identity' | 'engine' | 'sites' | 'closeSite' | 'admission'>,
   named: string,
   action: string,
   by: Person,
@@ -21,6 +21,7 @@ export function closeSite(
   if (action === 'reopen') backend.closeSite(site, true, by);
   if (site !== undefined && action !== 'reopen') requireClosable(backend, site);
   if (action === 'close') backend.closeSite(site, false, by);
+  if (action === 'close' && site !== undefined) backend.admission.forget(site);
   const services = engine.closing(site).map(({ copies, isRemoved, ...key }) => {
     return { key, copies, removed: isRemoved };
   });

@@ -82,12 +82,22 @@ describe('an address', () => {
     expect((await started()).hosts.admits('203.0.113.6')).toBe(false);
   });
 
+  it('waits again once its site is retired, unless another site runs there', async () => {
+    const { hosts, saved } = await started();
+    hosts.admit(at('far', '203.0.113.5', '203.0.113.6'));
+    hosts.see(at('successor', '203.0.113.6'), '10.0.0.1');
+    hosts.forget('far');
+    expect([hosts.admits('203.0.113.5'), ...saved.keys()]).toEqual([false, 'admitted/203.0.113.6']);
+  });
+
   it('is checked before it is dialled, whatever name gossip gives it', async () => {
     const { hosts } = await started({ typed: ['hub.test'] });
     expect(await hosts.admittedAddress('hub.test:1', 'a')).toBe('hub.test:1');
     expect(await hosts.admittedAddress('inside.test:1', 'a')).toBe('10.0.0.7:1');
     await expect(hosts.admittedAddress('outside.test:1', 'a')).rejects.toThrow('not admitted');
-    expect(hosts.waiting()).toEqual([{ site: 'a', hosts: ['203.0.113.9'], why: 'public' }]);
+    expect(hosts.waiting()).toEqual([
+      { site: 'a', hosts: ['203.0.113.9'], why: 'public', isOnlyAnnounced: true },
+    ]);
   });
 
   it('needs no admission where certificates decide', async () => {

@@ -24,6 +24,8 @@ export interface WaitingSite {
   readonly hosts: readonly string[];
   /** Why it is not admitted by itself. */
   readonly why: 'public' | 'login' | 'balancer';
+  /** Set if these are only addresses that it tells us to dial. It may be connected from another one. */
+  readonly isOnlyAnnounced?: true;
 }
 
 export interface AdmittedHostsOptions extends AdmissionSettings {
@@ -37,6 +39,10 @@ export interface AdmittedHostsOptions extends AdmissionSettings {
   readonly expected?: { readonly sites: readonly string[]; readonly untilMs: number } | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+interface Refusal extends SeenSyncer {
+  readonly isAnnounced?: boolean;
 }
 
 const otherReplicas = 2;
@@ -71,7 +77,7 @@ export class AdmittedHosts implements HostCheck {
 
   constructor(options: AdmittedHostsOptions) {
     this.#options = options;
-    this.#refused = expiringMap<string, SeenSyncer>(options.clock, refusals);
+    this.#refused = expiringMap<string, Refusal>(options.clock, refusals);
     for (const [key, site] of options.saved) this.#take(key, site);
     this.#update();
   }
@@ -114,15 +120,15 @@ export class AdmittedHosts implements HostCheck {
     const found = await addressesOf(host);
     const admitted = found.find((one) => this.admits(one));
     if (admitted !== undefined) return hostPort(admitted, Number(port));
-    for (const one of found) this.refused(site, one);
+    for (const one of found) this.refused(site, one, true);
     throw new Error(`${host} is not admitted here`);
   }
 
-  refused(site: string, given: string): void {
+  refused(site: string, given: string, isAnnounced = false): void {
     const host = canonicalHost(given);
-    const key = `${host} ${site}`;
+    const key = `${isAnnounced} ${host} ${site}`;
     const isNew = !this.#refused.has(key);
-    this.#refused.set(key, { site, host });
+    this.#refused.set(key, { site, host, isAnnounced });
     if (!isNew) return;
     this.#options.logger.warn({ site, host }, `a syncer at ${host} waits for "syncer accept"`);
     this.#resolveSoon();
@@ -143,7 +149,7 @@ export class AdmittedHosts implements HostCheck {
   }
 
   waiting(): readonly WaitingSite[] {
-    const all = [...this.#gossiped, ...this.#refused.values()];
+    const all: Refusal[] = [...this.#gossiped, ...this.#refused.values()];
     const bySite = Map.groupBy(
       all.filter(({ host }) => !this.admits(host)),
       ({ site }) => site,
@@ -154,6 +160,7 @@ export class AdmittedHosts implements HostCheck {
         site,
         hosts,
         why: hosts.every(isPrivateAddress) ? (this.#guard ?? 'public') : 'public',
+        ...(syncers.every(({ isAnnounced }) => isAnnounced) && { isOnlyAnnounced: true }),
       };
     });
   }
@@ -166,7 +173,7 @@ export class AdmittedHosts implements HostCheck {
     return this.admits(host) ? [] : [all.find((one) => one.host === host) ?? { site: '', host }];
   }
 
-  /** Admits these hosts for good. */
+  /** Admits these hosts until their site is retired. */
   admit(syncers: readonly SeenSyncer[]): void {
     const added = syncers.filter(({ host }) => !this.#stored.has(canonicalHost(host)));
     for (const { site, host } of added) {
@@ -176,7 +183,17 @@ export class AdmittedHosts implements HostCheck {
     if (added.length > 0) this.#update();
   }
 
-  /** Admits for good who takes part now. The successor of a move may have a registry with a login. */
+  /** Ends the admission of a retired site's hosts, which may be given to somebody else. Those in use stay. */
+  forget(site: string): void {
+    for (const [host, of] of this.#stored) {
+      if (of !== site || this.#gossiped.some((one) => one.host === host)) continue;
+      this.#stored.delete(host);
+      this.#options.overrides.deleteState(overrideKeys.admitted + host);
+    }
+    this.#update();
+  }
+
+  /** Stores the admission of those who take part now. The successor of a move may have a registry with a login. */
   keepPresent(): void {
     const { site } = this.#options;
     const own = this.#ownHost === undefined ? [] : [{ site, host: this.#ownHost }];

@@ -71,8 +71,13 @@ export function tooOldConditions({
   });
 }
 
-function waitingConditions({ waiting = [] }: HealthInput): readonly Condition[] {
-  return waiting.slice(0, maxWaiting).map(({ site: subject, hosts, why }) => {
+function waitingConditions({ waiting = [], sync }: HealthInput): readonly Condition[] {
+  const isConnected = (site: string): boolean =>
+    sync.peers.some(({ cluster, link }) => cluster === site && link === 'connected');
+  const shown = waiting.filter(
+    ({ site, isOnlyAnnounced = false }) => !isOnlyAnnounced || !isConnected(site),
+  );
+  return shown.slice(0, maxWaiting).map(({ site: subject, hosts, why }) => {
     const values = { addresses: hosts.join(', '), why, word: shellWord(subject) };
     return condition('member-waits', { subject, values });
   });

@@ -29,6 +29,7 @@ export function syncHandlers(
     | 'poolView'
     | 'exportStatuses'
     | 'closeSite'
+    | 'admission'
   >,
   serve: Serve,
 ) {
