@@ -13,7 +13,8 @@ import { keptIdentity, rememberName } from '../config/site-name.ts';
 import { createSingleCoordinator } from '../ha/coordinator-single.ts';
 import type { Coordinator } from '../ha/coordinator.ts';
 import { because } from '../model/reason.ts';
-import { storedSuccessions } from '../mesh/directory/address-book.ts';
+import { storedAddresses, storedSuccessions } from '../mesh/directory/address-book.ts';
+import { sitePlaces } from '../mesh/directory/site-places.ts';
 import { Directory } from '../mesh/directory/directory.ts';
 import { createSingleWithEtcd } from '../ha/single-syncer-etcd.ts';
 import { awaitingReplicas } from '../ha/single-syncer-start.ts';
@@ -246,6 +247,7 @@ export function createSync(
   );
   const driver = coordinator.fence(sameRegistry.driver);
   const dialScope = new MachineScope(clock);
+  const { hostsOf, placeOf } = sitePlaces(directory, storedAddresses(dataDir));
   const engine = createSyncEngine({
     cluster,
     driver,
@@ -267,7 +269,8 @@ export function createSync(
       isProbingOff: config.reach.try.includes('off'),
     },
     connect: tcpProbe,
-    mayProbe: (peer, host) => mayProbe(host, config.reach.try, directory.hostsOf(peer)),
+    mayProbe: (peer, host) => mayProbe(host, config.reach.try, hostsOf(peer)),
+    placeOf,
     clock,
     random,
     logger: loggerOf('sync'),

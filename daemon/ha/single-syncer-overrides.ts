@@ -93,6 +93,8 @@ export function followSingleSyncerOverrides(
 /** Closed sites are left out: their copies are gone, and the replicas have never heard of them. */
 function isAdopted(key: string): boolean {
   // The names of moved services do not fit into gossip. The replica that has them writes them to etcd.
-  const { retired, formerNames, hasMoved } = overrideKeys;
-  return isOverride(key) && ![retired, formerNames, hasMoved].some((one) => key.startsWith(one));
+  const { retired, formerNames, hasMoved, probes } = overrideKeys;
+  return (
+    isOverride(key) && ![retired, formerNames, hasMoved, probes].some((one) => key.startsWith(one))
+  );
 }

@@ -24,6 +24,8 @@ export const overrideKeys = {
   siteKey: 'site-key/',
   /** Followed by a host that an open pool admits. The value is its site. */
   admitted: 'admitted/',
+  /** Followed by a site: what the leader's probes have found out (sync/reach/findings.ts). */
+  probes: 'probes/',
   /** Followed by a service. Sorts last, so that new replicas get the pauses first (ha/single-syncer-overrides.ts). */
   outage: 'without-instances/',
 } as const;
@@ -34,11 +36,13 @@ export function isOverride(key: string): boolean {
   );
 }
 
-/** Outages are found again without a backup. Version 0.5.0 would refuse one with the other two, which it does not know. */
+/** Outages and dead addresses are found again without a backup. Version 0.5.0 would refuse one with the other two, which it does not know. */
 export function needsBackup(key: string): boolean {
-  const { migrated, outage, admitted } = overrideKeys;
+  const { migrated, outage, probes, admitted } = overrideKeys;
   return (
-    isOverride(key) && key !== migrated && ![outage, admitted].some((one) => key.startsWith(one))
+    isOverride(key) &&
+    key !== migrated &&
+    ![outage, probes, admitted].some((one) => key.startsWith(one))
   );
 }
 

@@ -8,6 +8,8 @@ export const stateKeys = {
   objective: 'objective/',
   siteHistory: 'site-history/',
   serviceCheckpoint: 'service-checkpoint',
+  /** Followed by the key of a service (sync/local/lost-copies.ts). */
+  parked: 'parked/',
   managedSite: 'managed-site/',
   markers: 'registry/witnesses',
   /** The revision of the export when the markers were last stored. They prove nothing about later records. */

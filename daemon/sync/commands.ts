@@ -15,6 +15,7 @@ import type { DownWatch } from './measure/down-watch.ts';
 import type { MoveMemory } from './move-memory.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
 import type { SyncState } from './plan/state.ts';
+import type { Reachability } from './reach/reachability.ts';
 import { RecoveryWait, type RecoveryWaitDependencies } from './recovery-wait.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import type { SiteKeys } from './site-keys.ts';
@@ -38,6 +39,7 @@ interface CommandDependencies extends RecoveryWaitDependencies {
   readonly decisions: DecisionLog;
   readonly canary: Canary;
   readonly downWatch: DownWatch;
+  readonly reachability: Reachability;
   readonly clock: Clock;
   readonly changed: () => void;
 }
@@ -229,6 +231,7 @@ export function createCommands(deps: CommandDependencies): {
     overrideChanged(key, value) {
       // No plan depends on these.
       if (deps.downWatch.overrideChanged(key, value)) return;
+      if (deps.reachability.overrideChanged(key, value)) return;
       const closure = peers.applyOverride(key, value);
       applyPauses();
       state.moves.refresh();

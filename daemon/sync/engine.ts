@@ -183,6 +183,7 @@ function createLifecycle(
     parts.reconciler.stop();
     parts.portKeeper.stop();
     parts.absenceWatch.stop();
+    parts.reachability.stop();
     parts.consumerViews.stop();
     await parts.queue.drain(drainMs);
     parts.largeImports.flush();
@@ -204,6 +205,7 @@ function createLifecycle(
       if (saved.has(stateKeys.exportBehind)) parts.exporter.lostNewest();
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
+      state.lost.load(saved);
       parts.moveMemory.load(saved);
       parts.downWatch.load(saved);
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));
@@ -213,7 +215,7 @@ function createLifecycle(
 
       hooks.noteReview();
       parts.absenceWatch.start();
-      parts.reachability.start();
+      parts.reachability.start(saved);
       housekeeping();
       const timer = every(parts.clock, housekeepingMs, housekeeping);
       subscriptions.push(() => timer.cancel());

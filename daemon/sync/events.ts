@@ -223,7 +223,8 @@ export class Events implements RegistryObserver {
     state.viewed = true;
     this.#deps.moveMemory.refresh();
     // There may be copies of peers that have not connected yet: their absence policies start counting.
-    for (const site of state.view.clusters()) {
+    const parked = Array.from(state.lost.all(), ({ copy }) => copy.stamp.originCluster);
+    for (const site of new Set([...state.view.clusters(), ...parked])) {
       if (site !== state.cluster) state.peers.get(site);
     }
     driver.awaited?.(state.peers.all.size > 0);

@@ -34,7 +34,6 @@ import { ConsumerViews } from './measure/consumer-views.ts';
 import { DetectionLag } from './measure/detection-lag.ts';
 import { DownWatch } from './measure/down-watch.ts';
 import { Objectives } from './measure/objectives.ts';
-import { Reachability } from './measure/reachability.ts';
 import { ReadBack } from './measure/read-back.ts';
 import { MoveMemory } from './move-memory.ts';
 import { roomFor } from './peers/capacity.ts';
@@ -49,6 +48,7 @@ import { isOrphanedCopy } from './plan/orphaned-copies.ts';
 import { Plans } from './plan/plans.ts';
 import { SyncState } from './plan/state.ts';
 import { Visibility } from './plan/visibility.ts';
+import { Reachability, type Place } from './reach/reachability.ts';
 import { Reconciler } from './reconciler.ts';
 import { HeldRemovals } from './removal/held-removals.ts';
 import { HeldReport } from './removal/held-report.ts';
@@ -75,6 +75,7 @@ export interface SyncEngineOptions extends ProbeOptions {
   /** A site without measurements for this long is measured with the canary. 0, or a missing value, turns that off. */
   readonly canaryMs?: number;
   readonly isWorkstation?: (name: string) => boolean;
+  readonly placeOf?: (site: string) => Place;
   readonly reviewReason?: () => ReviewReason | undefined;
   /** How many records there is memory for (peers/capacity.ts). Default: any number. */
   readonly capacity?: number;
@@ -185,13 +186,13 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     clock,
     rules,
     limits,
-    whyUnreachable: (copy) => reachability.provenOf(copy),
+    addressFacts: (site, copy) => reachability.addressFacts(site, copy),
     routeOf: (...instance) => router.routeOf(...instance),
   });
   const plans: Plans = new Plans(
     state.view,
     clock,
-    (copy) => reachability.findingOf(copy) !== undefined,
+    (copy) => reachability.findingOf(copy.contribution.peer.cluster, copy) !== undefined,
   );
   const dirty = new DirtySet(state, plans, clock);
   state.hostNames.onChange = () => dirty.markAll();
@@ -211,17 +212,24 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
   const prober = new Prober(clock, options);
   const routeProber =
     settings?.isProbingOff === true ? undefined : gateway && new RouteProber(gateway, clock);
-  const reachability = new Reachability({
+  const decisions = new DecisionLog(store, clock);
+  const reachability: Reachability = new Reachability({
     clock,
     prober,
     routeProber,
-    clusters: () => state.view.clusters(),
-    servicesOf: (peer) => state.view.keysWithCopiesOf(peer),
-    planOf: (keyText) => plans.of(keyText)?.plan,
+    plans,
+    overrides,
+    dirty,
+    peers: peers.all,
+    contested: state.alternatives.contested,
+    placeOf: (site) => options.placeOf?.(site),
+    hasAnnouncedStop: ({ cluster: site, streamState, silentForMs, reportedLeftMs, heardHere }) =>
+      streamState === 'left' ||
+      silentForMs < 0 ||
+      reportedLeftMs !== undefined ||
+      (!heardHere && decisions.absenceOf(site)?.kind === 'away'),
     isLeader: () => state.leads,
-    changed: mark,
   });
-  const decisions = new DecisionLog(store, clock);
   const held = new HeldRemovals(clock, decisions.add, state.view);
   const absenceWatch = new AbsenceWatch(state, dirty, clock);
   const environment = { driver, store, overrides, clock, random, logger, changed, gateway };

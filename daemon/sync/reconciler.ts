@@ -1,27 +1,27 @@
 // Plans services again when something changed, and queues the writes. Removals without proof go to the absence guard
 // first.
 
-import { because, type Reason } from '../model/reason.ts';
+import type { StateStore } from '../store/ports.ts';
 import type { Clock } from '../support/clock.ts';
 import type { WriteJob } from './apply/write-job.ts';
 import type { WriteQueue } from './apply/write-queue.ts';
 import { copyJobKey, isStopped, type Writer } from './apply/writer.ts';
 import type { LocalService } from './local/local-view.ts';
-import type { LostCopy } from './local/lost-copies.ts';
 import type { DownWatch } from './measure/down-watch.ts';
 import type { Prober } from './peers/prober.ts';
 import { isFromSnapshot } from './plan/desired.ts';
 import type { DirtySet } from './plan/dirty-set.ts';
-import { findRemovalCause } from './plan/evidence.ts';
 import type { Merges } from './plan/merges.ts';
 import { computePlan, type ServicePlan, type Unwanted } from './plan/plan.ts';
 import type { Plans } from './plan/plans.ts';
 import { ReplicationWait } from './plan/replication-wait.ts';
 import type { SyncState } from './plan/state.ts';
 import type { Visibility } from './plan/visibility.ts';
+import type { Reachability } from './reach/reachability.ts';
 import { AbsenceGuard } from './removal/absence-guard.ts';
 import type { HeldRemovals } from './removal/held-removals.ts';
 import { RefusedEndpoints } from './removal/refused-endpoints.ts';
+import { reviewStanding } from './removal/standing-copies.ts';
 import type { PortKeeper } from './routes/port-keeper.ts';
 import type { RouteProber } from './routes/route-prober.ts';
 import type { Router } from './routes/router.ts';
@@ -37,7 +37,9 @@ export interface ReconcilerOptions {
   readonly queue: WriteQueue;
   readonly writer: Writer;
   readonly clock: Clock;
+  readonly store: StateStore;
   readonly prober: Prober;
+  readonly reachability: Reachability;
   readonly router: Router;
   readonly routeProber: RouteProber | undefined;
   readonly portKeeper: PortKeeper;
@@ -90,8 +92,10 @@ export class Reconciler {
   }
 
   #planDirty(): void {
-    const { plans, dirty, merges, changed } = this.#options;
+    const { state, store, plans, dirty, merges, changed } = this.#options;
     for (const keyText of dirty.take()) this.#decide(keyText);
+    // Their plans still list the parked copies as they were.
+    for (const keyText of state.lost.save(store)) dirty.markWritten(keyText);
     // The guard must see all missing copies together, never just a part of them.
     if (dirty.isEmpty) {
       this.#absences.judge(plans.missingCopies());
@@ -116,6 +120,13 @@ export class Reconciler {
     };
     const isPaused = ({ stamp }: Unwanted['copy']): boolean =>
       state.peers.isPaused(stamp.originCluster);
+    const lost = state.lost.of(keyText).map(({ copy }) => copy.instance.instanceId);
+    const standing = reviewStanding(this.#options, plan);
+    const mark = (copy: Unwanted['copy']): void => {
+      const isThere =
+        local?.copies.get(copy.instance.instanceId) === copy && !standing.withheld.has(copy);
+      if (isThere && writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
+    };
     const due = this.#replicationWait.due(plan);
     if (due.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
     const adds = due.filter(({ route }) => route?.isReady !== false);
@@ -129,7 +140,7 @@ export class Reconciler {
     }
     for (const { wanted, actual } of plan.updates) {
       if (wanted.route?.isReady !== false && !isPaused(actual)) enqueue(writer.put(wanted, false));
-      else if (writer.needsMark(actual)) enqueue(writer.mark(keyText, actual));
+      else mark(actual);
     }
     if (local !== undefined && plan.release) enqueue(writer.services.release(local));
     else if (plan.update !== undefined) enqueue(writer.services.update(plan.update));
@@ -138,7 +149,7 @@ export class Reconciler {
       const id = copy.instance.instanceId;
       if (this.#mayGo(unwanted)) {
         if (!isPaused(copy)) enqueue(writer.remove(keyText, copy, cause));
-        else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
+        else mark(copy);
       } else if (cause.kind === 'absence' || cause.kind === 'expired') {
         absent.push(unwanted);
         // Keep a job that the guard has just allowed, unless a person has to decide by now.
@@ -148,20 +159,22 @@ export class Reconciler {
         const stays = isHeld || !state.mayRemove(cause);
         // Calls of a routed copy fail already while the guard waits for more losses.
         const fails = isRouted(copy.instance) && !queue.isRemoving(jobKey);
-        if ((stays || fails) && writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
-      } else if (writer.needsMark(copy)) enqueue(writer.mark(keyText, copy));
+        if (stays || fails) mark(copy);
+      } else mark(copy);
     }
-    for (const lost of state.lost.of(keyText)) {
-      const reason = this.#restoreReason(lost, plan);
-      if (reason === undefined) state.lost.delete(lost);
-      else enqueue(writer.restore(lost, reason));
+    for (const [copy, reason] of standing.withheld) {
+      enqueue(writer.remove(keyText, copy, { kind: 'decision', reason, isWithheld: true }));
     }
+    for (const [each, reason] of standing.restored) enqueue(writer.restore(each, reason));
     if (local !== undefined && plan.remove) enqueue(writer.services.remove(local));
-    this.#withdraw(keyText, before, wantedJobs);
+    this.#withdraw(keyText, before, lost, wantedJobs);
     queue.postpone(keyText, postponed);
     if (local !== undefined) this.#shareTexts(plan, local);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
+    for (const other of state.alternatives.planned(plan, standing.works))
+      this.#options.dirty.mark(other);
+    this.#options.reachability.planned(plan);
     this.#options.visibility.planned(plan);
     this.#options.merges.planned(plan);
     this.#options.portKeeper.planned(plan);
@@ -201,28 +214,6 @@ export class Reconciler {
     }
   }
 
-  /**
-   * Returns why a copy that the registry has lost must come back as it was; `undefined` if it is there, or will be written
-   * anew because its site still has it.
-   */
-  #restoreReason({ copy, local }: LostCopy, { keyText, desired }: ServicePlan): Reason | undefined {
-    const { state, held } = this.#options;
-    const { stamp, instance } = copy;
-    const { originCluster: site } = stamp;
-    const peer = state.peers.originOf(site);
-    if (peer?.hasEnded === true) return undefined;
-    const source = peer?.service(stamp.originService);
-    if (state.view.byKey(keyText)?.copies.has(instance.instanceId) === true) return undefined;
-    if (source?.instances.has(stamp.originInstance) === true) {
-      // The present content has to wait for the end of a pause.
-      return state.peers.isPaused(site) ? because('import-paused', { cluster: site }) : undefined;
-    }
-    const context = { state, desired, desiredState: state.desired, leftOut: undefined };
-    const { kind, reason } = findRemovalCause(copy, local, context);
-    const stays = kind === 'unproven' || kind === 'absence' || held.isKept(instance.instanceId);
-    return stays ? reason : undefined;
-  }
-
   #enqueue(job: WriteJob): void {
     const { queue, state, plans } = this.#options;
     if (isStopped(job, state.peers)) queue.cancel(job.key);
@@ -233,6 +224,7 @@ export class Reconciler {
   #withdraw(
     keyText: string,
     before: ServicePlan | undefined,
+    lost: readonly string[],
     wantedJobs: ReadonlySet<string>,
   ): void {
     const { queue } = this.#options;
@@ -244,5 +236,6 @@ export class Reconciler {
     for (const { copyId } of before.adds) withdraw(copyJobKey(keyText, copyId));
     for (const { wanted } of before.updates) withdraw(copyJobKey(keyText, wanted.copyId));
     for (const { copy } of before.unwanted) withdraw(copyJobKey(keyText, copy.instance.instanceId));
+    for (const id of lost) withdraw(copyJobKey(keyText, id));
   }
 }

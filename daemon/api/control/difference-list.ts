@@ -29,7 +29,16 @@ import { compareStrings } from '../../support/compare-strings.ts';
 const kinds = [
   ...(['paused', 'withdrawn', 'held', 'refused', 'unusable', 'merged', 'changed'] as const),
   ...(['invisible', 'dead-copy', 'unreachable', 'waiting', 'unreadable', 'unexported'] as const),
-  ...(['renamed', 'conflict', 'excluded', 'expired', 'other-tool', 'twin', 'echo'] as const),
+  ...([
+    'renamed',
+    'conflict',
+    'excluded',
+    'fallback',
+    'expired',
+    'other-tool',
+    'twin',
+    'echo',
+  ] as const),
   ...(['inside-only', 'incomplete'] as const),
 ];
 type Kind = (typeof kinds)[number];
@@ -37,6 +46,7 @@ const ranks = new Map<string, number>(kinds.map((kind, rank) => [kind, rank]));
 
 /** These are listed, but calls arrive or, while the origin is silent, nobody can tell. */
 const uncounted: readonly DifferenceKind[] = [
+  'fallback',
   'renamed',
   'incomplete',
   'other-tool',

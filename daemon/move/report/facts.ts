@@ -100,7 +100,7 @@ export function createMoveFacts(
 /** Consumers find these, under the same address at least. */
 const harmless: readonly DifferenceKind[] = [
   ...(['conflict', 'other-tool', 'unreachable', 'held', 'dead-copy', 'twin', 'echo'] as const),
-  ...(['renamed', 'merged', 'incomplete', 'invisible'] as const),
+  ...(['renamed', 'merged', 'incomplete', 'invisible', 'fallback'] as const),
 ];
 
 function missingCopies(

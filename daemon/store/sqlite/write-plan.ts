@@ -26,7 +26,7 @@ const { alive, peerHeard, objective, siteHistory, serviceCheckpoint, managedSite
 const { markers, markersRevision, exportFloor, mappingRevision } = stateKeys;
 const periodicKeys = [alive, peerHeard, objective, siteHistory];
 const limitedKeys = [
-  ...['incident', overrideKeys.outage, serviceCheckpoint, managedSite],
+  ...['incident', overrideKeys.outage, overrideKeys.probes, serviceCheckpoint, managedSite],
   ...[markers, markersRevision, exportFloor, mappingRevision],
 ];
 /** They describe the instances, and must not overtake the mapping and the export log. */

@@ -25,13 +25,14 @@ export type WriteEvent =
       /** This record was written before, by this process or by the previous leader. */
       readonly isRepeat: boolean;
     }
-  /** A copy that the registry had lost was registered again as it was. */
+  /** A copy that the registry had lost, or that was parked, was registered again as it was. */
   | {
       readonly type: 'restored';
       readonly ref: InstanceRef;
       readonly copy: LocalCopy;
       readonly service: Service;
       readonly reason: Reason;
+      readonly wasParked: boolean;
     }
   | {
       readonly type: 'removed';

@@ -30,7 +30,9 @@ export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
   }
   const names = { cluster: event.copy.stamp.originCluster, service: event.service.name, instance };
   if (event.type === 'restored') {
-    const reason = because('restored', { why: event.reason });
+    const reason = event.wasParked
+      ? because('offered-again')
+      : because('restored', { why: event.reason });
     decisions.add({
       action: 'created',
       ...names,

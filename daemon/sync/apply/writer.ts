@@ -15,7 +15,7 @@ import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { isInQuarantine } from '../plan/copy-policy.ts';
 import { isFromSnapshot, type Contribution, type DesiredInstance } from '../plan/desired.ts';
-import type { RemovalCause } from '../plan/guard.ts';
+import { isWithheld, type RemovalCause } from '../plan/guard.ts';
 import { awaitsReplacement } from '../plan/make-before-break.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
@@ -53,16 +53,18 @@ export function copyJobKey(keyText: string, copyId: string): string {
 }
 const restoring = 'restore';
 const markingRouted = 'mark routed';
+const withholding = 'withhold';
+const despitePause: readonly unknown[] = [restoring, markingRouted, withholding];
 
 /**
  * Whether a pause prevents a write. Copies that the registry loses meanwhile still come back: they stay as they were.
- * The status of a routed copy still follows its route.
+ * The status of a routed copy still follows its route, and one that does not work is still kept from callers.
  */
 export function isStopped(
   { cluster, contentKey }: WriteJob,
   peers: Pick<PeerRegistry, 'isPaused'>,
 ): boolean {
-  return contentKey !== restoring && contentKey !== markingRouted && peers.isPaused(cluster);
+  return !despitePause.includes(contentKey) && peers.isPaused(cluster);
 }
 
 export class Writer {
@@ -79,8 +81,9 @@ export class Writer {
   constructor(options: WriterOptions) {
     this.services = new ServiceWriter(options);
     this.#options = options;
-    this.onWrite(({ type, ref }) => {
-      if (type !== 'restored') this.#quarantined.delete(ref.instanceId);
+    this.onWrite((event) => {
+      const comesBack = event.type === 'removed' ? isWithheld(event.cause) : event.type !== 'put';
+      if (!comesBack) this.#quarantined.delete(event.ref.instanceId);
     });
   }
 
@@ -112,11 +115,11 @@ export class Writer {
       key: copyJobKey(keyText, copy.instance.instanceId),
       service: this.#options.state.view.byKey(keyText)?.service.name ?? '',
       instance: copy.instance.instanceId,
-      priority: cause.kind === 'decision' ? priorities.drop : priorities.remove,
+      priority: priorities[cause.kind === 'decision' && !isWithheld(cause) ? 'drop' : 'remove'],
       cluster: copy.stamp.originCluster,
-      contentKey: 'remove',
+      contentKey: isWithheld(cause) ? withholding : 'remove',
       work: 'remove',
-      run: (signal) => this.#remove(copy, cause, signal),
+      run: (signal) => this.#remove(keyText, copy, cause, signal),
     };
   }
 
@@ -136,12 +139,13 @@ export class Writer {
       work: 'put',
       run: async (signal) => {
         const { verifier, state, role, dirty } = this.#options;
-        if (!state.lost.of(keyText).includes(lost)) return undefined;
+        if (state.lost.get(keyText, instanceId) !== lost) return undefined;
         const maker = { keyText, service, peer: { cluster: madeBy ?? site } };
         const ensured = await this.services.ensure(maker, signal);
         if (!ensured.ok) return ensured;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
-        const instance = { ...copy.instance, serviceId: ensured.value, properties };
+        const status = this.statusFor(copy, service);
+        const instance = { ...copy.instance, serviceId: ensured.value, status, properties };
         const result = await verifier.put(service, instance, signal);
         if (!result.ok) {
           this.#noteFailure(result.failure, ensured.value, keyText);
@@ -150,7 +154,8 @@ export class Writer {
         state.lost.delete(lost);
         state.view.putInstance(instance);
         const ref = { ...refOf({ ...service, serviceId: ensured.value }), instanceId };
-        this.#events.emit({ type: 'restored', ref, copy, service, reason });
+        const wasParked = lost.withheld !== undefined;
+        this.#events.emit({ type: 'restored', ref, copy, service, reason, wasParked });
         dirty.markWritten(keyText);
         return result;
       },
@@ -159,11 +164,11 @@ export class Writer {
 
   needsMark(copy: LocalCopy): boolean {
     const { service } = this.#options.state.view.byId(copy.instance.serviceId) ?? {};
-    return service !== undefined && this.#statusFor(copy, service) !== copy.instance.status;
+    return service !== undefined && this.statusFor(copy, service) !== copy.instance.status;
   }
 
   /** A copy is taken out of service by a person, by its absence policy, or because its route is broken. */
-  #statusFor(copy: LocalCopy, service: Service): Instance['status'] {
+  statusFor(copy: LocalCopy, service: Service): Instance['status'] {
     const { state, router, driver } = this.#options;
     const { instance, stamp } = copy;
     const peer = state.peers.originOf(stamp.originCluster);
@@ -214,7 +219,7 @@ export class Writer {
         const copy = state.view.copy(planned.instance);
         if (service === undefined || copy === undefined || !this.needsMark(copy)) return undefined;
         const properties = { ...copy.instance.properties, [stampKeys.epoch]: String(role.epoch) };
-        const status = this.#statusFor(copy, service) === 'UP' ? 'UP' : outOfServiceAt(driver.kind);
+        const status = this.statusFor(copy, service) === 'UP' ? 'UP' : outOfServiceAt(driver.kind);
         if (isInQuarantine(state, copy, service)) this.#quarantined.add(instanceId);
         const instance = driver.normalise({ ...copy.instance, status, properties });
         const result = await verifier.put(service, instance, signal);
@@ -291,6 +296,7 @@ export class Writer {
   }
 
   async #remove(
+    keyText: string,
     copy: LocalCopy,
     cause: RemovalCause,
     signal: AbortSignal,
@@ -299,8 +305,14 @@ export class Writer {
     const { view, peers } = state;
     const { stamp, instance } = copy;
     const local = view.byId(instance.serviceId);
-    if (local?.copies.get(instance.instanceId) === undefined) return undefined;
     if (!state.mayRemove(cause)) return undefined;
+    if (local?.copies.get(instance.instanceId) === undefined) {
+      const parked = isWithheld(cause) ? undefined : state.lost.get(keyText, instance.instanceId);
+      if (parked?.withheld === undefined) return undefined;
+      state.lost.delete(parked);
+      dirty.markWritten(keyText);
+      return undefined;
+    }
     // A successor of this process has written the copy, so it hears the site that is silent here.
     if (cause.kind === 'expired' && stamp.epoch > this.#options.role.epoch) return undefined;
     // Since the job was queued, the removal may have been held, or another replica may have led.
@@ -336,10 +348,12 @@ export class Writer {
       wasDuplicate,
       wasReplaced: !wasApproved && isReplaced(copy, cause, plan),
     });
-    peer?.removalDone(
-      instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
-    );
-    held.release(instance.instanceId);
+    if (!isWithheld(cause)) {
+      peer?.removalDone(
+        instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
+      );
+      held.release(instance.instanceId);
+    }
     // The registry may have refused to remove the service because of this copy.
     if (local.copies.size === 0) this.#options.plans.forgetRejection(local.keyText);
     dirty.markWritten(local.keyText);

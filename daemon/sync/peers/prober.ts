@@ -1,6 +1,6 @@
 // Opens TCP connections to endpoints that peers have exported, and closes them at once. Every such connection is made
-// here, so that none bypasses the address scope. Three policies use it: measure/reachability.ts samples all copies
-// slowly, removal/refused-endpoints.ts checks missing ones in bursts, and measure/address-trial.ts tries on request.
+// here, so that none bypasses the address scope. Three policies use it: reach/reachability.ts samples all copies,
+// removal/refused-endpoints.ts checks missing ones in bursts, and reach/address-trial.ts tries on request.
 
 import type { Clock, Timer } from '../../support/clock.ts';
 import { probeTargetOf, type ProbeTarget } from '../rules/address-scope.ts';
@@ -75,28 +75,41 @@ export class Prober {
     this.#mayProbe = mayProbe;
   }
 
+  get isOn(): boolean {
+    return this.#connect !== undefined;
+  }
+
+  mayProbe(site: string, host: string): boolean {
+    return this.#mayProbe?.(site, host) !== false;
+  }
+
   /** Returns the addresses of those endpoints that may be probed. */
   chooseTargets(site: string, endpoints: readonly string[]): readonly ProbeTarget[] {
     return endpoints.flatMap((endpoint) => {
       const target = probeTargetOf(endpoint);
-      return target === undefined || this.#mayProbe?.(site, target.host) === false ? [] : target;
+      return target === undefined || !this.mayProbe(site, target.host) ? [] : target;
     });
+  }
+
+  /** Runs a round that waits for no other. Resolves with `undefined` if probing is off, or has stopped meanwhile. */
+  async once<T>(work: (round: ProbeRound) => Promise<T>): Promise<T | undefined> {
+    const result = this.#connect && (await work(new ProbeRound(this.#connect)));
+    return this.isOn ? result : undefined;
   }
 
   /** Returns a lane for a policy. Lanes do not wait for each other, so a slow sample never delays a removal. */
   lane(wake: () => void): ProbeLane {
     let isRunning = false;
-    const isOn = (): boolean => this.#connect !== undefined;
+    const isOn = (): boolean => this.isOn;
     const lane: ProbeLane = {
       get isIdle() {
         return isOn() && !isRunning;
       },
       run: async (work) => {
-        if (isRunning || this.#connect === undefined) return undefined;
+        if (isRunning) return undefined;
         isRunning = true;
         try {
-          const result = await work(new ProbeRound(this.#connect));
-          return isOn() ? result : undefined;
+          return await this.once(work);
         } finally {
           isRunning = false;
         }

@@ -7,6 +7,8 @@ export interface Claim {
   readonly cluster: string;
   /** The site is connected, and its registry confirms the instance. */
   readonly confirmed: boolean;
+  /** Nothing speaks against it (offer.ts). */
+  readonly works?: boolean;
   /** The copy is in the registry already. */
   readonly present: boolean;
   readonly copyId: string;
@@ -20,8 +22,9 @@ export interface Claim {
  *
  * 1. the one that its site confirms: an application that moved while its old site was down is now at the new
  *    one;
- * 2. the one that is already here: an old site that returns still exports the application until its lease ends;
- * 3. the one of the site whose name sorts first.
+ * 2. the one that is no fallback;
+ * 3. the one that is already here: an old site that returns still exports the application until its lease ends;
+ * 4. the one of the site whose name sorts first.
  *
  * If both are here and no site confirms either, both stay: a guess might remove the living one. Copies of one
  * site never compete, because they mirror their origin.
@@ -79,6 +82,7 @@ function yields(weaker: Claim, stronger: Claim): boolean {
 
 function byStrength(left: Claim, right: Claim): number {
   if (left.confirmed !== right.confirmed) return left.confirmed ? -1 : 1;
+  if (left.works !== right.works) return left.works === true ? -1 : 1;
   if (left.present !== right.present) return left.present ? -1 : 1;
   if (left.cluster !== right.cluster) return left.cluster < right.cluster ? -1 : 1;
   return left.copyId < right.copyId ? -1 : left.copyId > right.copyId ? 1 : 0;

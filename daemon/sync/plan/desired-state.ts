@@ -1,5 +1,5 @@
 // Collects what the local registry should contain, service by service: the instances that peers export, after import
-// rules, absence policies and conflict rules.
+// rules, absence policies, conflict rules, and the decision which copies callers get (offer.ts).
 
 import { because, type Reason } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
@@ -7,27 +7,29 @@ import type { LocalCopy, LocalView } from '../local/local-view.ts';
 import type { PeerInstance } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { absencePhase, type AbsencePhase } from '../rules/absence.ts';
-import { hostLocalReason } from '../rules/address-scope.ts';
+import { heedsStatus } from '../rules/copy-status.ts';
 import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { copiesUnderList } from './access-lists.ts';
+import type { Alternatives } from './alternatives.ts';
 import { Contributions } from './contributions.ts';
-import { DerivedCopies, type Derived, type DerivedOptions } from './derived-copies.ts';
+import { DerivedCopies, type DerivedOptions } from './derived-copies.ts';
 import type {
+  AddressedCopy,
   Contribution,
   DesiredInstance,
   DesiredService,
   LeftOut,
-  ProbedCopy,
 } from './desired.ts';
-import { Fallbacks } from './fallback.ts';
 import type { Moves } from './moves.ts';
+import { offerOf, withheldBeside, type AddressFacts } from './offer.ts';
+import { Reserves } from './reserves.ts';
 import { conflictsIn, without } from './resolve.ts';
 import { Spellings, type SpellingsOptions } from './spellings.ts';
 
 export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
-  /** Returns why a copy cannot be reached, if connecting to it has failed. */
-  readonly whyUnreachable: (copy: ProbedCopy) => Reason | undefined;
+  readonly addressFacts: (site: string, copy: AddressedCopy) => AddressFacts;
+  readonly alternatives: Pick<Alternatives, 'betterFor'>;
   /** Returns how an instance is called through the pool. `present` is its copy in the registry. */
   readonly routeOf: (
     contribution: Contribution,
@@ -44,8 +46,10 @@ export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
 /** The desired content of the registry under one set of rules. */
 export class DesiredState extends Contributions {
   readonly #copies: DerivedCopies;
-  readonly #fallbacks: Fallbacks;
-  readonly #whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly #reserves: Reserves;
+  readonly #addressFacts: DesiredOptions['addressFacts'];
+  readonly #alternatives: DesiredOptions['alternatives'];
+  readonly #heedsStatus: boolean;
   readonly #routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
@@ -54,8 +58,10 @@ export class DesiredState extends Contributions {
   constructor(rules: CompiledRules, options: DesiredOptions) {
     super(rules, options.ignoresCase ? undefined : new Spellings(options));
     this.#copies = new DerivedCopies(options, (keyText) => this.contributions(keyText));
-    this.#fallbacks = new Fallbacks(options.clock);
-    this.#whyUnreachable = options.whyUnreachable;
+    this.#reserves = new Reserves(options.clock);
+    this.#addressFacts = options.addressFacts;
+    this.#alternatives = options.alternatives;
+    this.#heedsStatus = heedsStatus(options.kind);
     this.#routeOf = (contribution, source) => {
       const copies = options.view.byKey(contribution.keyText)?.copies;
       return options.routeOf(
@@ -99,9 +105,23 @@ export class DesiredState extends Contributions {
     );
     const instances = without(offered, twins, 'twin', leftOut);
     const hasRivals = clusters.size > 1 || (local?.natives.size ?? 0) > 0;
-    if (instances.length === 0 || !hasRivals) return { instances, leftOut };
-    const lost = conflictsIn(instances, local, this.#moves);
-    return { instances: without(instances, lost, 'conflict', leftOut), leftOut };
+    const winners =
+      instances.length > 0 && hasRivals
+        ? without(instances, conflictsIn(instances, local, this.#moves), 'conflict', leftOut)
+        : instances;
+    return { instances: without(winners, this.#yielding(winners), 'fallback', leftOut), leftOut };
+  }
+
+  /** Returns, by copy id, why fallbacks yield to a better instance. */
+  #yielding(instances: readonly DesiredInstance[]): ReadonlyMap<string, Reason> {
+    const yielding = new Map<string, Reason>();
+    const first = instances.find(({ fallback }) => fallback !== undefined)?.contribution;
+    const better = first && this.#alternatives.betterFor(first.keyText, first.service, instances);
+    for (const { copyId, fallback } of better === undefined ? [] : instances) {
+      const reason = fallback && withheldBeside(fallback, better);
+      if (reason !== undefined) yielding.set(copyId, reason);
+    }
+    return yielding;
   }
 
   /** Returns what peers offer for a service under the rules, before instances with the same address are compared. */
@@ -112,7 +132,7 @@ export class DesiredState extends Contributions {
     for (const contribution of this.withAliases(keyText)) {
       sites.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
-      const enough = this.#fallbacks.enough(keyText, reserve, view.versionsOf(keyText));
+      const enough = this.#reserves.enough(keyText, reserve, view.versionsOf(keyText));
       this.#collect(contribution, enough, instances, leftOut);
     }
     return { instances, leftOut, clusters: sites };
@@ -130,39 +150,49 @@ export class DesiredState extends Contributions {
     const permitted = this.#permittedCopies(contribution);
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
+    const { cluster } = peer;
+    const quarantine = quarantined ? because('in-quarantine', { cluster }) : undefined;
+    const reserve =
+      enough === undefined
+        ? undefined
+        : because('reserve', { natives: enough, rule: verdict.ruleName });
     for (const instance of source.instances.values()) {
       const route = verdict.via && this.#routeOf(contribution, instance);
       const derived = this.#copies.cached(contribution, instance, quarantined, route);
-      const { copyId, problem, endpoints, isHostLocal } = derived;
+      const { copyId, problem, endpoints, isHostLocal, status } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {
         const left = { contribution, source: instance, copyId, endpoints, isHostLocal, route };
-        leftOut.push({ ...left, code, reason });
+        leftOut.push({ ...left, status, code, reason });
       };
-      const unreachable =
-        verdict.unreachable === 'show' ? undefined : this.#unreachableReason(derived, instance);
+      const isAsRegistered = route === undefined && verdict.endpoints.length === 0;
+      const offer = offerOf({
+        reserve,
+        quarantine,
+        obstacle: route?.obstacle?.reason,
+        status,
+        address: this.#addressFacts(cluster, { copyId, endpoints, isHostLocal, isAsRegistered }),
+        unreachable: verdict.unreachable,
+        heedsStatus: this.#heedsStatus,
+      });
       if (!verdict.included) out('import-rule', because('excluded', { rule: verdict.ruleName }));
       else if (problem !== undefined) out(problem.code, problem.reason);
       else if (permitted === 'none' || (permitted === 'present' && copies?.has(copyId) !== true)) {
         out('import-rule', because('restricted'));
       } else if (phase.phase === 'expired') {
-        const { cluster } = peer;
         out('expired', because('policy-over', { cluster, policy: verdict.absence.kind }));
       } else if (peer.hasEnded && copies?.has(copyId) !== true) {
-        out('expired', because('origin-ended', { cluster: peer.cluster }));
-      } else if (enough !== undefined) {
-        out('import-rule', because('reserve', { natives: enough, rule: verdict.ruleName }));
-      } else if (route?.leftOut !== undefined) out(route.leftOut.code, route.leftOut.reason);
-      else if (unreachable !== undefined && verdict.unreachable === 'leave-out') {
-        out('unreachable', unreachable);
-      } else {
-        const marked = route?.obstacle?.reason ?? unreachable;
+        out('expired', because('origin-ended', { cluster }));
+      } else if (offer.kind === 'left-out') out(offer.code, offer.reason);
+      else if (route?.leftOut !== undefined) out(route.leftOut.code, route.leftOut.reason);
+      else {
+        const fallback = offer.kind === 'fallback' ? offer : undefined;
         const kept = keptBecause(phase, instance, peer);
-        const isUsual = kept === undefined && marked === undefined && route === derived.route;
+        const isUsual = kept === undefined && fallback === undefined && route === derived.route;
         const content =
-          marked === undefined || quarantined
-            ? derived
-            : this.#copies.read(contribution, instance, true, route);
-        instances.push(isUsual ? derived : { ...content, kept, marked, route });
+          fallback?.isOutOfService === true && !quarantined
+            ? this.#copies.read(contribution, instance, true, route)
+            : derived;
+        instances.push(isUsual ? derived : { ...content, kept, fallback, route });
       }
     }
   }
@@ -173,15 +203,6 @@ export class DesiredState extends Contributions {
     if (!this.keepsAccessLists()) return 'none';
     const rivals = [...this.withAliases(keyText)].filter(({ verdict }) => verdict.included);
     return copiesUnderList(contribution, this.#view.byKey(keyText), rivals);
-  }
-
-  #unreachableReason(
-    { copyId, endpoints, isHostLocal }: Derived,
-    source: PeerInstance,
-  ): Reason | undefined {
-    return isHostLocal
-      ? hostLocalReason(endpoints)
-      : this.#whyUnreachable({ copyId, endpoints, source });
   }
 }
 

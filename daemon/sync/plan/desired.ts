@@ -2,11 +2,18 @@
 // `desired-state.ts` works it out.
 
 import type { Reason } from '../../model/reason.ts';
-import { serviceKeyText, serviceTitle, type Instance, type Service } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  serviceTitle,
+  type Instance,
+  type InstanceStatus,
+  type Service,
+} from '../../model/service.ts';
 import type { PeerInstance, PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { Route } from '../rules/routed-copy.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
+import type { Fallback } from './offer.ts';
 
 /** A peer's service, and the local service that its instances go to. */
 export interface Contribution {
@@ -33,11 +40,14 @@ export interface DesiredInstance {
   readonly hash: number;
   /** The copy whose id it keeps. */
   readonly adopted: Instance | undefined;
+  /** That of its original. */
+  readonly status: InstanceStatus;
+  /** Whether it is written as out of service. */
   readonly quarantined: boolean;
   /** Why it is kept although its origin is silent, or stopped listing it without proof. */
   readonly kept: Reason | undefined;
-  /** Set if the copy is out of service because it is unreachable, by a rule or through the pool. */
-  readonly marked: Reason | undefined;
+  /** Set if it probably does not work from here, and is written all the same. */
+  readonly fallback: Fallback | undefined;
   /** Those of the copy, which shares this list. */
   readonly endpoints: readonly string[];
   /** All endpoints are local to their machine, such as 127.0.0.1. */
@@ -47,7 +57,16 @@ export interface DesiredInstance {
 }
 
 /** Identifies a copy as it was probed: `source` changes if its instance registers again. */
-export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'source' | 'route'>;
+export type ProbedCopy = Pick<DesiredInstance, 'copyId' | 'endpoints' | 'route'> &
+  Partial<Pick<DesiredInstance, 'source'>>;
+
+export interface AddressedCopy extends Pick<
+  DesiredInstance,
+  'copyId' | 'endpoints' | 'isHostLocal'
+> {
+  /** Neither a rule here nor the pool has given it another address. */
+  readonly isAsRegistered: boolean;
+}
 
 /** An instance of a peer that gets no copy, and why. */
 export interface LeftOut {
@@ -62,8 +81,14 @@ export interface LeftOut {
     | 'unreadable'
     | 'echo'
     | 'unreachable'
+    | 'fallback'
+    | 'barred'
     | 'twin';
   readonly reason: Reason;
+  /** That of its original. */
+  readonly status: InstanceStatus;
+  /** What speaks against it, if its code is `fallback`. */
+  readonly fallback?: Fallback | undefined;
   readonly endpoints: readonly string[];
   readonly isHostLocal: boolean;
   readonly route?: Route | undefined;
@@ -72,6 +97,17 @@ export interface LeftOut {
 export interface DesiredService {
   readonly instances: readonly DesiredInstance[];
   readonly leftOut: readonly LeftOut[];
+}
+
+/** Returns why an instance that gets no copy cannot be reached, if that is the cause. */
+export function unreachableReason({ code, reason, fallback }: LeftOut): Reason | undefined {
+  if (code === 'unreachable') return reason;
+  return code === 'fallback' && fallback?.isUnreachable === true ? fallback.reason : undefined;
+}
+
+/** Returns why a copy is out of service, if that is because it cannot be reached. */
+export function markedReason({ fallback }: DesiredInstance): Reason | undefined {
+  return fallback?.isUnreachable === true && fallback.isOutOfService ? fallback.reason : undefined;
 }
 
 /** Whether the origin currently confirms this instance. Data from before a silence may be outdated. */

@@ -76,8 +76,9 @@ export class DirtySet {
   }
   /** Marks all services that a peer may affect. */
   markPeer(site: string): void {
-    const { view, peers, desired } = this.#state;
+    const { view, peers, desired, lost } = this.#state;
     this.#markEach(view.keysWithCopiesOf(site));
+    this.#markEach(lost.keys());
     for (const [from, to] of peers.renames)
       if (to === site) this.#markEach(view.keysWithCopiesOf(from));
     // A service that was created for this peer may be empty by now, so that no copy leads to it.

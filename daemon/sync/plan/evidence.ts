@@ -19,7 +19,7 @@ import {
   type Replacement,
 } from './guard.ts';
 import type { SyncState } from './state.ts';
-import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
+import type { LocalCopy, LocalService } from '../local/local-view.ts';
 
 interface EvidenceContext {
   readonly state: SyncState;
@@ -64,9 +64,7 @@ export function findRemovalCause(
     cluster: originCluster,
     leftOut: excluded,
     replacement:
-      live && contribution
-        ? replacementOf(copy, contribution, state.view, desiredState)
-        : undefined,
+      live && contribution ? replacementOf(copy, contribution, state, desiredState) : undefined,
     // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
     live,
@@ -134,8 +132,9 @@ function aliasCause(
   copy: LocalCopy,
   local: LocalService,
   contribution: Contribution,
-  { state: { view, peers }, desiredState }: Pick<EvidenceContext, 'state' | 'desiredState'>,
+  { state, desiredState }: Pick<EvidenceContext, 'state' | 'desiredState'>,
 ): RemovalCause {
+  const { view, peers } = state;
   // After a restart, the site that uses the spelling may not have sent its export yet.
   for (const { copies } of view.versionsOf(local.keyText)) {
     for (const { stamp } of copies.values()) {
@@ -144,7 +143,7 @@ function aliasCause(
       return { kind: 'unproven', reason: because('unproven', { cluster: stamp.originCluster }) };
     }
   }
-  const replacement = replacementOf(copy, contribution, view, desiredState);
+  const replacement = replacementOf(copy, contribution, state, desiredState);
   const copyId = copyIdOf(copy.instance, copy.stamp);
   const isAwaited =
     !replacement.present &&
@@ -160,7 +159,7 @@ function aliasCause(
 function replacementOf(
   { stamp, instance }: LocalCopy,
   contribution: Contribution,
-  view: LocalView,
+  { view, alternatives }: SyncState,
   desiredState: DesiredState,
 ): Replacement {
   const { keyText, service, source } = contribution;
@@ -172,7 +171,9 @@ function replacementOf(
       : desiredState.copyId(contribution, original);
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
-  return { keyText, where, present: view.byKey(keyText)?.copies.has(copyId) === true };
+  const present =
+    view.byKey(keyText)?.copies.has(copyId) === true || alternatives.withholds(keyText, copyId);
+  return { keyText, where, present };
 }
 
 function excludedBy(contribution: Contribution | undefined): RemovalEvidence['leftOut'] {

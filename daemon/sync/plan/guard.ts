@@ -9,14 +9,19 @@ import { isAway } from '../local/condition.ts';
 export type RemovalCause =
   /** The origin saw the instance leave. */
   | { readonly kind: 'tombstone'; readonly reason: Reason }
-  /** Decided here: by a rule, a person, a conflict, or because the copy now belongs elsewhere. */
-  | { readonly kind: 'decision'; readonly reason: Reason }
+  /** Decided here: by a rule, a person, a conflict, because the copy now belongs elsewhere, or to keep it from callers. */
+  | { readonly kind: 'decision'; readonly reason: Reason; readonly isWithheld?: true }
   /** Missing from a complete snapshot of a healthy registry. */
   | { readonly kind: 'absence'; readonly reason: Reason }
   /** The peer is silent, and the time of its absence policy has run out. */
   | { readonly kind: 'expired'; readonly reason: Reason }
   /** There is no proof: the copy stays. `awaitedKey` is the service in which its replacement is awaited. */
   | { readonly kind: 'unproven'; readonly reason: Reason; readonly awaitedKey?: string };
+
+/** Whether a copy only leaves the registry until it works again, or is needed. */
+export function isWithheld(cause: RemovalCause): boolean {
+  return cause.kind === 'decision' && cause.isWithheld === true;
+}
 
 /**
  * Whether the condition of the local registry allows a removal. Tombstones and decisions only need a registry that
@@ -98,6 +103,9 @@ export function leftOutCause(leftOut: NonNullable<RemovalEvidence['leftOut']>): 
   switch (leftOut.code) {
     case 'expired':
       return { kind: 'expired', reason: leftOut.reason };
+    case 'fallback':
+      return { kind: 'decision', reason: leftOut.reason, isWithheld: true };
+    case 'barred':
     case 'unreachable':
     case 'import-rule':
     case 'conflict':

@@ -2,7 +2,7 @@
 // already contain this, so it costs no request to the registry.
 
 import type { DifferenceFigures } from '../../model/import-report.ts';
-import type { ProbedCopy } from './desired.ts';
+import { unreachableReason, type DesiredInstance } from './desired.ts';
 import type { ServicePlan } from './plan.ts';
 
 /**
@@ -56,10 +56,12 @@ export interface PlanCounts {
   conflicts: number;
   /** Copies that nobody can reach. */
   unreachable: number;
+  /** Copies that are kept from callers. */
+  withheld: number;
 }
 
 /** Whether connecting to a copy has failed. */
-export type IsUnreachable = (copy: ProbedCopy) => boolean;
+export type IsUnreachable = (copy: DesiredInstance) => boolean;
 
 export function sumOf(all: Iterable<PlanCounts>): PlanCounts {
   const sum = { ...none };
@@ -72,6 +74,7 @@ export function sumOf(all: Iterable<PlanCounts>): PlanCounts {
     sum.excluded += count.excluded;
     sum.conflicts += count.conflicts;
     sum.unreachable += count.unreachable;
+    sum.withheld += count.withheld;
   }
   return sum;
 }
@@ -99,20 +102,23 @@ export function countPlan(
   };
   for (const { contribution, copyId } of adds) due(contribution.peer.cluster, copyId);
   for (const { wanted } of updates) due(wanted.contribution.peer.cluster, wanted.copyId);
-  for (const { copy, cause } of unwanted) {
+  for (const { copy, cause, parked } of unwanted) {
     const { originCluster } = copy.stamp;
+    if (parked !== undefined) of(originCluster).withheld += 1;
     if (cause.kind === 'tombstone' || cause.kind === 'decision') {
       due(originCluster, copy.instance.instanceId);
     } else if (cause.kind === 'unproven') of(originCluster).unproven += 1;
     else of(originCluster).missing += 1;
   }
   for (const { contribution } of unreachableCopies) of(contribution.peer.cluster).unreachable += 1;
-  for (const { contribution, code } of desired.leftOut) {
+  for (const leftOut of desired.leftOut) {
+    const { contribution, code } = leftOut;
     const count = of(contribution.peer.cluster);
     if (code === 'import-rule') count.excluded += 1;
     if (code === 'conflict') count.conflicts += 1;
     if (code === 'unreadable') count.unreadable += 1;
-    if (code === 'unreachable') count.unreachable += 1;
+    if (code === 'fallback') count.withheld += 1;
+    if (unreachableReason(leftOut) !== undefined) count.unreachable += 1;
   }
   return counts;
 }
@@ -127,6 +133,7 @@ const none: PlanCounts = {
   excluded: 0,
   conflicts: 0,
   unreachable: 0,
+  withheld: 0,
 };
 
 /** Returns how many instances of a peer look different to consumers here. */

@@ -3,6 +3,7 @@
 import { serviceCenterKind } from '../../model/frameworks.ts';
 import { because } from '../../model/reason.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
+import type { LostCopy } from '../local/lost-copies.ts';
 import { absencePhase } from '../rules/absence.ts';
 import { serviceContentHash } from '../rules/copy.ts';
 import { isListOutdated } from './access-lists.ts';
@@ -18,6 +19,8 @@ import type { SyncState } from './state.ts';
 export interface Unwanted {
   readonly copy: LocalCopy;
   readonly cause: RemovalCause;
+  /** Set if it is kept from callers, and so not in the registry. */
+  readonly parked?: LostCopy;
 }
 
 /** A copy that is missing at its origin, with its service. */
@@ -54,6 +57,8 @@ export interface PlanInput {
   /** Set if a syncer made the service at a registry that stores contracts. */
   readonly contracts?: EmptyService | undefined;
   readonly keepsAccessLists?: boolean;
+  /** Parked copies of which there is no record. They are judged like those in the registry. */
+  readonly parked?: readonly LostCopy[];
   readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
@@ -83,6 +88,7 @@ export function computePlan(
     contributions: offered.filter(isWanted),
     contracts,
     keepsAccessLists: desiredState.keepsAccessLists(),
+    parked: state.lost.parkedOf(keyText).filter(({ copy }) => !hasRecord(state, copy)),
     abandoned: maker?.provesAbsence === true || maker?.isClosed === true,
     cause: (copy, service) =>
       echoCause(state, copy) ??
@@ -93,6 +99,11 @@ export function computePlan(
         leftOut: leftOut.get(copy.instance.instanceId),
       }),
   });
+}
+
+function hasRecord({ peers }: SyncState, { stamp }: LocalCopy): boolean {
+  const source = peers.originOf(stamp.originCluster)?.service(stamp.originService);
+  return source?.instances.has(stamp.originInstance) === true;
 }
 
 /** A registry's own replication brings back the copies that another site has of our instances. They are duplicates. */
@@ -127,6 +138,11 @@ export function planService(input: PlanInput): ServicePlan {
       if (wantedIds.has(copy.instance.instanceId)) continue;
       unwanted.push({ copy, cause: input.cause(copy, local) });
     }
+  }
+  for (const parked of input.parked ?? []) {
+    const { copy } = parked;
+    if (local?.copies.has(copy.instance.instanceId) === true) continue;
+    unwanted.push({ copy, cause: input.cause(copy, local ?? parked.local), parked });
   }
   const owner = ownerOf(local, contributions);
   const ours = local?.madeBy !== undefined;

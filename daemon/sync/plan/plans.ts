@@ -112,7 +112,7 @@ export class Plans {
       this.#awaiting.set(awaited, (this.#awaiting.get(awaited) ?? new Set<string>()).add(keyText));
     }
     const exists = this.#view.byKey(keyText) !== undefined;
-    if (!exists && desired.instances.length + desired.leftOut.length === 0) {
+    if (!exists && desired.instances.length + desired.leftOut.length + plan.unwanted.length === 0) {
       this.#last.delete(keyText);
     } else {
       const since = differingSince(plan, this.#last.get(keyText), this.#clock.monotonicMs());

@@ -27,6 +27,7 @@ export function conflictsIn(
       return {
         cluster: contribution.peer.cluster,
         confirmed: isConfirmed(instance),
+        works: instance.fallback === undefined,
         present: local?.copies.has(copyId) === true,
         copyId,
         // Its ports are its own, whatever address it has at its site.

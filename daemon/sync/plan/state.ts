@@ -7,6 +7,7 @@ import type { Instance } from '../../model/service.ts';
 import type { MoveContext } from '../../model/succession.ts';
 import type { RegistryCondition, RegistryDriver } from '../../registry/driver.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
+import { Alternatives } from './alternatives.ts';
 import { DesiredState, type DesiredOptions } from './desired-state.ts';
 import { mayRemove, type RemovalCause } from './guard.ts';
 import { HostNames } from './host-names.ts';
@@ -28,7 +29,7 @@ interface SyncStateOptions {
     'normalise' | 'kind' | 'ignoresCase' | 'builtIn' | 'consumerView'
   >;
   readonly clock: Clock;
-  readonly whyUnreachable: DesiredOptions['whyUnreachable'];
+  readonly addressFacts: DesiredOptions['addressFacts'];
   readonly routeOf: DesiredOptions['routeOf'];
 }
 
@@ -39,6 +40,8 @@ export class SyncState {
   readonly peers: PeerRegistry;
   readonly moves: Moves;
   readonly hostNames: HostNames;
+  readonly alternatives: Alternatives;
+  readonly addressFacts: DesiredOptions['addressFacts'];
   /** The registry has been read completely once. */
   viewed = false;
   /** Whether this syncer writes: among replicas, only the leader does. */
@@ -61,6 +64,8 @@ export class SyncState {
     this.peers = options.peers;
     this.hostNames = new HostNames(options.clock);
     this.moves = new Moves(this, options.driver);
+    this.alternatives = new Alternatives(this, options.driver.kind);
+    this.addressFacts = options.addressFacts;
     this.#limits = options.limits;
     this.#conditionSince = this.ledSince = new Moment(options.clock);
     this.#desired = this.#desiredUnder(compileRules(options.rules));
@@ -106,12 +111,13 @@ export class SyncState {
   }
   /** Returns a desired state for other rules, which knows no service yet. */
   emptyDesired(rules: CompiledRules): DesiredState {
-    const { driver, clock, whyUnreachable, routeOf } = this.#options;
+    const { driver, clock, addressFacts, routeOf } = this.#options;
     return new DesiredState(rules, {
       clock,
       view: this.view,
       moves: this.moves,
-      whyUnreachable,
+      addressFacts,
+      alternatives: this.alternatives,
       routeOf,
       kind: driver.kind,
       ignoresCase: driver.ignoresCase === true,

@@ -246,7 +246,7 @@ export class AbsenceGuard {
   #settleHeld(present: ReadonlySet<string>): void {
     const { held, state } = this.#options;
     if (held.size === 0 || !state.isAnswering) return;
-    const there = new Set(state.lost.ids());
+    const there = new Set(Array.from(state.lost.all(), ({ copy }) => copy.instance.instanceId));
     for (const { copies } of state.view.services()) for (const id of copies.keys()) there.add(id);
     for (const { id, cluster, originServiceId, originInstanceId } of held.list()) {
       if (present.has(id) || (state.isBehind && held.isKept(id))) continue;

@@ -108,8 +108,10 @@ export class PortKeeper {
   planned({ keyText, desired }: ServicePlan): void {
     const { state, router } = this.#options;
     if (!state.rules.hasVia && router.open === undefined && this.#services.size === 0) return;
-    const unreachable = desired.leftOut.filter(({ code }) => code === 'unreachable');
-    const claims = [...desired.instances, ...unreachable].filter(
+    const withheld = desired.leftOut.filter(({ code }) =>
+      ['unreachable', 'fallback'].includes(code),
+    );
+    const claims = [...desired.instances, ...withheld].filter(
       (each): each is Claim => each.route !== undefined,
     );
     if (claims.length + this.#copiesIn(keyText).length > 0) {
@@ -382,9 +384,10 @@ export class PortKeeper {
   }
 
   #copiesIn(keyText: string): readonly LocalCopy[] {
-    const { view, cluster } = this.#options.state;
+    const { view, lost, cluster } = this.#options.state;
+    const parked = lost.parkedOf(keyText).map(({ copy }) => copy);
     // A registry's own replication may bring the copies that another site has of our instances.
-    return [...(view.byKey(keyText)?.copies.values() ?? [])].filter(
+    return [...(view.byKey(keyText)?.copies.values() ?? []), ...parked].filter(
       ({ instance, stamp }) => isRouted(instance) && stamp.originCluster !== cluster,
     );
   }

@@ -36,7 +36,7 @@ export type AbsencePhase =
 export const startGraceMs = 60_000;
 
 /** A lost connection is no silence yet: it is usually back within this time (`silentAfterMs` in replication). */
-const reconnectMs = 5_000;
+export const reconnectMs = 5_000;
 
 /** Applies `policy` to a silence (removal/README.md). */
 export function absencePhase(policy: AbsencePolicy, silence: Silence): AbsencePhase {

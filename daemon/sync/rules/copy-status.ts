@@ -9,6 +9,11 @@ export function outOfServiceAt(kind: string): InstanceStatus {
   return kind === serviceCenterKind ? 'DOWN' : 'OUTOFSERVICE';
 }
 
+/** Whether the frameworks at this kind of registry pass over an instance that is not up. */
+export function heedsStatus(kind: string): boolean {
+  return kind !== serviceCenterKind;
+}
+
 /** Returns the status for the copy of an instance. `from` and `to` are kinds of registries. */
 export function copiedStatus(status: InstanceStatus, to: string): InstanceStatus {
   const isUnread = status === 'OUTOFSERVICE' || status === 'STARTING';

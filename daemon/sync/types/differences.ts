@@ -25,8 +25,10 @@ export type DifferenceKind =
   | 'other-tool'
   /** Its record from the origin is invalid. */
   | 'unreadable'
-  /** It is here, and nobody can reach it. */
+  /** Nobody can reach it. */
   | 'unreachable'
+  /** It is kept from callers for another reason, because they have a better instance. */
+  | 'fallback'
   /** It is here, and consumers do not get what they get at the origin. */
   | ViewDifference['kind']
   /** Its copy was removed, because its origin has been silent for too long. */

@@ -3,7 +3,7 @@
 import { because } from '../../model/reason.ts';
 import { copyJobKey } from '../apply/writer.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import type { LeftOut } from '../plan/desired.ts';
+import { unreachableReason, type LeftOut } from '../plan/desired.ts';
 import type { Unwanted } from '../plan/plan.ts';
 import type { PlanSummary } from '../plan/plans.ts';
 import type { Difference, DifferenceKind, InstanceRow } from '../types.ts';
@@ -73,20 +73,24 @@ function* differencesIn(sources: RowSources, { plan, since }: PlanSummary): Iter
     }
   }
   const local = view.byKey(plan.keyText);
-  if (local === undefined) return;
   for (const unwanted of plan.unwanted) {
-    const row = unwantedRow(sources, local, unwanted);
+    const home = local ?? unwanted.parked?.local;
+    if (home === undefined) continue;
+    const row = unwantedRow(sources, home, unwanted);
     const id = unwanted.copy.instance.instanceId;
     const isRefused = sources.plans.refusal(copyJobKey(plan.keyText, id)) !== undefined;
     if (row.state === 'held') yield differs('held', row, id);
     else if (isRefused) yield differs('refused', row, id);
     else if (row.state === 'pending') yield differs(due(row), row, id);
+    else if (row.state === 'left-out') yield differs('fallback', row, id);
     else if (isDead(unwanted, peers)) yield differs('dead-copy', row, id);
   }
 }
 
-function kindOf({ code }: LeftOut): DifferenceKind {
-  return code === 'import-rule' ? 'excluded' : code;
+function kindOf(leftOut: LeftOut): DifferenceKind {
+  const { code } = leftOut;
+  if (unreachableReason(leftOut) !== undefined) return 'unreachable';
+  return code === 'import-rule' || code === 'barred' ? 'excluded' : code;
 }
 
 /** Whether the origin is connected and healthy, and no longer exports the instance. */

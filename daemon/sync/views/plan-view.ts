@@ -5,7 +5,12 @@ import { because, readReason, writeReason, type Reason } from '../../model/reaso
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import type { Steps } from '../../support/steps.ts';
 import { differingFields, endpointKeys } from '../rules/copy.ts';
-import { formerName, type Contribution, type DesiredInstance } from '../plan/desired.ts';
+import {
+  formerName,
+  markedReason,
+  type Contribution,
+  type DesiredInstance,
+} from '../plan/desired.ts';
 import type { PlanItem, PlanView } from '../types.ts';
 import type { LocalCopy, LocalService } from '../local/local-view.ts';
 import type { ServicePlan, Unwanted } from '../plan/plan.ts';
@@ -48,7 +53,7 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
     }
     for (const { wanted, actual } of plan.updates) {
       const changes = changesOf(options, wanted, actual);
-      const reason = wanted.kept ?? wanted.marked ?? because('differs');
+      const reason = wanted.kept ?? markedReason(wanted) ?? because('differs');
       const endpointsBefore = endpointKeys(actual.instance);
       updated.push({ ...instanceItem('update', wanted, reason, changes), endpointsBefore });
     }

@@ -13,11 +13,11 @@ import { lookupExport, lookupOffered } from '../export/lookup.ts';
 import type { Exporter } from '../export/exporter.ts';
 import type { OfferingLog } from '../export/offers.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
-import { createAddressTrial } from '../measure/address-trial.ts';
+import { createAddressTrial } from '../reach/address-trial.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { DownWatch } from '../measure/down-watch.ts';
 import type { Objectives } from '../measure/objectives.ts';
-import type { Reachability } from '../measure/reachability.ts';
+import type { Reachability } from '../reach/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { Prober } from '../peers/prober.ts';
@@ -86,7 +86,7 @@ export function createQueries(deps: QueryDependencies): Queries {
   const rows: RowSources = {
     ...deps,
     search: new RowSearch(deps.clock),
-    whyUnreachable: (copy) => reachability.findingOf(copy),
+    whyUnreachable: (copy) => reachability.findingOf(copy.contribution.peer.cluster, copy),
     nativeSinceMs: (instance) =>
       log.record(instanceRecordKey(instance))?.originTimeMs ?? state.conditionSinceMs,
   };

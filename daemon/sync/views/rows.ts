@@ -10,9 +10,14 @@ import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { copyJobKey } from '../apply/writer.ts';
 import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
-import type { Reachability, Unreachable } from '../measure/reachability.ts';
+import type { Reachability, Unreachable } from '../reach/reachability.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
-import type { DesiredInstance, LeftOut, ProbedCopy } from '../plan/desired.ts';
+import {
+  markedReason,
+  unreachableReason,
+  type DesiredInstance,
+  type LeftOut,
+} from '../plan/desired.ts';
 import type { ServicePlan, Unwanted } from '../plan/plan.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
@@ -35,7 +40,7 @@ export interface RowSources {
   readonly consumerViews: Pick<ConsumerViews, 'of' | 'hasCompared'>;
   readonly reachability: Pick<Reachability, 'probeOf' | 'formerProbeOf'>;
   /** Returns why a copy cannot be reached, if connecting to it has failed. */
-  readonly whyUnreachable: (copy: ProbedCopy) => Unreachable | undefined;
+  readonly whyUnreachable: (copy: DesiredInstance | LeftOut) => Unreachable | undefined;
   /** Returns when we first saw the present content of a native instance. */
   readonly nativeSinceMs: (instance: Instance) => number;
 }
@@ -136,8 +141,10 @@ function* foreignRows(sources: RowSources, plan: ServicePlan): Iterable<Instance
   for (const wanted of plan.unchanged)
     yield new WantedRow(sources, wanted, local?.copies.get(wanted.copyId));
   for (const leftOut of plan.desired.leftOut) yield leftOutRow(leftOut);
-  if (local === undefined) return;
-  for (const unwanted of plan.unwanted) yield unwantedRow(sources, local, unwanted);
+  for (const unwanted of plan.unwanted) {
+    const home = local ?? unwanted.parked?.local;
+    if (home !== undefined) yield unwantedRow(sources, home, unwanted);
+  }
 }
 
 class NativeRow implements InstanceRow {
@@ -209,9 +216,9 @@ export class WantedRow implements InstanceRow {
     return status === 'UP' && isRouted(this.instance);
   }
   get stateReason(): Reason | undefined {
-    const { hash, route, kept, marked } = this.#wanted;
+    const { hash, route, kept } = this.#wanted;
     const obstacle = route?.obstacle?.reason;
-    if (this.#actual?.hash === hash) return obstacle ?? kept ?? marked;
+    if (this.#actual?.hash === hash) return obstacle ?? kept ?? markedReason(this.#wanted);
     if (route?.isReady === false && obstacle !== undefined) return obstacle;
     const isNew = this.#actual === undefined;
     return this.#rejection() ?? because(isNew ? 'not-written' : 'change-not-written');
@@ -248,7 +255,8 @@ export class WantedRow implements InstanceRow {
   }
 }
 
-export function leftOutRow({ contribution, source, reason }: LeftOut): InstanceRow {
+export function leftOutRow(leftOut: LeftOut): InstanceRow {
+  const { contribution, source, reason } = leftOut;
   return {
     key: contribution.service,
     instance: payloadOf(source, contribution.source.serviceId),
@@ -257,6 +265,7 @@ export function leftOutRow({ contribution, source, reason }: LeftOut): InstanceR
     originInstanceId: source.instanceId,
     state: 'left-out',
     stateReason: reason,
+    unreachable: leftOut.code === 'fallback' ? unreachableReason(leftOut) : undefined,
     leaseUntilMs: undefined,
     expiresAtMs: undefined,
     sinceMs: seenSinceMs(source),
@@ -266,7 +275,7 @@ export function leftOutRow({ contribution, source, reason }: LeftOut): InstanceR
 export function unwantedRow(
   sources: RowSources,
   local: LocalService,
-  { copy, cause }: Unwanted,
+  { copy, cause, parked }: Unwanted,
 ): InstanceRow {
   const held = sources.held.holding(copy.instance.instanceId);
   const proven =
@@ -277,7 +286,8 @@ export function unwantedRow(
   const { state } = sources;
   const peer = state.peers.originOf(copy.stamp.originCluster);
   const isOut = peer?.isQuarantined === true || isInQuarantine(state, copy, local.service);
-  const staying = isOut && copy.instance.status !== 'UP' ? 'quarantined' : 'kept';
+  const listed = isOut && copy.instance.status !== 'UP' ? 'quarantined' : 'kept';
+  const staying = parked === undefined ? listed : 'left-out';
   const rowState = held !== undefined ? 'held' : proven ? 'pending' : staying;
   const countsDown = peer?.lastHeardMs !== undefined && rowState === staying;
   const refusal = sources.plans.refusal(copyJobKey(local.keyText, copy.instance.instanceId));
@@ -290,8 +300,10 @@ export function unwantedRow(
     state: rowState,
     hasLeft: held === undefined && (cause.kind === 'tombstone' || cause.kind === 'absence'),
     isTakenOut: isOut || isRouted(copy.instance),
-    stateReason: isKept ? because('person-keeps') : (held?.reason ?? refusal ?? cause.reason),
-    probe: sources.reachability.formerProbeOf(copy.instance),
+    stateReason: isKept
+      ? because('person-keeps')
+      : (held?.reason ?? parked?.withheld ?? refusal ?? cause.reason),
+    probe: sources.reachability.formerProbeOf(copy.stamp.originCluster, copy.instance),
     leaseUntilMs: leaseUntilMs(sources, copy),
     expiresAtMs: countsDown
       ? expiresAtMs(sources, policyOf(copy, local.service, peer, state.desired), peer)

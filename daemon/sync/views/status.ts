@@ -160,7 +160,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
   const names = sources.state.peers.namesOf(cluster);
   const copies = countCopies(sources.state, peer);
   const pause = sources.state.peers.pauseOf(cluster);
-  const { pending, pendingSinceMs, conflicts } = planCountsOf(sources, cluster);
+  const { pending, pendingSinceMs, conflicts, withheld } = planCountsOf(sources, cluster);
   const { merged, unchecked, impairedExample, renamedExample } =
     sources.consumerViews.countsOf(cluster);
   const absence = peer.heardHere ? undefined : sources.decisions.absenceOf(cluster);
@@ -198,7 +198,9 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     paused: pause !== undefined,
     exportPaused: sources.log.isPausedFor(cluster) || undefined,
     quarantined: peer.isQuarantined || undefined,
-    marked: countMarked(sources.state, peer) || undefined,
+    marked:
+      countMarked(sources.state, peer) + (peer.streamState === 'connected' ? 0 : withheld) ||
+      undefined,
     pausedSinceMs: pause?.sinceMs,
     pausedUntilMs: pause?.untilMs,
     suspendedPause:

@@ -1,4 +1,4 @@
-// Fallback copies: they exist only while too few native instances are up (`reserve` in an import rule).
+// Copies in reserve: they exist only while too few native instances are up (`reserve` in an import rule).
 
 import type { Clock } from '../../support/clock.ts';
 import type { LocalService } from '../local/local-view.ts';
@@ -6,7 +6,7 @@ import type { LocalService } from '../local/local-view.ts';
 /** Copies stay this long after enough native instances are up again, so that an unsteady instance causes no writes. */
 const calmMs = 60_000;
 
-export class Fallbacks {
+export class Reserves {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** By `keyText`: when too few were last up, the oldest first. */
   readonly #shortMs = new Map<string, number>();

@@ -1,0 +1,129 @@
+// Knows which services have a working instance, so that a fallback can yield to it (offer.ts). Callers often get several
+// services under one name: its versions, or the apps of a registry that has none.
+
+import { serviceCenterKind } from '../../model/frameworks.ts';
+import type { Service } from '../../model/service.ts';
+import { defaultKey } from '../../registry/codec/service-ids.ts';
+import type { DesiredInstance } from './desired.ts';
+import { lookupName, namingOf, type Naming } from './lookup-names.ts';
+import type { Better } from './offer.ts';
+import type { ServicePlan } from './plan.ts';
+import type { SyncState } from './state.ts';
+
+/** A service that has instances, as it was last planned. */
+interface Entry {
+  readonly plan: ServicePlan;
+  readonly name: string;
+  readonly version: string;
+  readonly copies: number;
+  readonly natives: number;
+  readonly works: boolean;
+  /** One of its standing copies works (removal/standing-copies.ts). */
+  readonly standingWorks: boolean;
+}
+
+const withheldIds = new WeakMap<ServicePlan, ReadonlySet<string>>();
+
+export class Alternatives {
+  /** The keys of the services with a copy that is not the only instance of its name. */
+  readonly contested = new Set<string>();
+  readonly #state: Pick<SyncState, 'view' | 'peers' | 'moves'>;
+  readonly #naming: Naming;
+  readonly #asksForVersions: boolean;
+  readonly #byKey = new Map<string, Entry>();
+  readonly #byName = new Map<string, readonly Entry[]>();
+
+  constructor(state: Pick<SyncState, 'view' | 'peers' | 'moves'>, kind: string) {
+    this.#state = state;
+    this.#naming = namingOf(kind);
+    this.#asksForVersions = kind === serviceCenterKind;
+  }
+
+  /** `wanted` are the copies that the service should have, with or without its fallbacks. */
+  betterFor(keyText: string, service: Service, wanted: readonly DesiredInstance[]): Better {
+    if (this.#byKey.get(keyText)?.standingWorks === true || this.#works(keyText, wanted))
+      return 'own-version';
+    const others = (this.#byName.get(lookupName(service, this.#naming)) ?? []).filter(
+      ({ plan, works }) => works && plan.keyText !== keyText,
+    );
+    if (others.length === 0) return undefined;
+    // Nobody is pinned to the version of an instance that has none.
+    const serves = ({ version }: Entry): boolean =>
+      [version, defaultKey.version].includes(service.version) ||
+      (version === defaultKey.version && !this.#asksForVersions);
+    return others.some(serves) ? 'own-version' : 'other-version';
+  }
+
+  /** Whether the last plan of a service keeps this copy from callers. */
+  withholds(keyText: string, copyId: string): boolean {
+    const plan = this.#byKey.get(keyText)?.plan;
+    if (plan === undefined) return false;
+    const ids = withheldIds.get(plan) ?? new Set(withheldIn(plan).map((each) => each.copyId));
+    withheldIds.set(plan, ids);
+    return ids.has(copyId);
+  }
+
+  /** Takes the new plan of a service. Returns the services that have to be planned again because of it. */
+  planned(plan: ServicePlan, standingWorks: boolean): readonly string[] {
+    const { keyText } = plan;
+    const before = this.#byKey.get(keyText);
+    const entry = this.#entryOf(plan, standingWorks, before);
+    const name = (entry ?? before)?.name;
+    if (name === undefined) return [];
+    const others = (this.#byName.get(name) ?? []).filter((each) => each !== before);
+    const all = entry === undefined ? others : [...others, entry];
+    if (entry === undefined) this.#byKey.delete(keyText);
+    else this.#byKey.set(keyText, entry);
+    if (all.length === 0) this.#byName.delete(name);
+    else this.#byName.set(name, all);
+    const instances = all.reduce((sum, { copies, natives }) => sum + copies + natives, 0);
+    if (entry === undefined) this.contested.delete(keyText);
+    for (const { plan: each, copies } of all) {
+      if (copies > 0 && instances > 1) this.contested.add(each.keyText);
+      else this.contested.delete(each.keyText);
+    }
+    const affected = [
+      ...((entry?.works ?? false) === (before?.works ?? false) ? [] : others),
+      ...(entry === undefined || standingWorks === (before?.standingWorks ?? false) ? [] : [entry]),
+    ];
+    return affected.flatMap((each) => (each.copies > 0 ? each.plan.keyText : []));
+  }
+
+  #entryOf(plan: ServicePlan, standingWorks: boolean, before?: Entry): Entry | undefined {
+    const { keyText, desired, unwanted } = plan;
+    const local = this.#state.view.byKey(keyText);
+    const withheld = withheldIn(plan);
+    const copies =
+      desired.instances.length +
+      withheld.length +
+      unwanted.filter(({ cause }) => cause.kind !== 'decision').length;
+    const natives = local?.natives.size ?? 0;
+    const service =
+      (desired.instances[0] ?? withheld[0])?.contribution.service ??
+      (local ?? unwanted[0]?.parked?.local)?.service;
+    if (service === undefined || copies + natives === 0) return undefined;
+    const name = before?.name ?? lookupName(service, this.#naming);
+    const works = standingWorks || this.#works(keyText, desired.instances);
+    return { plan, name, version: service.version, copies, natives, works, standingWorks };
+  }
+
+  #works(keyText: string, wanted: readonly DesiredInstance[]): boolean {
+    const { view, peers, moves } = this.#state;
+    const local = view.byKey(keyText);
+    for (const native of local?.natives.values() ?? []) {
+      if (native.status === 'UP' && local && !moves.isLost(local.service, native)) return true;
+    }
+    return wanted.some(
+      ({ fallback, source, contribution, copyId }) =>
+        fallback === undefined &&
+        !source.unproven &&
+        // During a pause, callers do not get what is only wanted.
+        (local?.copies.get(copyId)?.instance.status === 'UP' ||
+          !peers.isPaused(contribution.peer.cluster)),
+    );
+  }
+}
+
+function withheldIn({ desired }: ServicePlan) {
+  return desired.leftOut.filter(({ code }) => code === 'fallback');
+}
