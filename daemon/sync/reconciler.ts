@@ -122,6 +122,9 @@ export class Reconciler {
       state.peers.isPaused(stamp.originCluster);
     const lost = state.lost.of(keyText).map(({ copy }) => copy.instance.instanceId);
     const standing = reviewStanding(this.#options, plan);
+    // Before any write begins: a service that is marked again loses no copy until then.
+    for (const key of state.alternatives.planned(plan, standing.works))
+      this.#options.dirty.mark(key);
     const mark = (copy: Unwanted['copy']): void => {
       const isThere =
         local?.copies.get(copy.instance.instanceId) === copy && !standing.withheld.has(copy);
@@ -172,8 +175,6 @@ export class Reconciler {
     if (local !== undefined) this.#shareTexts(plan, local);
     this.#absences.planned(plan, before, local);
     plans.put(plan, absent);
-    for (const other of state.alternatives.planned(plan, standing.works))
-      this.#options.dirty.mark(other);
     this.#options.reachability.planned(plan);
     this.#options.visibility.planned(plan);
     this.#options.merges.planned(plan);

@@ -107,7 +107,7 @@ describe('copies that nobody can reach', () => {
   const loopback = instanceRecord(0, { endpoints: ['rest://127.0.0.1:9'] });
 
   it.each([
-    ['show', 'UP', ['unreachable instance-0']],
+    ['show', undefined, ['unreachable instance-0']],
     ['mark', 'OUTOFSERVICE', ['unreachable instance-0']],
     ['leave-out', undefined, ['unreachable instance-0']],
   ] as const)('%s', async (unreachable, status, differences) => {
@@ -127,9 +127,9 @@ describe('copies that nobody can reach', () => {
     expect(clock.nowMs() - found!.sinceMs).toBe(10_000);
     expect(figures(engine)).toMatchObject({ unreachable: 1, differences: 0 });
     const listed = [...engine.instances({ state: 'unreachable' })];
-    expect(listed.map((row) => row.unreachable)).toEqual(
-      status === undefined ? [] : [because('reach-nobody', { host: '127.0.0.1' })],
-    );
+    expect(listed.map((row) => row.unreachable)).toEqual([
+      because('reach-nobody', { host: '127.0.0.1' }),
+    ]);
     void engine.stop(0);
     await clock.advanceAsync(1000);
   });

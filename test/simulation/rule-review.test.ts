@@ -36,7 +36,12 @@ it.each<[string, Rule, { lost: number; gained: number; addresses: number }]>([
     { lost: 3, gained: 0, addresses: 0 },
   ],
 ])('announces what a rule does that %s', async (_, rule, expected) => {
-  const { clock, start, snapshot, copies } = setUp();
+  const { clock, start, snapshot, copies } = setUp(
+    undefined,
+    undefined,
+    undefined,
+    async () => 'open',
+  );
   const engine = await start();
   snapshot(engine, 4);
   snapshot(engine, 3, 'e', 'c', 100);

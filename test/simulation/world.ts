@@ -166,6 +166,8 @@ export class World implements WorldState {
       clock: process,
       random: this.#random,
       logger: silentLogger,
+      // Only syncers and their links fail in a story, so no site is dark.
+      connect: async () => 'open',
     });
     site.engine = engine;
     await engine.start();

@@ -325,7 +325,10 @@ export class Writer {
     // A rule, a person or the site's return may have taken the decision back. The next plan queues it again if not.
     if (!proofOfOrigin && dirty.has(local.keyText)) return undefined;
     const isOverdue = cause.kind === 'tombstone' && this.#isLongDead(local.keyText, copy);
-    if (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId)) {
+    // The better instance may have just stopped working too.
+    const isEarly =
+      isWithheld(cause) && state.alternatives.around(keyText).some((key) => dirty.has(key));
+    if (isEarly || (!isOverdue && this.#waitsForReplacement(local.keyText, instance.instanceId))) {
       dirty.markWritten(local.keyText);
       return undefined;
     }
@@ -353,6 +356,9 @@ export class Writer {
         instanceRecordKey({ serviceId: stamp.originService, instanceId: stamp.originInstance }),
       );
       held.release(instance.instanceId);
+    } else if (!named || peers.isPaused(stamp.originCluster)) {
+      // A plan may have wanted it back while it was being removed.
+      state.lost.park({ copy, local }, cause.reason);
     }
     // The registry may have refused to remove the service because of this copy.
     if (local.copies.size === 0) this.#options.plans.forgetRejection(local.keyText);

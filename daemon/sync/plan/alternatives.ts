@@ -54,6 +54,12 @@ export class Alternatives {
     return others.some(serves) ? 'own-version' : 'other-version';
   }
 
+  /** Returns the keys of the services with instances that have the same name for callers. */
+  around(keyText: string): readonly string[] {
+    const name = this.#byKey.get(keyText)?.name ?? '';
+    return (this.#byName.get(name) ?? []).map(({ plan }) => plan.keyText);
+  }
+
   /** Whether the last plan of a service keeps this copy from callers. */
   withholds(keyText: string, copyId: string): boolean {
     const plan = this.#byKey.get(keyText)?.plan;

@@ -81,6 +81,12 @@ export class Findings {
     return this.hasAnswered ? isProven(failure) : failure.tries >= unprovenTries;
   }
 
+  /** Until the site has answered, one probe runs at a time. */
+  noteStart({ through }: ProbeTarget): void {
+    if (this.hasAnswered || through !== undefined) return;
+    this.pausedUntilMs = this.#clock.monotonicMs() + unansweredPauseMs;
+  }
+
   /** Returns the services in which a copy has become reachable. */
   noteAnswer({ keyText, copy }: Candidate, target: ProbeTarget): readonly string[] {
     this.answers.delete(wayOf(target));

@@ -231,6 +231,7 @@ export class Reachability {
     const { prober, routeProber, peers } = this.#options;
     const { site, copy, target } = sample;
     this.#order.running.add(copy.copyId);
+    this.#of(site).noteStart(target);
     const result = await prober.once(async (round) =>
       target.through === undefined ? round.probe(target) : routeProber?.probe(target.through),
     );

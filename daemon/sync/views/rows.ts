@@ -265,7 +265,7 @@ export function leftOutRow(leftOut: LeftOut): InstanceRow {
     originInstanceId: source.instanceId,
     state: 'left-out',
     stateReason: reason,
-    unreachable: leftOut.code === 'fallback' ? unreachableReason(leftOut) : undefined,
+    unreachable: unreachableReason(leftOut),
     leaseUntilMs: undefined,
     expiresAtMs: undefined,
     sinceMs: seenSinceMs(source),

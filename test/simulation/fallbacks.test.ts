@@ -1,0 +1,278 @@
+// Callers get only copies that work, while there are any.
+
+import { describe, expect, it } from 'vitest';
+import { because } from '../../daemon/model/reason.ts';
+import { defaultRules } from '../../daemon/model/rules.ts';
+import { besideSite } from './fallbacks.fixture.ts';
+
+const all = ['10.0.0.0', '10.0.0.1', 'own'];
+const unprobed = { mayProbe: () => false };
+
+describe('a silent site', () => {
+  it('is withheld within ten seconds if its addresses are dead, and offered when they answer', async () => {
+    const site = await besideSite(2);
+    site.network.answer = () => 'silent';
+    await site.fallSilent();
+    await site.pass(3);
+    expect(site.offered()).toEqual(['own']);
+    const why = because('dark', { cluster: 'b', how: 'probed' });
+    expect([...site.engine.differences('b')]).toMatchObject([
+      { kind: 'fallback', reason: because('withheld', { why }) },
+      { kind: 'fallback' },
+    ]);
+    expect(site.engine.status().peers).toMatchObject([{ instances: 2, marked: 2, held: 0 }]);
+    await site.pass(200);
+    site.network.answer = () => 'open';
+    await site.pass(5);
+    expect(site.offered()).toEqual(all);
+  });
+
+  it('keeps everything if only its syncer has died, even if most addresses never answered', async () => {
+    const site = await besideSite(20);
+    site.network.answer = (host) => (host === '10.0.0.0' ? 'open' : 'silent');
+    await site.fallSilent();
+    await site.pass(300);
+    expect(site.offered()).toEqual(['10.0.0.0', 'own']);
+    site.network.answer = () => 'open';
+    await site.pass(60);
+    expect(site.offered()).toHaveLength(21);
+  });
+
+  it('is offered with its own status while nothing is better', async () => {
+    const site = await besideSite(2);
+    site.network.answer = () => 'silent';
+    await site.fallSilent();
+    await site.pass(10);
+    site.own.status = 'DOWN';
+    await site.pass(5);
+    expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1', 'own DOWN']);
+    site.own.status = 'UP';
+    await site.pass(5);
+    expect(site.offered()).toEqual(['own']);
+  });
+
+  it('is dark by silence alone if nothing may be probed, unless it has announced its stop', async () => {
+    const site = await besideSite(2, unprobed);
+    await site.fallSilent();
+    await site.pass(3);
+    expect(site.offered()).toEqual(['own']);
+    site.connect();
+    await site.pass(2);
+    site.leave();
+    await site.pass(120);
+    expect([site.offered(), site.probes]).toEqual([all, []]);
+    await site.restart();
+    await site.pass(120);
+    expect(site.offered()).toEqual(all);
+  });
+
+  it.each([
+    ['failed probes', {}, ['own']],
+    ['silence alone', unprobed, all],
+  ])('yields to another version only because of probes: %s', async (_, options, expected) => {
+    const site = await besideSite(2, { ...options, native: '2.0.0' });
+    site.network.answer = () => 'silent';
+    await site.fallSilent();
+    await site.pass(10);
+    expect(site.offered()).toEqual(expected);
+  });
+
+  it.each(['before', 'after'])('loses no copy if we restart %s it goes dark', async (when) => {
+    const site = await besideSite(2);
+    await site.fallSilent();
+    if (when === 'before') await site.restart();
+    site.network.answer = () => 'silent';
+    await site.pass(10);
+    expect(site.offered()).toEqual(['own']);
+    await site.restart();
+    expect(site.offered()).toEqual(['own']);
+    expect(site.differences()).toEqual(['fallback instance-0', 'fallback instance-1']);
+    site.own.status = undefined;
+    await site.pass(40);
+    expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1']);
+    site.own.status = 'UP';
+    await site.pass(5);
+    expect(site.offered()).toEqual(['own']);
+    site.network.answer = () => 'open';
+    await site.pass(5);
+    expect(site.offered()).toEqual(all);
+  });
+
+  it('gives up parked copies when its policy ends, or their instances have left', async () => {
+    const rules = { ...defaultRules, absence: { kind: 'grace', seconds: 300 } } as const;
+    const site = await besideSite(2, { rules });
+    site.network.answer = () => 'silent';
+    await site.fallSilent();
+    await site.pass(10);
+    await site.restart();
+    await site.pass(700);
+    site.own.status = undefined;
+    await site.pass(40);
+    expect([site.offered(), site.differences()]).toEqual([[], []]);
+  });
+
+  it('is withheld during a pause, and comes back as it was', async () => {
+    const site = await besideSite(2);
+    site.engine.pause('b');
+    site.change(1, { endpoints: ['rest://10.0.0.9:80'] });
+    site.network.answer = () => 'silent';
+    await site.fallSilent();
+    await site.pass(5);
+    expect(site.offered()).toEqual(['own']);
+    site.network.answer = () => 'open';
+    site.connect(3);
+    await site.pass(5);
+    expect(site.offered()).toEqual(all);
+  });
+});
+
+describe('one dead address', () => {
+  it.each(['silent', 'refused'] as const)('is found among 100 within a minute: %s', async (how) => {
+    const site = await besideSite(100);
+    for (const dead of ['10.0.0.3', '10.0.0.57', '10.0.0.99']) {
+      await site.pass(37);
+      site.network.answer = (host) => (host === dead ? how : 'open');
+      await site.pass(55);
+      expect([site.offered().length, site.offered().includes(dead)]).toEqual([100, false]);
+    }
+    expect(site.differences()).toEqual(['unreachable instance-99']);
+    const times = site.probes.map(({ atMs }) => atMs);
+    expect(times.filter((atMs, index) => atMs - (times[index - 5] ?? -Infinity) < 1_000)).toEqual(
+      [],
+    );
+  });
+
+  it('yields to another copy, stays withheld across a restart, and returns when it registers again', async () => {
+    const site = await besideSite(2, { native: null });
+    site.network.answer = (host) => (host === '10.0.0.0' ? 'silent' : 'open');
+    await site.pass(60);
+    expect(site.offered()).toEqual(['10.0.0.1']);
+    await site.restart();
+    site.connect();
+    await site.pass(1);
+    expect(site.offered()).toEqual(['10.0.0.1']);
+    await site.pass(600);
+    site.network.answer = () => 'open';
+    site.change(0, { hostName: 'restarted' });
+    await site.pass(2);
+    expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1']);
+  });
+
+  it('takes nothing away, and probes little, if this syncer lacks a route', async () => {
+    const site = await besideSite(0);
+    site.network.answer = () => 'silent';
+    site.connect(50);
+    await site.pass(1_800);
+    expect(site.offered()).toHaveLength(51);
+    expect(site.probes.length).toBeLessThan(80);
+    expect(site.engine.status().peers[0]?.unreachable).toBeGreaterThan(10);
+    site.network.answer = () => 'open';
+    await site.pass(60);
+    expect([site.offered().length, site.differences()]).toEqual([51, []]);
+  });
+
+  it('is not what a line with 10 % loss looks like', async () => {
+    const site = await besideSite(100);
+    let seed = 1;
+    site.network.answer = () =>
+      (seed = (seed * 48_271) % 2_147_483_647) % 100 < 19 ? 'silent' : 'open';
+    for (let second = 0; second < 600; second++) {
+      await site.pass(1);
+      expect(site.offered()).toHaveLength(101);
+    }
+    expect(site.probes.length).toBeGreaterThan(1_500);
+  });
+
+  it('stays held for a person while it is withheld', async () => {
+    const site = await besideSite(10);
+    site.connect(4);
+    site.network.answer = (host) => (Number(host.split('.')[3]) < 7 ? 'open' : 'silent');
+    await site.pass(60);
+    expect([site.offered().length, site.engine.held().length]).toEqual([8, 6]);
+    await site.restart();
+    site.connect(4);
+    await site.pass(10);
+    expect([site.offered().length, site.engine.held().length]).toEqual([8, 6]);
+    site.network.answer = (host) => (host === '10.0.0.9' ? 'silent' : 'open');
+    await site.pass(40);
+    expect([site.offered().length, site.engine.held().length]).toEqual([10, 6]);
+    await Promise.all([site.engine.approve({ all: true }), site.pass(5)]);
+    site.network.answer = () => 'open';
+    await site.pass(120);
+    expect([site.offered().length, site.engine.held(), site.differences()]).toEqual([5, [], []]);
+  });
+});
+
+describe('an address that needs no probe', () => {
+  it.each(['127.0.0.1', '0.0.0.0', 'localhost', '[::1]'])(
+    '%s is never offered beside a better one',
+    async (host) => {
+      const site = await besideSite(0);
+      site.change(0, { endpoints: [`rest://${host}:80`] });
+      await site.pass(3);
+      expect(site.offered()).toEqual(['own']);
+      expect([...site.engine.instances({ state: 'unreachable' })]).toMatchObject([
+        { state: 'left-out' },
+      ]);
+      site.own.status = 'DOWN';
+      await site.pass(5);
+      expect(site.offered()).toEqual([host, 'own DOWN']);
+    },
+  );
+
+  it('is fine on this very machine', async () => {
+    const site = await besideSite(0, { placeOf: () => 'this-machine' });
+    site.change(0, { endpoints: ['rest://127.0.0.1:80'] });
+    await site.pass(3);
+    expect(site.offered()).toEqual(['127.0.0.1', 'own']);
+  });
+
+  it.each([
+    [false, ['own']],
+    [true, all],
+  ])('of an edge is offered only if `reach.try` lists it: %s', async (isListed, expected) => {
+    const site = await besideSite(2, { placeOf: () => 'edge', mayProbe: () => isListed });
+    expect(site.offered()).toEqual(expected);
+  });
+});
+
+describe('a status', () => {
+  it.each([
+    ['servicecenter', ['10.0.0.0', 'own']],
+    ['eureka', ['10.0.0.0', '10.0.0.1 OUTOFSERVICE', 'own']],
+  ])('keeps callers away, except at a ServiceCenter: %s', async (kind, expected) => {
+    const site = await besideSite(2, { kind });
+    site.change(1, { status: 'OUTOFSERVICE' });
+    await site.pass(2);
+    expect(site.offered()).toEqual(expected);
+    site.change(1, {});
+    await site.pass(2);
+    expect(site.offered()).toEqual(all);
+  });
+
+  it.each([false, true])(
+    'is not enough for a quarantine there; after a restart: %s',
+    async (restarts) => {
+      const site = await besideSite(2, { kind: 'servicecenter' });
+      await site.fallSilent();
+      if (restarts) await site.restart();
+      site.engine.quarantine('b', true);
+      await site.pass(2);
+      expect(site.offered()).toEqual(['own']);
+      site.own.status = 'DOWN';
+      await site.pass(5);
+      expect(site.offered()).toEqual(['10.0.0.0 DOWN', '10.0.0.1 DOWN', 'own DOWN']);
+      site.connect();
+      await site.pass(2);
+      expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1', 'own DOWN']);
+    },
+  );
+});
+
+it('probes a copy without an alternative once an hour', async () => {
+  const site = await besideSite(1, { native: null });
+  await site.pass(3_500);
+  expect(site.probes).toHaveLength(1);
+  await site.pass(200);
+  expect(site.probes).toHaveLength(2);
+});
