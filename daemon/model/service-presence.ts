@@ -23,6 +23,8 @@ export interface OriginCounts {
   readonly network?: string;
   /** Of `registered`: left out by an export rule if the site is this one, otherwise by an import rule. */
   readonly leftOut: number;
+  /** Of `registered`: fallbacks that are kept from callers. */
+  readonly withheld?: number;
   /** Of `registeredUp`: those that consumers here find as the instance of the other site of a move, or as another tool's copy. */
   readonly twice?: number;
   /** The site had the last instances of the service, which is reported as an outage. */
@@ -77,7 +79,7 @@ export const serviceHealths = [
   /** No site has instances. Many registries keep such services for ever. */
   'empty',
   'well',
-  /** A rule keeps all instances out of this site. */
+  /** A rule keeps all instances out of this site, or callers get better ones under its name. */
   'left-out',
 ] as const;
 export type ServiceHealth = (typeof serviceHealths)[number];
@@ -104,7 +106,7 @@ export function foundHere(
     kept += origin.foundUp - confirmed;
     unreachable += Math.min(confirmed, origin.unreachable);
     registered += origin.registered;
-    leftOut += origin.leftOut;
+    leftOut += origin.leftOut + (origin.withheld ?? 0);
   }
   // What stands in for them may be listed under another key, or not at all.
   if (total === 0) total = up = origins.reduce((sum, { twice = 0 }) => sum + twice, 0);

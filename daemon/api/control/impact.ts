@@ -12,6 +12,7 @@ import { reachedThrough } from '../../mesh/directory/routes.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
+import { isWithheldReason } from '../../sync/plan/offer.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { askCallers, callersAmong, type CallerSources } from './callers.ts';
 import type { SiteViews } from './site-views.ts';
@@ -120,7 +121,11 @@ function collectSupplies(sources: ImpactSources, status: SyncStatus, failing: st
 
 /** A site that has failed already must not look harmless because its copies were taken out of service, or removed. */
 function isOutOfService({ state, stateReason }: InstanceRow): boolean {
-  return state === 'quarantined' || stateReason?.key === 'reason.policy-over';
+  return (
+    state === 'quarantined' ||
+    isWithheldReason(stateReason) ||
+    stateReason?.key === 'reason.policy-over'
+  );
 }
 
 /** Whether an instance has no copy only because it is also registered at the failing site. */

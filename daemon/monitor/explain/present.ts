@@ -5,6 +5,7 @@ import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
 import type { Reason } from '../../model/reason.ts';
 import { serviceTitle, withoutParameters } from '../../model/service.ts';
+import { isWithheldReason } from '../../sync/plan/offer.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
@@ -25,6 +26,7 @@ const situations = [
   'unreachable',
   'private-network',
   'own-address',
+  'withheld',
   'held',
   'silent',
   'doubtful',
@@ -56,7 +58,16 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
     assessSituation(each, sites.get(each.originCluster), facts.traces.get(each)),
   );
   const situation = situations.find((each) => by.has(each)) ?? 'down';
-  return answerFor(facts, situation, by.get(situation) ?? [], sites);
+  const found = answerFor(facts, situation, by.get(situation) ?? [], sites);
+  const withheld = situation === 'withheld' ? [] : (by.get('withheld') ?? []);
+  const [first] = withheld;
+  if (first === undefined) return found;
+  const values = { answer: found.sentence, count: withheld.length, ...aboutWithheld(first) };
+  return { ...found, sentence: textOf('why.and-withheld', values) };
+}
+
+function aboutWithheld(row: InstanceRow) {
+  return { site: row.originCluster, address: endpointOf(row), reason: row.stateReason ?? '' };
 }
 
 /** An application may have a hundred thousand instances: each is looked at once. */
@@ -96,7 +107,7 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
       if (stateReason.key === 'reason.change-not-written') break;
       return 'pending';
     case 'left-out':
-      return leftOut(stateReason);
+      return isWithheldReason(stateReason) ? 'withheld' : leftOut(stateReason);
   }
   if (instance.status !== 'UP') return 'down';
   const kind = found.view?.differences[0]?.kind;
@@ -190,6 +201,13 @@ function answerFor(
       );
     case 'own-address':
       return answer('own-address', { service, address }, 'show-instances', name);
+    case 'withheld':
+      return answer(
+        'withheld',
+        { service, site, address, reason: reason ?? '' },
+        'show-instances',
+        name,
+      );
     case 'down': {
       const states = [...new Set(instances.map(({ instance }) => instance.status))].join(', ');
       return answer('down', { service, count, states }, 'show-instances', name);

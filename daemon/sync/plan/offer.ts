@@ -94,6 +94,11 @@ export function offerOf(facts: CopyFacts): Offer {
   };
 }
 
+/** Whether this is a reason of `withheldBeside`. */
+export function isWithheldReason(reason: Reason | undefined): boolean {
+  return reason?.key === 'reason.withheld';
+}
+
 /** Returns why a fallback is not registered, if it yields to `better`. */
 export function withheldBeside({ yieldsTo, reason }: Fallback, better: Better): Reason | undefined {
   const yields =

@@ -82,12 +82,14 @@ export class ProbeOrder {
       this.#nextFresh() ??
       this.#contested.next((each) => this.#ifDue(each, contestedMs / 2)) ??
       this.#nextOther();
+    const unproven = this.#retry(false);
+    if (unproven !== undefined) return unproven;
     // Copies that are known to be dead take turns with the rest, so that neither kind has to wait for the other.
-    this.#isRetrysTurn = !this.#isRetrysTurn;
-    return (
-      this.#retry(false) ??
-      (this.#isRetrysTurn ? (this.#retry(true) ?? walk()) : (walk() ?? this.#retry(true)))
-    );
+    const sample = this.#isRetrysTurn
+      ? (this.#retry(true) ?? walk())
+      : (walk() ?? this.#retry(true));
+    if (sample !== undefined) this.#isRetrysTurn = !this.#isRetrysTurn;
+    return sample;
   }
 
   /** Returns a copy as it is planned now. */

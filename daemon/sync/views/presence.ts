@@ -130,6 +130,7 @@ function countOrigins(
     const status = statusAtOrigin(leftOut);
     const counts = register(leftOut, status);
     if (code === 'import-rule') counts.leftOut += 1;
+    if (code === 'fallback') counts.withheld = (counts.withheld ?? 0) + 1;
     if ((code === 'twin' || code === 'other-tool') && status === 'UP') counts.twice += 1;
   }
   return [...origins.values()];

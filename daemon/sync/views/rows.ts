@@ -298,6 +298,7 @@ export function unwantedRow(
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
+    unreachable: held && parked?.withheld,
     hasLeft: held === undefined && (cause.kind === 'tombstone' || cause.kind === 'absence'),
     isTakenOut: isOut || isRouted(copy.instance),
     stateReason: isKept

@@ -130,6 +130,8 @@ export class ServiceCells {
     const { site, rule, found, foundUp, outdated, leftOut } = origin;
     const { current, site: here } = this.#presence;
     if (!current.has(here)) return withoutCopies(origin, 'unknown');
+    if (found === 0 && (origin.withheld ?? 0) > 0)
+      return withoutCopies(origin, 'left-out-fallback');
     if (found === 0) return withoutCopies(origin, leftOut > 0 ? 'left-out' : 'none');
     const isKept = !current.has(site) || (outdated > 0 && outdated === foundUp);
     return { site, rule, kind: isKept ? 'kept' : 'copies', instances: found, up: foundUp };

@@ -1201,7 +1201,7 @@ export interface Difference {
   /**
    * `waiting`, `paused`, `refused`, `held`, `dead-copy`, `excluded`, `conflict`, `unreadable`, `unreachable`,
    * `withdrawn`, `unexported`, those of a `ViewDifference`, and those that make no site `different`: `other-tool`, `twin`,
-   * `echo`, `expired`, `inside-only`, and `renamed` if only signs have become hyphens.
+   * `fallback`, `echo`, `expired`, `inside-only`, and `renamed` if only signs have become hyphens.
    */
   kind: string;
   cluster: string;

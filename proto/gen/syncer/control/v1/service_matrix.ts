@@ -179,7 +179,7 @@ export interface MatrixSource {
   site: string;
   /**
    * `copies`, `kept` (copies that their site does not confirm), `left-out` (by a rule here), `left-out-there`,
-   * `none`, `unknown`.
+   * `left-out-fallback` (callers have a better instance), `none`, `unknown`.
    */
   kind: string;
   instances: number;
