@@ -29,6 +29,7 @@ export const heavy = [
 /** Saved histories of the pool test: one for each subject. */
 export const quickHistories = [
   'calls-after-withdrawal',
+  'cut-off',
   'follower-matrix',
   'hub-loses-data',
   'longer-leases',

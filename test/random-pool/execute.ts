@@ -57,7 +57,7 @@ export class Execution {
   constructor(pool: Pool) {
     this.#pool = pool;
     this.#writes = new WriteChecker(pool.model);
-    this.#settler = new Settler(pool);
+    this.#settler = new Settler(pool, (registry, one) => this.#writes.hasReceived(registry, one));
   }
 
   /** Goes on after a failed check, unless the pool does not recover. */

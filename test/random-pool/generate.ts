@@ -166,6 +166,7 @@ function layoutOf(random: Random, size: number, withReleased: boolean): Layout {
       ...(chance(0.6) && { absence: pick(random, policies.slice(1)) }),
       ...(chance(0.3) && { exports: exportRules(pick(random, ['to', 'except']), named) }),
       ...(id === withReplicas && { hasReplicas: true }),
+      ...(chance(0.5) && { hasLocalAddresses: true }),
       ...(chance(0.2) && { hasNoOwnService: true }),
       ...(isReleased && { isReleased }),
       ...(isClosed && index === 2 && id !== withReplicas && chance(0.2) && { isUninvited: true }),

@@ -21,6 +21,8 @@ export interface SiteLayout {
   readonly hasReplicas?: boolean;
   /** The sites with this key call each other through the pool from the start, and relay calls. */
   readonly hasCalls?: boolean;
+  /** Its instances are in the network of its syncers. So other sites probe them, or at an edge cannot reach them. */
+  readonly hasLocalAddresses?: boolean;
   /** It has only the service that all sites have. */
   readonly hasNoOwnService?: boolean;
   /** It runs the last release. */

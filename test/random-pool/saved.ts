@@ -41,6 +41,7 @@ const schema = z.strictObject({
       exports: z.array(z.looseObject({})).optional(),
       hasReplicas: flag,
       hasCalls: flag,
+      hasLocalAddresses: flag,
       hasNoOwnService: flag,
       isReleased: flag,
       isUninvited: flag,

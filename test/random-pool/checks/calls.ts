@@ -4,6 +4,7 @@ import type { Finding } from '../history.ts';
 import { callsOf } from '../model/calls.ts';
 import { barriersBetween, expectationOf } from '../model/expectation.ts';
 import {
+  canWrite,
   hasReplicas,
   isHealthy,
   isMember,
@@ -12,7 +13,6 @@ import {
   registriesOf,
   siteOf,
   type Instance,
-  type Machine,
   type Model,
   type Site,
 } from '../model/model.ts';
@@ -20,7 +20,7 @@ import { callPorts, greetingOf, portOf, type KnownPort } from '../pool/callers.t
 import type { RealMachine } from '../pool/machine.ts';
 import type { Pool } from '../pool/pool.ts';
 import type { Found } from '../pool/registry.ts';
-import { findingAt, type View } from './view.ts';
+import { awaitsAcceptance, findingAt, type View } from './view.ts';
 import { describe } from './writes.ts';
 
 const instanceAt = ({ instances }: Model, endpoint: string): Instance =>
@@ -118,8 +118,7 @@ function wrongStatuses(
   answers: ReadonlyMap<number, string>,
 ): readonly Finding[] {
   const { site, machine, found } = view;
-  const awaitsAcceptance = view.state?.identity?.node.includes('-duplicate') === true;
-  if (!canWrite(site) || awaitsAcceptance) return [];
+  if (!canWrite(site) || awaitsAcceptance(view)) return [];
   const hosts = site.machines.filter(isRunning).map((one) => pool.machine(one).host.address);
   return found.flatMap(({ endpoint, address, status }) => {
     const instance = instanceAt(pool.model, endpoint);
@@ -157,15 +156,6 @@ function mayBeOut({ site, state }: View, instance: Instance): boolean {
     peer?.link !== 'connected' &&
     (peer?.quarantined === true || !['keep', 'grace 1h'].includes(site.absence));
   return instance.wasDown === true || instance.state === 'deregistered' || mayBeQuarantined;
-}
-
-/** Whether a site can take its copies out of service. */
-function canWrite(site: Site): boolean {
-  const { machines, isRegistryDown } = site;
-  const isSound = (one: Machine): boolean =>
-    isRunning(one) && one.faults.length === 0 && !one.hasLostKey;
-  if (isRegistryDown || machines.some(({ faults }) => faults.includes('full-disk'))) return false;
-  return !hasReplicas(site) || (isMember(site) && machines.filter(isSound).length >= 2);
 }
 
 /** Whether `site` may have asked `origin` for calls that cannot work. Then both have a reason to warn. */

@@ -14,6 +14,7 @@ import {
   type Site,
 } from '../model/model.ts';
 import type { Pool } from '../pool/pool.ts';
+import { mayBeHidden } from './offers.ts';
 import { findingAt, type Difference, type View } from './view.ts';
 
 /** A command is only asked where the registries say no. */
@@ -98,9 +99,18 @@ function againstWhy({ sites }: Model, { found }: View): readonly Contradiction[]
     .map((name) => ({ command: `why ${name}`, detail: 'consumers find no instance that is up' }));
 }
 
-function againstImpact(model: Model, { site, found }: View): readonly Contradiction[] {
+function againstImpact(model: Model, view: View): readonly Contradiction[] {
+  const { site, found } = view;
   const up = model.instances.filter((instance) =>
     found.some(({ endpoint, status }) => endpoint === instance.endpoint && status === 'UP'),
+  );
+  // They would take the place of the lost ones.
+  const hidden = model.instances.filter(
+    (one) =>
+      one.state === 'running' &&
+      one.status === 'UP' &&
+      !found.some(({ endpoint }) => endpoint === one.endpoint) &&
+      mayBeHidden(model, view, one),
   );
   const hubs = model.sites.filter((one) => isMember(one) && !isEdge(one));
   return model.sites.flatMap((other) => {
@@ -109,7 +119,7 @@ function againstImpact(model: Model, { site, found }: View): readonly Contradict
     const isOnlyHub =
       isMember(site) && hubs.length === 1 && hubs[0] === other && other.movingTo === undefined;
     const isBehind = (origin: Site): boolean => isOnlyHub && origin !== site && isMember(origin);
-    const left = up.filter(
+    const left = [...up, ...hidden].filter(
       (one) => one.registry !== other.name && !isBehind(siteOf(model, one.site)),
     );
     const lost = up.find(({ service }) => !left.some((one) => one.service === service));
@@ -126,7 +136,9 @@ async function againstMove(
 ): Promise<readonly Contradiction[]> {
   if (site.movingTo === undefined || registry !== site.name) return [];
   const atNew = await pool.registry(site.movingTo).find();
-  const left = pool.model.instances.find(({ endpoint, state, status, registry: home }) => {
+  const offer = { site, registry: site.movingTo, found: atNew };
+  const left = pool.model.instances.find((instance) => {
+    const { endpoint, state, status, registry: home } = instance;
     const [isAtOld, isAtNew] = [found, atNew].map((all) =>
       all.some(
         (one) => one.endpoint === endpoint && (one.address === endpoint || one.status === 'UP'),
@@ -135,7 +147,8 @@ async function againstMove(
     return (
       state === 'running' &&
       status === 'UP' &&
-      (home === registry || (isAtOld === true && isAtNew === false))
+      (home === registry ||
+        (isAtOld === true && isAtNew === false && !mayBeHidden(pool.model, offer, instance)))
     );
   });
   if (left === undefined) return [];

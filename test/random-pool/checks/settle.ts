@@ -1,4 +1,4 @@
-// Lets the pool settle, and runs checks 4 to 7. What is wrong only counts if it stays wrong.
+// Lets the pool settle, and runs checks 4 to 8. What is wrong only counts if it stays wrong.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Finding } from '../history.ts';
@@ -9,9 +9,10 @@ import { mayLackCalls, wrongCalls } from './calls.ts';
 import { lostDecisions } from './decisions.ts';
 import { falseGreens } from './green.ts';
 import { noticeLimitMs } from './notice.ts';
+import { wrongOffers, type HasReceived } from './offers.ts';
 import { disagreements } from './replicas.ts';
 import { wrongReports } from './reports.ts';
-import { findingAt, viewOf, type View } from './view.ts';
+import { awaitsAcceptance, findingAt, viewOf, type View } from './view.ts';
 
 /** The slowest case in the manual is an edge that is noticed after 40 s, and gossip tries a failed member every 30 s. */
 const networkPatienceMs = 75_000;
@@ -30,7 +31,10 @@ export class Settler {
   /** The kinds that have been reported, and are not waited for again. */
   readonly #reported = new Set<string>();
 
-  constructor(pool: Pool) {
+  readonly #hasReceived: HasReceived;
+
+  constructor(pool: Pool, hasReceived: HasReceived) {
+    this.#hasReceived = hasReceived;
     this.#pool = pool;
   }
 
@@ -43,6 +47,7 @@ export class Settler {
         : networkPatienceMs;
     await this.#until(patienceOf, (views) =>
       each(views, async (view) => [
+        ...this.#wrongOffers(view),
         ...(await wrongCalls(this.#pool, view)),
         ...(await falseGreens(this.#pool, view)),
       ]),
@@ -109,6 +114,7 @@ export class Settler {
     const look = (views: readonly View[]): Promise<Finding[]> =>
       each(views, async (view) => [
         ...unrecovered(pool.model, view),
+        ...this.#wrongOffers(view),
         ...(await wrongCalls(pool, view)),
       ]);
     const isRecovered = await this.#until(networkPatienceMs, look, advise);
@@ -117,6 +123,10 @@ export class Settler {
       each(views, (view) => falseGreens(pool, view)),
     );
     return isRecovered;
+  }
+
+  #wrongOffers(view: View): readonly Finding[] {
+    return awaitsAcceptance(view) ? [] : wrongOffers(this.#pool.model, view, this.#hasReceived);
   }
 
   /** Looks until nothing is found. Otherwise reports the last findings, and returns false. Patience restarts if `act` acts. */

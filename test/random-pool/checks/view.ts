@@ -7,6 +7,7 @@ import { expectationOf, type Barrier } from '../model/expectation.ts';
 import { siteOf, type Instance, type Model, type Site } from '../model/model.ts';
 import type { Daemon, Pool } from '../pool/pool.ts';
 import type { Found } from '../pool/registry.ts';
+import { mayBeHidden } from './offers.ts';
 import { describe } from './writes.ts';
 
 /** `--json` has sentences where the control API has message keys. */
@@ -53,7 +54,7 @@ export async function viewOf(pool: Pool, daemon: Daemon): Promise<View> {
 
 function differencesIn(
   model: Model,
-  { registry }: Daemon,
+  { site, registry }: Daemon,
   found: readonly Found[],
 ): readonly Difference[] {
   return model.instances.flatMap((instance) => {
@@ -63,6 +64,7 @@ function differencesIn(
     const calls = callsOf(model, instance, registry);
     const kind = settled === 'either' ? undefined : compare(settled, instance, copies, calls);
     if (kind === undefined) return [];
+    if (kind === 'missing' && mayBeHidden(model, { site, registry, found }, instance)) return [];
     const detail = `${describe(instance)} is ${kind} in the registry ${registry}`;
     const barrier = instance.state === 'running' ? barriers[0] : undefined;
     return [{ kind, barrier, instance, origin: siteOf(model, instance.site), detail }];
@@ -86,6 +88,10 @@ function compare(
   if (isCalled && copy.status === 'UP' && working === 'no') return 'in-service';
   return copy.status === status ? undefined : 'changed';
 }
+
+/** A daemon that may be a clone writes nothing until an operator has decided. */
+export const awaitsAcceptance = ({ state }: View): boolean =>
+  state?.identity?.node.includes('-duplicate') === true;
 
 export function findingAt(
   { site, syncer }: Daemon,

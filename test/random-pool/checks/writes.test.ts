@@ -16,6 +16,12 @@ function startChecker(isUninvited = false) {
       play(model, step);
       checker.allow();
     },
+    /** Lets a registry list an instance of its own. */
+    registerAt(registry: string) {
+      const { endpoint } = model.instances.find(({ site }) => site === registry)!;
+      const instance = { instanceId: 'own', endpoints: [endpoint] };
+      this.write(registry, 'instance-registered', { who: applicationAgent, instance });
+    },
     write(registry: string, kind: string, rest: Partial<PastChange> = {}, instanceId = 'i') {
       const instance = { instanceId, endpoints: [payOfOslo(model).endpoint] };
       const change = { seq: 1, atMs: 0, kind, cause: 'call', who: 'syncer', what: '', instance };
@@ -47,6 +53,18 @@ it('accepts a removal as long as consumers find the instance under another id', 
   pool.write('lima', 'instance-registered', {}, 'next-i');
   expect(pool.write('lima', 'instance-removed')).toBeUndefined();
   expect(pool.write('lima', 'instance-removed', {}, 'next-i')).toBe('false-removal:deleted');
+});
+
+it('accepts the removal of a fallback, but only beside another instance', () => {
+  const pool = startChecker();
+  pool.registerAt('lima');
+  expect(pool.write('lima', 'instance-removed')).toBe('false-removal:deleted');
+  pool.step({ do: 'cut-off', at: 'oslo' });
+  expect(pool.write('lima', 'instance-removed')).toBeUndefined();
+  expect(pool.write('lima', 'instance-removed', { cause: 'lease-ended' })).toBe(
+    'false-removal:expired',
+  );
+  expect(pool.write('rome', 'instance-removed')).toBe('false-removal:deleted');
 });
 
 it('accepts a removal by a rule that has ended, until the pool has recovered', () => {

@@ -6,12 +6,16 @@ import type { PastChange } from '../../support/checker/history.ts';
 import type { Finding } from '../history.ts';
 import { callsOf } from '../model/calls.ts';
 import { expectationOf, type Expectation } from '../model/expectation.ts';
+import { fallbackOf } from '../model/fallback.ts';
 import { presentName, type Instance, type Model } from '../model/model.ts';
 import { registeredEndpoint } from '../pool/callers.ts';
 
 interface Allowance extends Pick<Expectation, 'barriers' | 'isRemovable'> {
   /** Whether the copy may have an address of its syncer. */
   readonly mayBeCalled: boolean;
+  /** Whether it may be a fallback by itself, and whether together with all of its origin. */
+  readonly mayBeWorse: boolean;
+  readonly mayOriginBeWorse: boolean;
 }
 
 export class WriteChecker {
@@ -22,6 +26,10 @@ export class WriteChecker {
   readonly #nativeServices = new Set<string>();
   /** What each registry lists, by id. */
   readonly #listed = new Map<string, Map<string, Instance | undefined>>();
+  /** The copies that registries have had, by registry and endpoint. */
+  readonly #received = new Set<string>();
+  /** The services, by registry, that an instance has left since the last recovery. A syncer may count on it a little longer. */
+  readonly #shrunk = new Set<string>();
 
   constructor(model: Model) {
     this.#model = model;
@@ -35,15 +43,28 @@ export class WriteChecker {
         barriers: before.barriers.filter((barrier) => now.barriers.includes(barrier)),
         isRemovable: before.isRemovable || now.isRemovable,
         mayBeCalled: before.mayBeCalled || now.mayBeCalled,
+        mayBeWorse: before.mayBeWorse || now.mayBeWorse,
+        mayOriginBeWorse: before.mayOriginBeWorse || now.mayOriginBeWorse,
       });
     }
   }
 
   /** Forgets earlier states, except for copies that may not have caught up with them, as during a pause. */
   recovered(): void {
+    this.#shrunk.clear();
     for (const [key, now] of expectations(this.#model)) {
-      if (now.settled !== 'either') this.#allowed.set(key, now);
+      if (now.settled === 'either') continue;
+      if (now.isRemovable) this.#received.delete(key);
+      this.#allowed.set(key, now);
     }
+  }
+
+  /** Whether a registry has had this copy, and its syncer has had no reason to forget it. */
+  hasReceived(registry: string, { endpoint }: Instance): boolean {
+    const key = `${registry} ${endpoint}`;
+    const site = this.#model.sites.find(({ names }) => names.includes(registry));
+    const mayHaveLostData = site?.recent.forgottenPorts === true;
+    return this.#received.has(key) && !this.#allowed.get(key)!.isRemovable && !mayHaveLostData;
   }
 
   /** Takes the changes of a registry in their order. */
@@ -86,8 +107,15 @@ export class WriteChecker {
     const isWiped = kind === 'server' && what.includes('data: lose');
     if (isWiped || !this.#listed.has(registry)) this.#listed.set(registry, new Map());
     const [listed, id] = [this.#listed.get(registry)!, `${serviceId}/${instance?.instanceId}`];
-    if (kind === 'instance-registered') listed.set(id, this.#instanceOf(change));
+    const known = this.#instanceOf(change);
+    if (kind === 'instance-registered') listed.set(id, known);
     if (kind === 'instance-removed') listed.delete(id);
+    if (known === undefined) return;
+    const key = `${registry} ${known.endpoint}`;
+    if (kind === 'instance-registered') this.#received.add(key);
+    const hasEnded = known.state !== 'running' || this.#allowed.get(key)?.isRemovable === true;
+    if (kind === 'instance-removed' && hasEnded)
+      this.#shrunk.add(`${registry} ${known.service} ${known.registry}`);
   }
 
   #instanceOf({ instance }: PastChange): Instance | undefined {
@@ -110,7 +138,20 @@ export class WriteChecker {
     if (isRemovable || barriers.length > 0) return undefined;
     // While a copy is rewritten, consumers find the instance under another id.
     if ([...this.#listed.get(registry)!.values()].includes(instance)) return undefined;
+    if (cause !== 'lease-ended' && this.#mayBeHidden(instance, registry)) return undefined;
     return `false-removal:${cause === 'lease-ended' ? 'expired' : 'deleted'}`;
+  }
+
+  /** Whether the copy may be a fallback, and its service may have something better. */
+  #mayBeHidden({ service, endpoint, registry: home }: Instance, registry: string): boolean {
+    const { mayBeWorse, mayOriginBeWorse } = this.#allowed.get(`${registry} ${endpoint}`)!;
+    const listed = new Set(this.#listed.get(registry)!.values());
+    return this.#model.instances.some(
+      (other) =>
+        other.service === service &&
+        (mayBeWorse || (mayOriginBeWorse && other.registry !== home)) &&
+        (listed.has(other) || this.#shrunk.has(`${registry} ${service} ${other.registry}`)),
+    );
   }
 }
 
@@ -124,7 +165,9 @@ function* expectations(model: Model): Iterable<readonly [string, Expectation & A
     for (const instance of model.instances) {
       const mayBeCalled = callsOf(model, instance, name).requested !== 'no';
       const expectation = expectationOf(model, instance, name);
-      yield [`${registry} ${instance.endpoint}`, { ...expectation, mayBeCalled }];
+      const { byItself, byOrigin } = fallbackOf(model, instance, name, 'lately');
+      const worse = { mayBeWorse: byItself !== 'no', mayOriginBeWorse: byOrigin !== 'no' };
+      yield [`${registry} ${instance.endpoint}`, { ...expectation, ...worse, mayBeCalled }];
     }
   }
 }

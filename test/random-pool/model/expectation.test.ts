@@ -66,10 +66,10 @@ it('allows both results of a command that has failed, until one succeeds', () =>
   expect(expectationOf(model, payOfOslo(model), 'lima')).toEqual(required);
 });
 
-it.each(['model.ts', 'expectation.ts', 'calls.ts', '../history.ts'])(
+it.each(['model.ts', 'expectation.ts', 'calls.ts', 'fallback.ts', '../history.ts'])(
   '%s imports nothing of the product',
   (file) => {
     const source = readFileSync(new URL(file, import.meta.url), 'utf8');
-    expect(source).not.toMatch(/from '(?!\.\/(model|expectation)\.ts|\.\.\/history\.ts)/);
+    expect(source).not.toMatch(/from '(?!\.\/(model|expectation|calls)\.ts|\.\.\/history\.ts)/);
   },
 );

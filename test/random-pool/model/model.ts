@@ -69,6 +69,9 @@ export interface Machine {
 export interface Site {
   readonly id: string;
   readonly network: NonNullable<SiteLayout['network']>;
+  readonly hasLocalAddresses: boolean;
+  /** The address of its instances. */
+  readonly providerHost: string;
   /** Of the policies that may be in force, the one that removes soonest. */
   absence: NonNullable<SiteLayout['absence']>;
   /** A registry is called like the site that serves it. */
@@ -108,6 +111,8 @@ export interface Site {
   hasAdvertised?: boolean;
   relaysCalls: Answer;
   isRegistryDown: boolean;
+  /** It has lost its line, and so have its instances. */
+  isCutOff: boolean;
   /** The sites that it has no route to. */
   splitFrom: string[];
   wasRestored: boolean;
@@ -115,6 +120,7 @@ export interface Site {
   recent: {
     outage?: boolean;
     absence?: boolean;
+    cutOff?: boolean;
     /** Its syncer may no longer know which ports of copies it has freed. */
     forgottenPorts?: boolean;
     clockJump?: boolean;
@@ -131,7 +137,7 @@ export interface Site {
 
 export const allSites = '*';
 export const commonService = 'pay';
-export const providers = { host: '203.0.113.1', serve: '203.0.113.1:8000-8999' };
+export const loopback = '127.0.0.1';
 
 export function createModel({
   isClosed,
@@ -166,9 +172,13 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
   const rules = { exports, imports: [], allowed: partners, requested: partners };
   const decisions = [{ ...rules, paused: [], isWithdrawn: false, tokens: [] }];
   const machines = [id, ...(layout.hasReplicas === true ? replicaNames(id) : [])];
+  const { hasLocalAddresses = false } = layout;
+  const localNetwork = network === 'direct' ? '198.18.200' : '192.168.1';
   return {
     id,
     network,
+    hasLocalAddresses,
+    providerHost: `${hasLocalAddresses ? localNetwork : '203.0.113'}.${200 + all.indexOf(layout)}`,
     absence,
     name: id,
     movingTo: undefined,
@@ -186,6 +196,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
     hasUsedCalls: partners.length > 0,
     relaysCalls: hasCalls && network === 'direct' ? 'yes' : 'no',
     isRegistryDown: false,
+    isCutOff: false,
     splitFrom: [],
     wasRestored: false,
     recent: {},
@@ -201,9 +212,10 @@ export function addInstance(
   site: Site,
   service: string,
   more: Partial<Instance> = {},
+  host = site.providerHost,
 ): void {
   instances.push({
-    endpoint: `rest://${providers.host}:${8000 + instances.length}`,
+    endpoint: `rest://${host}:${8000 + instances.length}`,
     service,
     site: site.id,
     registry: site.homes[service]!,
@@ -243,6 +255,7 @@ export function changeIdentity(site: Site): void {
 export function endFaults(site: Site): void {
   for (const machine of site.machines) Object.assign(machine, { state: 'running', faults: [] });
   site.isRegistryDown = false;
+  site.isCutOff = false;
   site.splitFrom = [];
 }
 
@@ -259,6 +272,8 @@ export const servicesOf = ({ homes }: Site): readonly string[] => Object.keys(ho
 export const hasReplicas = ({ machines }: Site): boolean => machines.length > 1;
 export const isRunning = ({ state }: Machine): boolean => state === 'running';
 export const isEdge = ({ network }: Site): boolean => network !== 'direct';
+export const isLoopback = ({ endpoint }: Instance): boolean => endpoint.includes(loopback);
+export const servedBy = ({ providerHost }: Site): string => `${providerHost}:8000-8999`;
 export const removesSoon = ({ absence }: Site): boolean => ['drop', 'grace 15s'].includes(absence);
 
 export const registriesOf = ({ name, movingTo }: Site): readonly string[] =>
@@ -274,6 +289,15 @@ export const hasFault = ({ machines, isRegistryDown, splitFrom }: Site): boolean
 
 export const isHealthy = (site: Site): boolean =>
   !hasFault(site) && site.machines.every(({ hasLostKey }) => !hasLostKey);
+
+/** Whether a site can change its copies. */
+export function canWrite(site: Site): boolean {
+  const { machines, isRegistryDown } = site;
+  const isSound = (one: Machine): boolean =>
+    isRunning(one) && one.faults.length === 0 && !one.hasLostKey;
+  if (isRegistryDown || machines.some(({ faults }) => faults.includes('full-disk'))) return false;
+  return !hasReplicas(site) || (isMember(site) && machines.filter(isSound).length >= 2);
+}
 
 /** Where replicas do not share all tokens, the names of those that were made at a machine end with this. */
 export const tokenSuffix = (

@@ -1,6 +1,6 @@
 // Applications come, go, crash and change.
 
-import { addInstance, runningAt, servicesOf, type Instance } from '../model/model.ts';
+import { addInstance, loopback, runningAt, servicesOf, type Instance } from '../model/model.ts';
 import { values, when, type Operation, type Operations, type Target } from './operation.ts';
 
 /** Returns an operation on the oldest instance of a service. */
@@ -31,6 +31,13 @@ export const applications: Operations = {
     needsNoDaemon: true,
     choices: ({ site }) => when(!site.isRegistryDown, values(servicesOf(site))),
     apply: ({ model, site, value }) => addInstance(model, site, value),
+  },
+  'register-loopback': {
+    needsNoDaemon: true,
+    // Only closed pools have calls, for which the provider would have to listen at that address.
+    choices: ({ model, site }) =>
+      when(!model.isClosed && !site.isRegistryDown, values(servicesOf(site))),
+    apply: ({ model, site, value }) => addInstance(model, site, value, {}, loopback),
   },
   burst: {
     weight: 0.3,

@@ -7,8 +7,8 @@ import {
   isEdge,
   isHealthy,
   isMember,
-  providers,
   runningAt,
+  servedBy,
   type Consent,
   type Decisions,
   type Site,
@@ -86,9 +86,9 @@ export const calls: Operations = {
       return when(knowsCalls(place), others(place, asks, values([...services])));
     },
     // Without the two flags, the result would depend on which requests and instances have arrived.
-    run: ({ syncer, other, value }) =>
+    run: ({ site, syncer, other, value }) =>
       outcomeOf(
-        syncer.run(`calls allow ${other.name} --yes --service ${value} --serve ${providers.serve}`),
+        syncer.run(`calls allow ${other.name} --yes --service ${value} --serve ${servedBy(site)}`),
       ),
     apply: (target, isCertain) =>
       add(target, isCertain, 'allowed', { site: target.other.name, service: target.value }),

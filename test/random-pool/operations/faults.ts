@@ -124,6 +124,24 @@ export const faults: Operations = {
     },
   },
   cut: lasting('cut', ({ pool, real }) => dropTraffic(real, pool.internet.ownAddress, '! ')),
+  // Unlike `cut`, it also takes the instances of the site out of reach.
+  'cut-off': {
+    weight: 2,
+    needsNoDaemon: true,
+    choices: ({ site }) => when(!site.isCutOff),
+    run({ pool, site }) {
+      pool.setCutOff(site, true);
+      for (const machine of site.machines)
+        dropTraffic(pool.machine(machine), pool.internet.ownAddress, '! ');
+    },
+    apply(target) {
+      const { site } = target;
+      for (const { faults: own } of site.machines) if (!own.includes('cut')) own.push('cut');
+      site.isCutOff = true;
+      site.recent.cutOff = true;
+      outage(target);
+    },
+  },
   split: {
     choices(place) {
       const { network, splitFrom } = place.site;

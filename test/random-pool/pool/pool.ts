@@ -9,7 +9,6 @@ import {
   endFaults,
   isEdge,
   isRunning,
-  providers,
   type Instance,
   type Model,
   type Site,
@@ -44,6 +43,8 @@ export class Pool {
   workstation: RealMachine | undefined;
   /** The hub has started a new pool, which the workstation has not joined yet. */
   isNew = false;
+  readonly #siteOf = new Map<RealMachine, Site>();
+  readonly #cutOff = new Set<Site>();
   #deployment = Promise.resolve();
 
   constructor(model: Model, recorder: Recorder, clock: TestClock) {
@@ -104,9 +105,13 @@ export class Pool {
     );
     this.recorder.say(`${name}: a machine at ${machine.host.address} (${site.network})`);
     // The providers run in this process.
-    machine.shell(
-      `iptables -t nat -A OUTPUT -d ${providers.host} -j DNAT --to ${this.internet.ownAddress}`,
+    const routed = this.model.sites.filter(
+      (other) => other === site || !(isEdge(other) && other.hasLocalAddresses),
     );
+    const hosts = routed.map(({ providerHost }) => providerHost).join();
+    machine.shell(`iptables -t nat -A OUTPUT -d ${hosts} -j DNAT --to ${this.internet.ownAddress}`);
+    this.#siteOf.set(machine, site);
+    if (this.#cutOff.size > 0) this.#dropCalls(machine, site);
     machine.consumer = this.internet.addContainer(machine.host);
     if (proxy !== undefined) machine.env = { HTTPS_PROXY: proxy };
     machine.isFramed = this.model.isFramed;
@@ -140,11 +145,26 @@ export class Pool {
     return this.#deployment;
   }
 
+  /** Ends the calls between a site and the instances of all others, in both directions, or lets them pass again. */
+  setCutOff(site: Site, isCutOff: boolean): void {
+    if (isCutOff) this.#cutOff.add(site);
+    else if (!this.#cutOff.delete(site)) return;
+    for (const [machine, own] of this.#siteOf) this.#dropCalls(machine, own);
+  }
+
+  #dropCalls(machine: RealMachine, site: Site): void {
+    const rules = this.model.sites
+      .filter((other) => other !== site && [site, other].some((one) => this.#cutOff.has(one)))
+      .map(({ providerHost }) => `-A OUTPUT -d ${providerHost} -j DROP`);
+    machine.shell(['-F', ...rules].map((rule) => `iptables -t mangle ${rule}`).join(' && '));
+  }
+
   /** Ends all faults of a site, and starts its daemons. */
   async repair(site: Site): Promise<void> {
     const { machines, isRegistryDown, splitFrom } = structuredClone(site);
     // First, so that a failed start is not excused by a fault that has ended.
     endFaults(site);
+    this.setCutOff(site, false);
     if (isRegistryDown) this.registry(site.name).setDown(false);
     const repairs = machines.map(async ({ name, state, faults }) => {
       const machine = this.machine({ name });

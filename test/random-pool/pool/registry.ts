@@ -44,7 +44,7 @@ export class RealRegistry {
 
   /** Lets an application do what the model says that it has done. */
   async deploy(instance: Instance): Promise<void> {
-    const { endpoint, service, state, status, isExtra = false } = instance;
+    const { endpoint, service, state, status } = instance;
     const before = this.#deployed.get(endpoint);
     if (before?.state === state && before.status === status) return;
     this.#deployed.set(endpoint, { ...instance });
@@ -53,8 +53,7 @@ export class RealRegistry {
     const verb = before === undefined ? 'registered' : state === 'running' ? status : state;
     this.#say(`${service} at ${endpoint}: ${verb}`);
     if (before === undefined) {
-      if (!isExtra && instance.hasMoved !== true)
-        await startProvider(new URL(this.lab.url).hostname, instance);
+      if (instance.hasMoved !== true) await startProvider(new URL(this.lab.url).hostname, instance);
       const properties = { registeredAt: endpoint };
       const wish = { instanceId, endpoints: [endpoint], properties, healthCheck };
       await applications.instance(await applications.service({ serviceName: service }), wish);

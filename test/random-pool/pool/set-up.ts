@@ -5,8 +5,8 @@ import {
   hasReplicas,
   isEdge,
   isMember,
-  providers,
   replicaNames,
+  servedBy,
   type Site,
 } from '../model/model.ts';
 import { within, type Console, type Reply } from './console.ts';
@@ -80,7 +80,7 @@ function settingsOf(pool: Pool, site: Site): object {
     // Fewer polls leave the processor to more pools.
     registry: { addresses: [pool.registry(site.name).lab.url], pollMinMs: 400 },
     rules: { absence: site.absence, ...rulesOf(site) },
-    ...(site.hasUsedCalls && { calls: { serve: [providers.serve] } }),
+    ...(site.hasUsedCalls && { calls: { serve: [servedBy(site)] } }),
     ...(site.relaysCalls === 'yes' && { peers: { relayCalls: true } }),
     ...(!isClosed && { gossip: { join, keys: [gossipKey(0)] } }),
     ...(!isClosed && hasReplicas(site) && { mode: 'cluster' }),
