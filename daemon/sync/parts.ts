@@ -221,6 +221,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     overrides,
     dirty,
     peers: peers.all,
+    servicesOf: (site) => state.keysOf(site),
     contested: state.alternatives.contested,
     placeOf: (site) => options.placeOf?.(site),
     hasAnnouncedStop: ({ cluster: site, streamState, silentForMs, reportedLeftMs, heardHere }) =>

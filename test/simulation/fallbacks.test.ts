@@ -220,6 +220,14 @@ describe('an address that needs no probe', () => {
     },
   );
 
+  it('does not yield to an instance that is only a consumer', async () => {
+    const site = await besideSite(0, { native: null });
+    site.change(0, { endpoints: ['rest://127.0.0.1:80'] });
+    site.change(1, { endpoints: [] });
+    await site.pass(3);
+    expect(site.copies()).toBe(2);
+  });
+
   it('is fine on this very machine', async () => {
     const site = await besideSite(0, { placeOf: () => 'this-machine' });
     site.change(0, { endpoints: ['rest://127.0.0.1:80'] });

@@ -2,7 +2,7 @@
 // services under one name: its versions, or the apps of a registry that has none.
 
 import { serviceCenterKind } from '../../model/frameworks.ts';
-import type { Service } from '../../model/service.ts';
+import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
 import type { DesiredInstance } from './desired.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
@@ -117,17 +117,23 @@ export class Alternatives {
     const { view, peers, moves } = this.#state;
     const local = view.byKey(keyText);
     for (const native of local?.natives.values() ?? []) {
-      if (native.status === 'UP' && local && !moves.isLost(local.service, native)) return true;
+      if (isCallable(native) && local && !moves.isLost(local.service, native)) return true;
     }
     return wanted.some(
-      ({ fallback, source, contribution, copyId }) =>
+      ({ fallback, source, contribution, copyId, status, endpoints }) =>
         fallback === undefined &&
+        isCallable({ status, endpoints }) &&
         !source.unproven &&
         // During a pause, callers do not get what is only wanted.
         (local?.copies.get(copyId)?.instance.status === 'UP' ||
           !peers.isPaused(contribution.peer.cluster)),
     );
   }
+}
+
+/** An instance without endpoints is only a consumer. */
+export function isCallable({ status, endpoints }: Pick<Instance, 'status' | 'endpoints'>): boolean {
+  return status === 'UP' && endpoints.length > 0;
 }
 
 function withheldIn({ desired }: ServicePlan) {

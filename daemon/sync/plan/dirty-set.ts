@@ -76,17 +76,12 @@ export class DirtySet {
   }
   /** Marks all services that a peer may affect. */
   markPeer(site: string): void {
-    const { view, peers, desired, lost } = this.#state;
-    this.#markEach(view.keysWithCopiesOf(site));
-    this.#markEach(lost.keys());
+    const { view, peers } = this.#state;
+    this.#markEach(this.#state.keysOf(site));
     for (const [from, to] of peers.renames)
       if (to === site) this.#markEach(view.keysWithCopiesOf(from));
     // A service that was created for this peer may be empty by now, so that no copy leads to it.
     for (const { madeBy, keyText } of view.services()) if (madeBy === site) this.mark(keyText);
-    for (const source of peers.all.get(site)?.services() ?? []) {
-      const contribution = desired.contributionOf(source);
-      if (contribution !== undefined) this.#markEach(desired.keysAround(contribution));
-    }
   }
   /** Marks the services with copies that are missing at their origin, so that the guard judges these again. */
   markMissing(): void {

@@ -82,6 +82,16 @@ export class SyncState {
     return this.view.removeInstance(ref.serviceId, ref.instanceId);
   }
 
+  /** Yields the keys of the services in which a site has or may get copies, some of them repeatedly. */
+  *keysOf(site: string): Iterable<string> {
+    yield* this.view.keysWithCopiesOf(site);
+    yield* this.lost.keys();
+    for (const source of this.peers.all.get(site)?.services() ?? []) {
+      const contribution = this.#desired.contributionOf(source);
+      if (contribution !== undefined) yield* this.#desired.keysAround(contribution);
+    }
+  }
+
   get driver(): SyncStateOptions['driver'] {
     return this.#options.driver;
   }

@@ -26,6 +26,8 @@ export interface OrderOptions {
     of(keyText: string): { readonly plan: ServicePlan } | undefined;
     keys(): Iterable<string>;
   };
+  /** Returns the services in which a site has copies, registered or not. */
+  readonly servicesOf: (site: string) => Iterable<string>;
   /** See `Alternatives`. */
   readonly contested: ReadonlySet<string>;
 }
@@ -102,14 +104,18 @@ export class ProbeOrder {
 
   /** Chooses the addresses that show whether a site is dark: on different hosts, and first those that have answered. */
   samplesOf(site: string): Samples {
-    const { prober, plans, contested } = this.#options;
+    const { prober, servicesOf, contested } = this.#options;
+    const keys = [...servicesOf(site)];
     const findings = this.#sites.of(site);
     const answered = Array.from(findings.answers.values(), ({ keyText }) => keyText).reverse();
     const found = new Map<string, Sample & { readonly rank: number }>();
     const hosts = new Set<string>();
     let promising = 0;
-    for (const each of this.#candidatesOf(new Set([...answered, ...plans.keys()]), site)) {
-      if (each === undefined || each.copy.route !== undefined || !prober.isOn) continue;
+    for (const each of this.#candidatesOf(
+      new Set(prober.isOn ? [...answered, ...keys] : []),
+      site,
+    )) {
+      if (each === undefined || each.copy.route !== undefined) continue;
       for (const target of targetsOf(prober, each)) {
         if (found.has(wayOf(target))) continue;
         const hasFailed = findings.failureOf(each.copy) !== undefined;
@@ -122,10 +128,7 @@ export class ProbeOrder {
       if (promising >= maxSamples) break;
     }
     const list = [...found.values()].sort((a, b) => a.rank - b.rank).slice(0, maxSamples);
-    for (const each of this.#candidatesOf(contested, site)) {
-      if (each !== undefined) return { list, isContested: true };
-    }
-    return { list, isContested: false };
+    return { list, isContested: keys.some((keyText) => contested.has(keyText)) };
   }
 
   /** Also yields `undefined` for each service, so that a walk can stop amid services without copies. */

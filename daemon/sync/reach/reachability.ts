@@ -21,6 +21,8 @@ import { targetsOf } from './probed-copies.ts';
 
 /** Between two probes, and between two looks if there is nothing to probe. */
 const pauseMs = { busy: 200, idle: 1_000 };
+/** Each looks at all copies of its site, and hundreds of sites may fall silent together. */
+const maxNewWatches = 20;
 /** Dead copies are found one after the other, and shared together. */
 const shareEveryMs = 2_000;
 
@@ -182,11 +184,14 @@ export class Reachability {
       dirty.markPeer(site);
     }
     if (!isLeader()) this.#watches.clear();
+    const most = this.#watches.size + maxNewWatches;
     for (const [site, peer] of isLeader() ? peers : []) {
       // Copies of a site that never connected may belong to another syncer (plan/orphaned-copies.ts).
       const isWatched = isInDoubt(peer) && peer.lastHeardMs !== undefined && !peer.isClosed;
-      if (isWatched && !this.#watches.has(site))
+      if (isWatched && !this.#watches.has(site)) {
+        if (this.#watches.size >= most) continue;
         this.#watches.set(site, new DarkWatch(clock, () => this.#order.samplesOf(site)));
+      }
       if (!isWatched && this.#watches.delete(site)) this.#findings.get(site)?.retryAll();
       this.#judge(peer);
     }

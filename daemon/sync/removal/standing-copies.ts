@@ -9,6 +9,7 @@ import type { HeldRemovals } from './held-removals.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import { heedsStatus } from '../rules/copy-status.ts';
 import { isRouted } from '../rules/routed-copy.ts';
+import { isCallable } from '../plan/alternatives.ts';
 import { findRemovalCause } from '../plan/evidence.ts';
 import { offerOf, withheldBeside, type Fallback } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
@@ -54,7 +55,10 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
     standing.push({ ...each, isMissing: isMissing(state, each.copy) });
   }
   const fallbacks = standing.map((each) => fallbackOf(sources, each));
-  const works = standing.some((each, index) => !each.isMissing && fallbacks[index] === undefined);
+  const works = standing.some(
+    (each, index) =>
+      !each.isMissing && fallbacks[index] === undefined && isCallable(each.copy.instance),
+  );
   const service = standing[0]?.local.service;
   const better =
     works || service === undefined
