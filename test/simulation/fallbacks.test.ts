@@ -171,6 +171,14 @@ describe('one dead address', () => {
     expect([site.offered().length, site.differences()]).toEqual([51, []]);
   });
 
+  it('is found soon even if it is probed before the one that answers', async () => {
+    const site = await besideSite(0, { native: null });
+    site.network.answer = (host) => (host === '10.0.0.4' ? 'open' : 'silent');
+    site.connect(5);
+    await site.pass(40);
+    expect(site.offered()).toEqual(['10.0.0.4']);
+  });
+
   it('is not what a line with 10 % loss looks like', async () => {
     const site = await besideSite(100);
     let seed = 1;

@@ -6,6 +6,7 @@ import { because, type Reason } from '../../model/reason.ts';
 import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import { hostPort } from '../../support/address.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
+import { probeTimeoutMs } from '../../support/tcp-probe.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
 import type { Candidate } from './probed-copies.ts';
@@ -82,9 +83,10 @@ export class Findings {
   }
 
   /** Until the site has answered, one probe runs at a time. */
-  noteStart({ through }: ProbeTarget): void {
+  noteStart({ host, through }: ProbeTarget): void {
     if (this.hasAnswered || through !== undefined) return;
-    this.pausedUntilMs = this.#clock.monotonicMs() + unansweredPauseMs;
+    const endMs = this.#clock.monotonicMs() + 2 * probeTimeoutMs(host);
+    this.pausedUntilMs = Math.max(this.pausedUntilMs, endMs);
   }
 
   /** Returns the services in which a copy has become reachable. */

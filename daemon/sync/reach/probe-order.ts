@@ -14,8 +14,8 @@ import { candidatesIn, targetsOf, type Candidate } from './probed-copies.ts';
 const contestedMs = 30_000;
 /** How often any other copy is probed, and the pause between two of those. Their failure is only shown. */
 export const otherCopies = { everyMs: 3_600_000, pauseMs: 2_000 };
-/** How many new copies wait for their first probe. In a larger import, the others wait for their turn. */
-const maxFresh = 100;
+/** How many copies of a site wait in line. In a larger import, the others wait for a walk. */
+const maxWaiting = 100;
 const maxSamples = 32;
 
 export interface OrderOptions {
@@ -50,8 +50,8 @@ export class ProbeOrder {
   readonly #sites: Sites;
   readonly #contested: CopyWalk;
   readonly #others: CopyWalk;
-  /** By copy id. */
-  readonly #fresh = new Map<string, Candidate>();
+  /** By site and copy id: new copies, and those whose turn came while their site had a pause. */
+  readonly #waiting = new Map<string, Map<string, Candidate>>();
   #otherDueMs = 0;
   #isRetrysTurn = false;
 
@@ -73,15 +73,13 @@ export class ProbeOrder {
       if (failure !== undefined && failure.copy.source !== copy.source) failure.nextMs = 0;
     }
     if (!this.#options.contested.has(keyText)) return;
-    for (const copy of adds) {
-      if (this.#fresh.size >= maxFresh) return;
-      this.#fresh.set(copy.copyId, { site: copy.contribution.peer.cluster, keyText, copy });
-    }
+    for (const copy of adds.slice(0, maxWaiting))
+      this.#wait({ site: copy.contribution.peer.cluster, keyText, copy });
   }
 
   next(): Sample | undefined {
     const walk = (): Sample | undefined =>
-      this.#nextFresh() ??
+      this.#nextWaiting() ??
       this.#contested.next((each) => this.#ifDue(each, contestedMs / 2)) ??
       this.#nextOther();
     const unproven = this.#retry(false);
@@ -139,11 +137,21 @@ export class ProbeOrder {
     }
   }
 
-  #nextFresh(): Sample | undefined {
-    for (const [copyId, each] of this.#fresh) {
-      this.#fresh.delete(copyId);
-      const sample = this.#ifDue(each, contestedMs / 2);
-      if (sample !== undefined) return sample;
+  #wait(candidate: Candidate): void {
+    const waiting = this.#waiting.get(candidate.site) ?? new Map<string, Candidate>();
+    this.#waiting.set(candidate.site, waiting);
+    if (waiting.size < maxWaiting) waiting.set(candidate.copy.copyId, candidate);
+  }
+
+  #nextWaiting(): Sample | undefined {
+    for (const [site, waiting] of this.#waiting) {
+      if (this.#hasPause(site)) continue;
+      for (const [copyId, each] of waiting) {
+        waiting.delete(copyId);
+        const sample = this.#ifDue(each, contestedMs / 2);
+        if (sample !== undefined) return sample;
+      }
+      this.#waiting.delete(site);
     }
     return undefined;
   }
@@ -159,7 +167,6 @@ export class ProbeOrder {
   #ifDue(known: Candidate, freshMs: number): Sample | undefined {
     const { site, keyText } = known;
     const { copyId, route } = known.copy;
-    if (!this.#mayProbe(site, copyId)) return undefined;
     const findings = this.#sites.of(site);
     const { routeProber, prober } = this.#options;
     if (findings.failureOf(known.copy) !== undefined) return undefined;
@@ -169,6 +176,8 @@ export class ProbeOrder {
     const target = targets.find((each) => findings.answers.has(wayOf(each))) ?? targets[0];
     if (target === undefined) return undefined;
     if ((findings.answers.get(wayOf(target))?.at.agoMs ?? Infinity) < freshMs) return undefined;
+    if (this.#hasPause(site)) this.#wait(known);
+    if (!this.#mayProbe(site, copyId)) return undefined;
     // A walk may have been under way since an earlier plan.
     const current = this.find(site, keyText, copyId);
     const isCurrent = current !== undefined && hasSameEndpoints(current.copy, known.copy);
@@ -206,10 +215,10 @@ export class ProbeOrder {
   }
 
   #mayProbe(site: string, copyId: string): boolean {
-    return (
-      !this.running.has(copyId) &&
-      this.#sites.isReachable(site) &&
-      this.#sites.of(site).pausedUntilMs <= this.#options.clock.monotonicMs()
-    );
+    return !this.running.has(copyId) && this.#sites.isReachable(site) && !this.#hasPause(site);
+  }
+
+  #hasPause(site: string): boolean {
+    return this.#sites.of(site).pausedUntilMs > this.#options.clock.monotonicMs();
   }
 }

@@ -1,5 +1,5 @@
 // Checks whether sites are in sync: every other registry must have exactly one copy of each native instance, with
-// every field, and nothing else.
+// every field, and nothing else. At a ServiceCenter, one that is not up has none while its service has one that is.
 
 import {
   sortedJson,
@@ -31,11 +31,25 @@ const stampPrefix = 'syncer-';
 /** Returns every difference between what the registries hold and what they should hold. */
 export function compareSites(sites: readonly Site[]): readonly Finding[] {
   const findings: Finding[] = [];
+  const keyOf = ({ content }: Site, { serviceId }: FoundInstance) =>
+    content.services.get(serviceId)?.key;
+  const served = new Set(
+    sites.flatMap((site) =>
+      nativesOf(site.content)
+        .filter(({ status, endpoints }) => status === 'UP' && endpoints.length > 0)
+        .map((native) => keyOf(site, native)),
+    ),
+  );
   for (const site of sites) {
     const copies = copiesByOrigin(site, findings);
+    const isServiceCenter = [...site.content.services.values()].some(
+      ({ content }) => content !== undefined,
+    );
     for (const origin of sites) {
       if (origin.cluster === site.cluster) continue;
       for (const native of nativesOf(origin.content)) {
+        if (isServiceCenter && native.status !== 'UP' && served.has(keyOf(origin, native)))
+          continue;
         const id = originId(origin.cluster, native);
         const copy = copies.get(id);
         copies.delete(id);
