@@ -42,7 +42,7 @@ export interface MissingEntry {
   readonly deregistered?: boolean | undefined;
   /** Whether the registry has provably kept its data. Then even a mass departure is real. */
   readonly lossless?: boolean | undefined;
-  /** Whether its lease cannot have ended yet. Then it has deregistered, unless most of the others are missing, too. */
+  /** Whether its lease cannot have ended yet, and its service is there. Then it has deregistered, unless most others are missing too. */
   readonly isYoung?: boolean | undefined;
   readonly isNative?: boolean;
   /** The counts before the read that missed it, which may also have brought successors. */

@@ -39,6 +39,9 @@ export class Cache<Data> implements CacheView<Data> {
   get size(): number {
     return this.#size;
   }
+  get copies(): number {
+    return this.#copies;
+  }
   get listed(): number {
     let listed = this.#size - this.#missing.size;
     for (const canary of this.#canaries) if (canary.listed) listed -= 1;

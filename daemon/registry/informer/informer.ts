@@ -254,7 +254,14 @@ export class Informer<Data = undefined> {
         if (removals.hasNewlyMissing) read.requestPoll();
         continue;
       }
-      const evidence = store.evidence(this.#fullReadMs, this.#status().serversDiffer !== undefined);
+      const evidence = {
+        ...store.evidence(this.#fullReadMs, this.#status().serversDiffer !== undefined),
+        lostData: (): void => {
+          this.context.replaced();
+          // The cache has the markers of the new data by now, so they prove nothing about this gap.
+          store.closeGaps(false);
+        },
+      };
       const decided =
         confirmation === undefined
           ? removals.decideByPolls(evidence)

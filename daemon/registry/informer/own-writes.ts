@@ -67,9 +67,14 @@ export class OwnWrites {
     return false;
   }
 
-  /** Whether we deleted this instance or service. Each deletion explains one absence. */
+  /** Whether we deleted this instance or service. */
+  hasDeletion(key: string): boolean {
+    return this.#deletions.get('', key) !== undefined;
+  }
+
+  /** The same, but each deletion explains only one absence. */
   takeDeletion(key: string): boolean {
-    const wasDeleted = this.#deletions.get('', key) !== undefined;
+    const wasDeleted = this.hasDeletion(key);
     this.#deletions.confirm('', key);
     return wasDeleted;
   }

@@ -160,6 +160,45 @@ describe.each([
     expect([registry.removed, registry.condition]).toEqual([as('tombstone', twenty), 'answering']);
   });
 
+  it.each([
+    ['our copies', ['b/copy1', 'b/copy2'], ['b/copy3']],
+    ['the canary', ['canary/1'], numbered('b/copy', 5)],
+  ])('natives that go with %s are held, whatever has come instead', async (_what, own, shared) => {
+    const registry = await started(['a/1', 'a/2', 'a/3', ...own, ...shared]);
+    registry.remove('a/1', 'a/2', ...own);
+    await registry.add(numbered('other/', 20)).pass(leaseMs - 1_000);
+    const natives = () => registry.removed.filter((each) => each.startsWith('a/'));
+    expect([natives(), registry.condition]).toEqual([[], 'waiting-for-owners']);
+    await registry.add(['a/1']).pass(4_000);
+    expect(natives()).toEqual(['a/2 absence']);
+  });
+
+  it.each([
+    ['one of several copies is lost', ['a/copy0'], false],
+    ['a read shows our deletions before they are acknowledged', numbered('a/copy', 3), true],
+  ])('a native leaves at once while %s', async (_when, copies, areDeleted) => {
+    const registry = await started([...ten, ...numbered('a/copy', 3)]);
+    const { source, context } = registry.informer;
+    const lookUp = source.lookUp!.bind(source);
+    source.lookUp = (missing, output) => {
+      source.lookUp = lookUp;
+      if (areDeleted) for (const name of copies) context.deleted(refOf(name));
+      return lookUp(missing, output);
+    };
+    registry.remove('a/3', ...copies);
+    await registry.pass();
+    expect(registry.removed).toContain('a/3 tombstone');
+  });
+
+  it('a native that was read after the loss of our copies leaves at once', async () => {
+    const registry = await started([...ten, 'a/copy']);
+    registry.remove('a/copy');
+    await registry.pass();
+    registry.remove('a/3');
+    await registry.pass();
+    expect(registry.removed).toContain('a/3 tombstone');
+  });
+
   it('new copies make up for no lost native', async () => {
     const registry = await started(ten);
     registry.remove(...ten);
@@ -215,6 +254,26 @@ describe('in a registry that only knows instances', () => {
     const registry = await started(['a/1', ...copies]);
     await registry.restart(() => registry.remove(...copies));
     expect([registry.removed, registry.condition]).toEqual([as('absence', copies), 'answering']);
+  });
+
+  it('natives that go with our copies are held without a lookup too', async () => {
+    const registry = new ScriptedRegistry().add(['a/1', 'a/2', 'a/copy']);
+    Reflect.deleteProperty(registry.informer.source, 'lookUp');
+    await registry.start();
+    registry.remove('a/1', 'a/copy');
+    await registry.pass(5_000);
+    expect(registry.removed).toEqual(['a/copy absence']);
+  });
+
+  it('natives are held if a read of one group has missed our copies before them', async () => {
+    const pacing = () => ({ minIntervalMs: 900 });
+    const registry = await new ScriptedRegistry(() => ({ pacing })).add(['a/1', 'b/copy']).start();
+    registry.remove('a/1', 'b/copy');
+    registry.add(['other/1']).informer.context.hint('b');
+    await registry.pass(1);
+    expect(registry.removed).toEqual(['b/copy absence']);
+    await registry.pass(5_000);
+    expect(registry.removed).toEqual(['b/copy absence']);
   });
 
   it('a suspicious loss causes one read of everything', async () => {
@@ -367,6 +426,29 @@ describe('in a registry with real services, totals and exact leases', () => {
     expect(registry.removed).toEqual(as('tombstone', young));
   });
 
+  it.each([
+    ['all services', 20, ['a']],
+    ['all services', 2, ['a']],
+    ['one service of several', 20, ['a', 'b', 'c']],
+  ])('the young are held if they go with %s: %i', async (_what, count, services) => {
+    const young = numbered('a/young', count);
+    const registry = await started([]);
+    for (const each of services) registry.services.add(each);
+    await registry.add(young).pass(10_000);
+    registry.remove(...young);
+    registry.services.delete('a');
+    await registry.pass(leaseMs);
+    expect([registry.removed, registry.condition]).toEqual([[], 'suspicious-loss']);
+  });
+
+  it('natives are held if other services have taken the place of theirs', async () => {
+    const registry = await started(ten);
+    registry.remove(...ten);
+    registry.services.delete('a');
+    await registry.add([...numbered('b/', 10), ...numbered('c/', 10)]).pass(leaseMs);
+    expect([registry.removed, registry.condition]).toEqual([[], 'waiting-for-owners']);
+  });
+
   it('a restart is harmless if the newest registration has survived it', async () => {
     const registry = await started(ten);
     await registry.restart(() => registry.remove('a/0'));
@@ -377,6 +459,8 @@ describe('in a registry with real services, totals and exact leases', () => {
     const gone = [...numbered('a/copy', 6), 'a/0', 'a/1', ...numbered('canary/', 6)];
     const registry = await started([...gone, 'a/2', 'a/3']);
     for (const name of gone.slice(0, 6)) registry.informer.context.deleted(refOf(name));
+    registry.remove(...gone.slice(0, 8));
+    await registry.pass();
     registry.remove(...gone);
     await registry.pass();
     expect([registry.removed, registry.condition]).toEqual([as('tombstone', gone), 'answering']);

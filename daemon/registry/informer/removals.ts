@@ -6,6 +6,7 @@ import type { ServiceRef } from '../driver.ts';
 import { Absences, type Absence, type Gone } from './absences.ts';
 import type { InstanceRecord, Missing, ServiceRecord } from './cache-records.ts';
 import { summariseHolds, type Held } from './condition.ts';
+import { LossSigns } from './loss-signs.ts';
 import { findReturned } from './returned.ts';
 import type { Cached, Lookup, ReadError, ServiceLookup } from './source.ts';
 import type { Tracker } from './tracker.ts';
@@ -25,6 +26,8 @@ export interface Evidence {
   readonly polledMs: number;
   /** When the last read of everything began. */
   readonly fullReadMs: number;
+  /** Adds a gap to `continuity`, because what is missing shows a loss of data. Needs to know our own deletions. */
+  readonly lostData?: () => void;
 }
 
 /** The confirmation reads of one tenant. */
@@ -51,6 +54,7 @@ export class Removals<Data> {
   readonly #traits: InformerTraits;
   readonly #instances = new Absences<MissingInstance<Data>, Where>();
   readonly #services = new Absences<MissingService<Data>>();
+  readonly #signs: LossSigns<Data>;
   #hadContent = false;
   /** Whether the registry is empty, and we did not see the last instance leave. */
   #isEmptyByLoss = false;
@@ -59,6 +63,7 @@ export class Removals<Data> {
   constructor(tracker: Tracker<Data>, traits: InformerTraits) {
     this.#tracker = tracker;
     this.#traits = traits;
+    this.#signs = new LossSigns(tracker);
   }
 
   /** Whether the registry has been empty since this process started. */
@@ -77,7 +82,8 @@ export class Removals<Data> {
   /** Whether a loss that is still suspicious was noticed at this time or later. */
   isSuspiciousSince(sinceMs: number): boolean {
     const noticedMs = this.#instances.suspiciousSinceMs;
-    return noticedMs !== undefined && noticedMs >= sinceMs;
+    if (noticedMs !== undefined && noticedMs >= sinceMs) return true;
+    return this.#signs.hasLostCopiesSince(sinceMs);
   }
   held(): Held | undefined {
     const held = summariseHolds(this.#instances.holds(), this.#services.holds());
@@ -99,6 +105,8 @@ export class Removals<Data> {
     const { cache } = this.#tracker;
     this.#instances.listed = cache.listed;
     this.#instances.natives = cache.listedNatives;
+    const newlyMissing = [...cache.missing.values()].filter((each) => !this.#instances.of(each));
+    if (this.#signs.add(newlyMissing, evidence.nowMs)) evidence.lostData?.();
     const { gone, unconfirmed } = byPolls(
       this.#instances,
       'absent',
@@ -175,12 +183,12 @@ export class Removals<Data> {
   }
 
   async #decideInstances(
-    { nowMs, fullReadMs }: Evidence,
+    { nowMs, fullReadMs, lostData }: Evidence,
     confirmation: Confirmation<Data>,
     totalsAgree: boolean | undefined,
     circumstances: () => Circumstances,
   ): Promise<ReadError | undefined> {
-    const { cache } = this.#tracker;
+    const { cache, realServices } = this.#tracker;
     const absences = this.#instances;
     const lookUp = async (missing: readonly MissingInstance<Data>[], isFinal: boolean) => {
       if (missing.length === 0) return { absent: [], error: undefined };
@@ -217,8 +225,13 @@ export class Removals<Data> {
     });
     const first = await lookUp(unconfirmed, false);
     if (this.#traits.exactLeases === true) {
-      for (const each of first.absent) each.isYoung = nowMs < each.item.bornAfterMs + each.leaseMs;
+      for (const each of first.absent) {
+        // A deregistration leaves the service behind.
+        const hasService = realServices?.missing.has(each.item.serviceId) !== true;
+        each.isYoung = hasService && nowMs < each.item.bornAfterMs + each.leaseMs;
+      }
     }
+    if (this.#signs.add(first.absent, nowMs)) lostData?.();
     absences.listed = cache.listed;
     absences.natives = cache.listedNatives;
     absences.addLost(first.absent, 'absent', nowMs);

@@ -192,6 +192,11 @@ export class Tracker<Data> {
     missing.deregistered ||= this.#isOurDeletion(isInstance ? instanceKey(ref) : ref.serviceId);
   }
 
+  /** Whether a deletion of ours was acknowledged after a page had shown it. */
+  hasDeleted(record: InstanceRecord<Data>): boolean {
+    return this.#writes.hasDeletion(instanceKey(record));
+  }
+
   remove(record: InstanceRecord<Data>, proof: RemovalProof): void {
     const { parent } = record;
     this.cache.remove(record);

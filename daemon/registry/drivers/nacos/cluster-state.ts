@@ -29,14 +29,23 @@ export class ClusterState {
     this.#api = api;
     this.#addresses = addresses;
     this.#members = new KnownServers(
-      async () => (await this.#readBriefly((dialect) => dialect.members())) ?? [],
+      () => this.#readBriefly((dialect) => dialect.members()),
       onReplaced,
     );
   }
 
+  /** Whether `isReplaced` cannot tell, because the account may not list the servers. */
+  get isAnonymous(): boolean {
+    return this.#mayBeReplaced && this.#members.names.length === 0;
+  }
+
+  get #mayBeReplaced(): boolean {
+    return this.#addresses.length === 1 && !this.isDirect;
+  }
+
   /** Whether the only address, as that of a load balancer, leads to another Nacos now. */
   async isReplaced(): Promise<boolean> {
-    return this.#addresses.length === 1 && !this.isDirect && this.#members.areReplaced();
+    return this.#mayBeReplaced && this.#members.areReplaced();
   }
 
   /** A server that does not report its state is asked once in each full read. After a gap, it may have another version. */

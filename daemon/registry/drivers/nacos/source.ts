@@ -279,8 +279,13 @@ export class NacosSource implements Source<Listing> {
       this.#changed.add(group);
       this.#hinted.delete(group);
     }
+    // Only the other services, with our copies, show whether an application is missing because another Nacos answers.
+    const needsCounts =
+      isPoll ||
+      (this.#state.isAnonymous &&
+        [...this.#changed].some((group) => this.#nativeAddressesIn(group).size > 0));
     const isComplete =
-      (!isPoll || (await this.#compareCounts())) && (await this.#readChanged(output));
+      (!needsCounts || (await this.#compareCounts())) && (await this.#readChanged(output));
     this.#cost.costMs = clock.monotonicMs() - beganMs;
     if (!isComplete) read.requestAll(earlyFullReads);
     const exhaustive = isPoll && isComplete && !this.#options.informer.importing;

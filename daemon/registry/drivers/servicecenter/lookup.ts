@@ -49,8 +49,15 @@ export class Lookups {
         : await this.#api.instances(catalog.tenant, serviceId);
       if (list?.ok === false && !catalog.unreadable.has(serviceId)) error ??= list.error;
       const present = list?.ok === true && new Set(list.value?.map((each) => each.instanceId));
+      // Whether all data is gone with this service, only the next list shows.
+      const needsList =
+        list?.ok === true &&
+        list.value === undefined &&
+        catalog.nameOf(serviceId) !== undefined &&
+        !catalog.isUnlisted(serviceId);
       for (const instance of instances) {
-        if (present !== false && !present.has(instance.instanceId)) absent.push(instance);
+        const isAbsent = present !== false && !present.has(instance.instanceId);
+        if (isAbsent && !(needsList && instance.origin === undefined)) absent.push(instance);
         // The two reads differ, or this one failed, so the next poll must not trust the revision.
         else catalog.resetRevision(serviceId);
       }

@@ -166,6 +166,7 @@ describe('removals', () => {
     const registry = await started(2);
     const removedServices = () => registry.changes.flatMap((change) => change.removedServices);
     registry.addService('other');
+    await registry.pass(2_000);
     registry.hiddenServices.add('s');
     registry.deregister('s', ['i0']);
     await registry.pass(1_000);

@@ -42,9 +42,9 @@ export class ServerRun {
   constructor(options: ServerRunOptions, tenants: readonly Tenant[]) {
     this.#options = options;
     this.#tenants = tenants;
-    const read = async (): Promise<string[]> => {
-      const own = (await this.#instancesAt(home, '/registry/health?noCache=1')) ?? [];
-      return own.map((each) => `${registeredIn(each)}/${String(each?.instanceId)}`).sort();
+    const read = async (): Promise<string[] | undefined> => {
+      const own = await this.#instancesAt(home, '/registry/health?noCache=1');
+      return own?.map((each) => `${registeredIn(each)}/${String(each?.instanceId)}`).sort();
     };
     this.servers = new KnownServers(read, options.onReplaced);
   }
