@@ -111,7 +111,7 @@ describe('two addresses of one registry', () => {
       expect(write.answer).toMatchObject({ failure: { code: 'unreachable', sent: true } });
       expect((await call('write')).answer).toEqual({ kind: 'ok', from: alive });
       expect(events.filter((event) => event === `from ${dead} to ${alive}`)).toHaveLength(1);
-      expect(silences).toEqual([true, true]);
+      expect(silences).toEqual([true]);
     },
   );
 

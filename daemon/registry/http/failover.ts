@@ -9,7 +9,7 @@ import { nameOf, originOf, type HttpAddress } from './addresses.ts';
 import { probeHost, watchHost, type HostWatch } from './host-probe.ts';
 
 export interface FailoverEvents {
-  /** A connection was refused or cut, or another address answers now. `isSilence`: the host has only stopped answering. */
+  /** A connection was refused or cut, or another address answers now. `isSilence`: the server was only silent or slow. */
   interrupted(detail: string, isSilence?: boolean): void;
   /** A read was answered. */
   answered(): void;
@@ -55,7 +55,7 @@ export function createFailover<A extends HttpAddress>(options: FailoverOptions<A
     left(from, fault) {
       events.interrupted(
         `from ${nameOf(from)} to ${nameOf(servers.current)}`,
-        fault === silentHost,
+        fault === silentHost || !['unreachable', 'errors'].includes(fault.kind),
       );
       if (fault !== silentHost) watches.get(from)?.abandon(`${nameOf(from)} is no longer in use`);
     },
@@ -79,6 +79,8 @@ export function createFailover<A extends HttpAddress>(options: FailoverOptions<A
     watches.get(address)?.attend((abandoned) => send(address, abandoned)) ?? send(address);
 
   const reportInterruption = (address: A, error: RegistryError): void => {
+    // Leaving a server was the interruption. The calls that were waiting there only repeat it.
+    if (address !== servers.current) return;
     if (error.kind === 'failed') {
       const { interrupts, detail } = error.failure;
       const silence = watches.get(address)?.silence;

@@ -75,6 +75,21 @@ describe('continuity', () => {
     );
   });
 
+  it('does not move a long silence along with short ones, after many interruptions', () => {
+    let continuity = steady(0, 10_000);
+    for (let nowMs = 10_100; nowMs < 12_000; nowMs += 100) {
+      continuity = answered(interrupted(continuity), nowMs);
+    }
+    for (let nowMs = 20_000; nowMs <= 80_000; nowMs += 1_500) {
+      continuity = answered(continuity, nowMs);
+    }
+    const missing = missingAt(60_000, { leaseMs: 20_000 });
+    expect(judge(missing, around(80_000, continuity))).toEqual({
+      kind: 'gone',
+      proof: 'tombstone',
+    });
+  });
+
   it('keeps an interruption apart from any number of short silences after it', () => {
     let continuity = interrupted(steady(0, 10_000));
     for (let nowMs = 12_000; nowMs <= 72_000; nowMs += 1_500) {

@@ -193,7 +193,10 @@ function lastGapThatMatters(missing: Missing, gaps: readonly Gap[]): number | un
 function merged(gaps: readonly Gap[]): readonly Gap[] {
   if (gaps.length <= maxGaps) return gaps;
   const pairs = gaps.slice(1).map((second, index) => joined(gaps[index] ?? second, second));
-  const least = pairs.reduce((left, right) => (weightOf(right) < weightOf(left) ? right : left));
+  // Merging moves the first gap to the end of the second. If that one explains as much, no wait gets longer.
+  const least =
+    pairs.find((pair, index) => explainsAsMuch(gaps[index + 1] ?? pair, pair)) ??
+    pairs.reduce((left, right) => (weightOf(right) < weightOf(left) ? right : left));
   const at = pairs.indexOf(least);
   return [...gaps.slice(0, at), least, ...gaps.slice(at + 2)];
 }
@@ -205,6 +208,12 @@ function joined(first: Gap, second: Gap): Gap {
     lengthMs: Math.max(first.lengthMs, second.lengthMs),
     interrupted: first.interrupted || second.interrupted,
   };
+}
+
+function explainsAsMuch(gap: Gap, other: Gap): boolean {
+  return (
+    gap.interrupted === other.interrupted && Math.max(gap.lengthMs, shortestGapMs) >= other.lengthMs
+  );
 }
 
 /** How many absences a gap may explain. An interruption explains all, a silence only those with a short lease. */

@@ -57,7 +57,7 @@ interface Other {
 export interface ClusterReaderOptions {
   readonly api: Pick<NacosApi, 'all' | 'counts' | 'services'>;
   readonly clock: Clock;
-  readonly stalls: Pick<Stalls, 'returned' | 'doubt'>;
+  readonly stalls: Pick<Stalls, 'answered' | 'returned' | 'doubt'>;
   /** Returns the servers of the cluster that are not in use. */
   others(): Promise<readonly NacosAddress[]>;
   /** Called if a service has to be read again within this time. */
@@ -204,14 +204,16 @@ export class ClusterReader {
     const own = await read();
     if (!own.ok) return { own, others: [] };
     const answeredMs = clock.monotonicMs();
+    this.#options.stalls.answered();
     const limitMs = otherTimeoutMs + 3 * (answeredMs - beganMs);
     const addresses = await this.#options.others();
-    for (const [address, { lists }] of this.#others) {
+    for (const [address, { lists, absence }] of this.#others) {
       if (addresses.includes(address)) continue;
       this.#others.delete(address);
-      // It is in use now, so only the informer's wait after the failover keeps what it may have lost.
-      if ([...lists.values()].some(({ keptUntilMs }) => keptUntilMs !== undefined))
-        this.#options.stalls.doubt();
+      // It is in use now, so only the informer's wait after the failover keeps what an earlier outage may have lost.
+      const kept = [...lists.values()].filter(({ keptUntilMs }) => keptUntilMs !== undefined);
+      const ofStall = new Set(absence?.kept);
+      if (kept.some((each) => !ofStall.has(each))) this.#options.stalls.doubt();
     }
     const others = addresses.map(async (address) => {
       const other = this.#otherAt(address);
@@ -239,7 +241,7 @@ export class ClusterReader {
     else if (other.absence !== undefined) {
       const { sinceMs, silentMs, kept } = other.absence;
       other.absence = undefined;
-      if (stalls.returned(other.address, sinceMs, silentMs)) {
+      if (stalls.returned(sinceMs, silentMs)) {
         for (const each of kept) each.keptUntilMs = undefined;
       }
     }
@@ -250,6 +252,7 @@ export class ClusterReader {
     other.state = 'asked';
     const answer = await read().finally(() => (other.state = 'away'));
     if (!answer.ok) return undefined;
+    this.#options.stalls.answered(other.address);
     const nowMs = this.#options.clock.monotonicMs();
     const { absence, answeredMs } = other;
     if (absence !== undefined) absence.silentMs = Math.max(absence.silentMs, nowMs - answeredMs);

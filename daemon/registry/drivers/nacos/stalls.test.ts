@@ -36,6 +36,31 @@ it.each([0, 1])('does not wait for owners after server %i has stalled', async (s
   expect(conditions.at(-1)).toEqual({ state: 'answering' });
 });
 
+describe('while the servers stall in turns', () => {
+  async function stalling(lastMs: number) {
+    const cluster = await setUp();
+    const { clock, freeze, steady } = cluster;
+    for (const [turn, forMs] of [2_000, 2_000, 2_000, lastMs].entries()) {
+      steady[turn]?.drop();
+      freeze(turn % 2, forMs);
+      await clock.advanceAsync(forMs);
+    }
+    await clock.advanceAsync(3_000);
+    return cluster;
+  }
+
+  it('waits for nobody', async () => {
+    const { removed, conditions } = await stalling(2_000);
+    expect([removed().length, conditions.at(-1)]).toEqual([4, { state: 'answering' }]);
+  });
+
+  it('waits for owners if one of them had time to restart', async () => {
+    const { steady, conditions } = await stalling(6_000);
+    expect(steady[3]?.removedMs()).toBe(Infinity);
+    expect(conditions.at(-1)).toMatchObject({ reason: 'waiting-for-owners' });
+  });
+});
+
 describe('waits for owners', () => {
   it.each([
     ['if the server had time to restart', { frozenMs: 5_000 }],

@@ -22,8 +22,9 @@ export class Stalls {
   readonly #options: StallsOptions;
   #inUse: NacosAddress;
   #doubtedMs = -Infinity;
-  /** The last failover, if silence was its only cause. */
-  #failover: { readonly from: NacosAddress; readonly atMs: number; isStall: boolean } | undefined;
+  readonly #answeredMs = new Map<NacosAddress, number>();
+  /** The first of the failovers that may yet prove harmless. On a busy machine, the servers stall in turns. */
+  #failoverMs: number | undefined;
 
   constructor(options: StallsOptions) {
     this.#options = options;
@@ -35,31 +36,31 @@ export class Stalls {
     const { clock, informer } = this.#options;
     const from = this.#inUse;
     this.#inUse = this.#options.address();
-    // Each write that was waiting reports the same silence again.
-    if (isSilence && from === this.#inUse) return;
+    if (isSilence && (from === this.#inUse || this.#failoverMs !== undefined)) return;
     if (!isSilence || informer.afterGap) this.doubt();
-    else this.#failover = { from, atMs: clock.monotonicMs(), isStall: false };
+    else this.#failoverMs = clock.monotonicMs();
   }
 
   /** More than silence has happened, so applications may be missing although they run. */
   doubt(): void {
     this.#doubtedMs = this.#options.clock.monotonicMs();
-    this.#failover = undefined;
+    this.#failoverMs = undefined;
+  }
+
+  /** A server has answered a read. Without an address, it is the one in use. */
+  answered(address = this.#options.address()): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const silentMs = nowMs - Math.min(nowMs, ...this.#answeredMs.values());
+    if (this.#failoverMs !== undefined && !this.#isStall(silentMs)) this.#failoverMs = undefined;
+    this.#answeredMs.set(address, nowMs);
   }
 
   /** A server that last answered at `sinceMs` answers again. Returns whether its longest silence was only a stall. */
-  returned(address: NacosAddress, sinceMs: number, silentMs: number): boolean {
+  returned(sinceMs: number, silentMs: number): boolean {
     const { informer } = this.#options;
-    const isStall =
-      this.#options.isDirect() &&
-      this.#doubtedMs < sinceMs &&
-      silentMs < maxStallMs &&
-      [...informer.cache.entries()].every(
-        ({ origin, leaseMs }) => origin !== undefined || silentMs < leaseMs / 3,
-      );
-    if (!isStall) this.#failover = undefined;
-    else if (this.#failover?.from === address) {
-      this.#failover.isStall = true;
+    const isStall = this.#doubtedMs < sinceMs && this.#isStall(silentMs);
+    if (!isStall) this.#failoverMs = undefined;
+    else if (this.#failoverMs !== undefined) {
       informer.requestAll();
       informer.hint();
     }
@@ -68,8 +69,18 @@ export class Stalls {
 
   /** Every server has listed everything. */
   afterCompleteRead(): void {
-    if (this.#failover?.isStall !== true || this.#options.informer.afterGap) return;
-    this.#options.withdrawInterruptions(this.#failover.atMs);
-    this.#failover = undefined;
+    if (this.#failoverMs === undefined || this.#options.informer.afterGap) return;
+    this.#options.withdrawInterruptions(this.#failoverMs);
+    this.#failoverMs = undefined;
+  }
+
+  #isStall(silentMs: number): boolean {
+    return (
+      this.#options.isDirect() &&
+      silentMs < maxStallMs &&
+      [...this.#options.informer.cache.entries()].every(
+        ({ origin, leaseMs }) => origin !== undefined || silentMs < leaseMs / 3,
+      )
+    );
   }
 }
