@@ -1,6 +1,5 @@
 // `syncer move start`.
 
-import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type {
@@ -11,6 +10,7 @@ import type {
   SecondDaemon,
   StartMoveRequest,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
+import { having } from '../../../proto/status/conditions.ts';
 import {
   callerObstacles,
   exclusionTexts,
@@ -18,7 +18,9 @@ import {
   placeObstacles,
 } from '../../../proto/text/move-text.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import { identifyRegistry } from '../../monitor/diagnostics/identify-registry.ts';
+import { sleep } from '../../support/clock.ts';
 import type { OptionValues } from '../command.ts';
 import type { Session } from '../session.ts';
 import { warnOfUnusedParameters } from '../unused-parameters.ts';
@@ -29,6 +31,8 @@ import { planJson, printPlan } from './plan-view.ts';
 const pollIntervalMs = 500;
 /** The command stops watching after this time without progress. Eureka caches its lists for 30 s. */
 const progressTimeoutMs = 90_000;
+/** The same while a registry waits for its applications, which takes a lease: as a rule, two or three minutes at most. */
+const ownersTimeoutMs = 240_000;
 /** The copies of third sites get less time, because they may need a decision there. */
 const thirdSitesTimeoutMs = 10_000;
 
@@ -145,13 +149,18 @@ async function watch(
 }
 
 /** Returns the last report. */
-async function waitForCopies(session: Session, client: ControlClient, { from, to }: RecordedMove) {
+export async function waitForCopies(
+  session: Session,
+  client: Pick<ControlClient, 'call'>,
+  { from, to }: RecordedMove,
+) {
   const { io, json, t } = session;
   const showsProgress = !json && io.isTerminal;
   let report: MoveReport | undefined;
   let least = Infinity;
   let progressMs = io.clock.monotonicMs();
-  while (!io.interrupt.aborted && io.clock.monotonicMs() - progressMs < progressTimeoutMs) {
+  let timeoutMs = progressTimeoutMs;
+  while (!io.interrupt.aborted && io.clock.monotonicMs() - progressMs < timeoutMs) {
     report = await client.call('getMove', {
       from,
       to,
@@ -163,14 +172,40 @@ async function waitForCopies(session: Session, client: ControlClient, { from, to
     });
     const missing = missingIn(report);
     if (missing < least) [least, progressMs] = [missing, io.clock.monotonicMs()];
+    if (
+      missing === Infinity &&
+      timeoutMs < ownersTimeoutMs &&
+      (await waitsForOwners(client, report))
+    ) {
+      timeoutMs = ownersTimeoutMs;
+    }
     const isOverdue = io.clock.monotonicMs() - progressMs > thirdSitesTimeoutMs;
     if (hasSettled(report) && (isOverdue || callerObstacles(report).length === 0)) break;
     if (showsProgress && missing < Infinity)
       io.out(`\r\x1b[K${t('cli.say.move-copying', { count: missing })}`);
-    await setTimeout(pollIntervalMs, undefined, { signal: io.interrupt }).catch(() => undefined);
+    await sleep(io.clock, pollIntervalMs, io.interrupt).catch(() => undefined);
   }
   if (showsProgress) io.out('\r\x1b[K');
   return report;
+}
+
+/** Whether one of the two registries answers, and is only in doubt because instances may be missing. */
+async function waitsForOwners(
+  client: Pick<ControlClient, 'call'>,
+  { from, to }: MoveReport,
+): Promise<boolean> {
+  const away = [from, to].flatMap((side) =>
+    side?.state === 'registry-away' ? (side.site ?? []) : [],
+  );
+  if (away.length === 0) return false;
+  const { summary, peers } = await client.call('getState', { strict: true });
+  return away.some(({ name, own }) => {
+    if (own) return summary?.conditions.some(having('effect', 'doubts')) === true;
+    const reason = peers?.peers.find(({ cluster }) => cluster === name)?.originReason ?? '';
+    return ['waiting-for-owners', 'suspicious-loss'].includes(
+      decodeHealthReason(reason).code ?? '',
+    );
+  });
 }
 
 function adviceOn(report: MoveReport | undefined) {
