@@ -119,6 +119,7 @@ export function createSingleWithEtcd(sqlite: Store, options: SingleEtcdOptions):
       }
       if (found !== undefined || stopping.signal.aborted) mirror.end();
       stopping.signal.throwIfAborted();
+      mirror.repair();
       note(found ?? (mirror.error === '' ? undefined : { reason: 'error', detail: mirror.error }));
       await sleep(clock, checkEveryMs, stopping.signal);
     }

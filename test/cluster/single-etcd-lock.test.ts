@@ -1,10 +1,15 @@
 // When a single syncer writes its mapping to etcd, and which side wins, against a model of etcd on a virtual clock.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { CoordinatorContext } from '../../daemon/ha/coordinator.ts';
 import { clusterKey, leaderKey, replicaPrefix } from '../../daemon/ha/keys.ts';
 import { createSingleWithEtcd } from '../../daemon/ha/single-syncer-etcd.ts';
-import { factsKey, factsPrefix, originalKey } from '../../daemon/store/etcd/mapping.ts';
+import {
+  factsKey,
+  factsPrefix,
+  originalKey,
+  originalPrefix,
+} from '../../daemon/store/etcd/mapping.ts';
 import { sampleMapping } from '../../daemon/store/store-contract.fixture.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -18,6 +23,7 @@ const keysOf = (...numbers: number[]) => numbers.map((one) => factsKey(sampleMap
 function setUp() {
   const clock = new VirtualClock();
   const etcd = new ModelEtcd(clock);
+  const warn = vi.fn();
   const start = ({
     site = 'beijing',
     node = 'a',
@@ -35,7 +41,7 @@ function setUp() {
       registry,
       clock,
       random: seededRandom(1),
-      logger: silentLogger,
+      logger: { ...silentLogger, warn },
       connect: async () => ({ ...etcd.directClient(), close: () => undefined }),
     });
     single.start({ queries: { answer: () => undefined } } as unknown as CoordinatorContext);
@@ -56,6 +62,7 @@ function setUp() {
   const stored = () => etcd.entries(factsPrefix).map(({ key }) => key);
   return {
     etcd,
+    warn,
     start,
     stored: () => stored().sort(),
     pass: (ms = 8_000) => clock.advanceAsync(ms),
@@ -93,6 +100,43 @@ it('catches up with what changed while etcd was away', async () => {
   await pass();
   expect(stored()).toEqual(keysOf(2, 3));
   expect(single.mappingLocation?.()).toEqual({ isInEtcd: true, problem: undefined });
+});
+
+it.each([
+  ['our keys', [factsPrefix]],
+  ['the keys of the Go syncer', [originalPrefix]],
+  ['both', [factsPrefix, originalPrefix]],
+  ['one key', [factsKey(sampleMapping(2))]],
+  ['everything, with its lock', ['']],
+])('writes again what somebody has deleted: %s', async (_, prefixes) => {
+  const { etcd, start, pass } = setUp();
+  const { single, put, readRegistry } = start({});
+  readRegistry();
+  put(1, 2);
+  await pass();
+  const keys = () =>
+    etcd
+      .entries('')
+      .map(({ key }) => key)
+      .sort();
+  const before = keys();
+  const doomed = before.filter((key) => prefixes.some((prefix) => key.startsWith(prefix)));
+  const writes = doomed.map((key) => ({ type: 'delete', key }) as const);
+  await Promise.all([etcd.directClient().commit([], writes), pass(100)]);
+  expect(single.mappingLocation?.().isInEtcd).toBe(false);
+  await pass();
+  expect([keys(), single.mappingLocation?.().isInEtcd]).toEqual([before, true]);
+});
+
+it('does not take its own deletions for damage', async () => {
+  const { start, warn, stored, pass } = await afterFirstRun();
+  const { single, put, readRegistry } = start({});
+  readRegistry();
+  put(2, 3);
+  await pass();
+  single.store.deleteMapping(sampleMapping(3));
+  await pass(120_000);
+  expect([stored(), warn.mock.calls]).toEqual([keysOf(2), []]);
 });
 
 it('fills a lost cache, and drops from both what the registry does not have', async () => {

@@ -92,12 +92,14 @@ export interface CheckContext {
   readonly countServers?: () => Promise<number>;
   /** Tries every address of the registry, and returns those that fail. */
   readonly checkServers?: () => Promise<readonly BadServer[]>;
-  /** `undefined` in mode single, which needs no etcd. */
+  /** `undefined` for a single syncer without `--etcd-addr`. */
   readonly etcd:
     | {
         /** The program that each replica runs, or the addresses of an existing etcd. */
         readonly place: string;
         readonly own: boolean;
+        /** It only holds the mapping of a single syncer, which works without it. */
+        readonly isOfSingle?: boolean;
         /** Returns its version. Rejects when it is missing, silent, or not supported. */
         probe(): Promise<string>;
       }

@@ -64,7 +64,7 @@ export function createCheckContext(
         : (signal) => probeRegistryOnce(config, clock, signal),
     countServers: () => countServers(config.registry.addresses),
     checkServers: () => checkServers(config, clock),
-    etcd: config.mode === 'single' ? undefined : createEtcdContext(config.cluster),
+    etcd: createEtcdContext(config),
     ...signInPart(config, clock),
     others: running === undefined ? rememberedSites(config, clock) : undefined,
     closedMarkers,
@@ -150,15 +150,17 @@ async function checkServers(
   }
 }
 
-function createEtcdContext(cluster: Config['cluster']): NonNullable<CheckContext['etcd']> {
+function createEtcdContext({ mode, cluster }: Config): CheckContext['etcd'] {
   const { etcd: endpoints, etcdBinary: binary } = cluster;
   if (endpoints.length === 0) {
+    if (mode === 'single') return undefined;
     return { place: binary, own: true, probe: async () => (await findEtcd(binary)).version };
   }
   const location = endpoints.join(', ');
   return {
     place: location,
     own: false,
+    isOfSingle: mode === 'single',
     async probe() {
       const access = etcdAccess(cluster);
       if (access === undefined) throw new Error('no address');

@@ -83,6 +83,12 @@ describe('the self-checks', () => {
     expect((await check('etcd', { etcd, running })).status).toBe(status);
   });
 
+  it('only warn of the silent etcd of a single syncer', async () => {
+    const probe = () => Promise.reject(new Error('refused'));
+    const etcd = { own: false, isOfSingle: true, place: 'etcd:2379', probe };
+    expect((await check('etcd', { etcd })).status).toBe('warn');
+  });
+
   it('warn of a registry that answers but has lost instances, not of a new one', async () => {
     const statusWith = async (missing: { instances?: number }): Promise<string> => {
       const condition = {

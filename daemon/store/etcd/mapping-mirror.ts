@@ -5,8 +5,9 @@ import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Mapping, Store } from '../ports.ts';
 import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { mappingDifference } from './mapping-difference.ts';
-import { readMappings } from './mapping-snapshot.ts';
-import { factsKey, toWrite } from './mapping.ts';
+import { readMappings, readMappingSnapshot } from './mapping-snapshot.ts';
+import { factsKey, originalKey, originalPrefix, toWrite } from './mapping.ts';
+import { PrefixWatcher } from './prefix-watcher.ts';
 import { ReplicatedMap } from './replicated-map.ts';
 import { mappingMapOptions, withOverrides } from './store.ts';
 
@@ -16,6 +17,12 @@ export class MappingMirror {
   readonly #context: StoreContext;
   #lock: { readonly etcd: EtcdKv; readonly guard: EtcdGuard } | undefined;
   #map: ReplicatedMap<Mapping> | undefined;
+  /** The map follows only our own keys. */
+  #originals: PrefixWatcher | undefined;
+  /** The original's keys that we have deleted, until the watch reports that. */
+  readonly #deleted = new Set<string>();
+  /** Whether somebody else may have deleted keys since etcd was compared with the cache. */
+  #isDamaged = false;
   #isVerified = false;
   /** What a lost cache has got from etcd. `undefined` until then. */
   #filled: readonly Mapping[] | undefined;
@@ -31,6 +38,7 @@ export class MappingMirror {
       },
       deleteMapping: (key) => {
         sqlite.deleteMapping(key);
+        if (this.#map !== undefined) this.#deleted.add(originalKey(key));
         this.#map?.write(factsKey(key), undefined);
       },
     });
@@ -43,7 +51,9 @@ export class MappingMirror {
 
   /** Whether etcd has been compared with the cache, and gets each change. */
   get isCurrent(): boolean {
-    return this.hasLock && this.#map?.state === 'following' && this.error === '';
+    return (
+      this.hasLock && !this.#isDamaged && this.#map?.state === 'following' && this.error === ''
+    );
   }
 
   /** Why etcd cannot be read or written, or empty. */
@@ -62,9 +72,19 @@ export class MappingMirror {
 
   /** Drops the writes that wait. The next `begin` finds them by comparing. */
   end(): void {
-    this.#map?.close();
-    this.#map = undefined;
+    this.#stopWriting();
     this.#lock = undefined;
+  }
+
+  /** Compares etcd with the cache again, if keys were deleted there. That reads all of them. */
+  repair(): void {
+    if (!this.#isDamaged) return;
+    this.#context.logger.warn(
+      {},
+      'keys of the mapping may have been deleted in etcd, and are written again',
+    );
+    this.#stopWriting();
+    this.#startWriting();
   }
 
   /**
@@ -90,25 +110,48 @@ export class MappingMirror {
     this.#context.logger.info({ mappings: mappings.length }, 'the mapping was read from etcd');
   }
 
+  #stopWriting(): void {
+    this.#map?.close();
+    this.#originals?.close();
+    this.#map = undefined;
+    this.#originals = undefined;
+    this.#deleted.clear();
+    this.#isDamaged = false;
+  }
+
   #startWriting(): void {
     if (!this.#isVerified || this.#lock === undefined || this.#map !== undefined) return;
     let cached: readonly Mapping[] = [];
-    const map = new ReplicatedMap<Mapping>(
+    let originals = new Set<string>();
+    const map: ReplicatedMap<Mapping> = new ReplicatedMap<Mapping>(
       {
         ...mappingMapOptions,
+        async read(etcd) {
+          originals = new Set(
+            (await etcd.read(originalPrefix, 'keys')).entries.map(({ key }) => key),
+          );
+          return readMappingSnapshot(etcd);
+        },
         // Nothing that etcd reports changes the cache.
         cache: {
           load: async () => {
             cached = await this.#sqlite.loadMappings();
             return new Map();
           },
-          set: () => undefined,
+          set: (key, value) => {
+            if (value === undefined && !map.pending.has(key)) this.#isDamaged = true;
+          },
           checkpoint: { revision: 0, save: () => undefined },
         },
-        beforeReplace({ entries }): void {
+        beforeReplace: ({ entries }) => {
           const inEtcd = Array.from(entries.values(), ({ value }) => value);
-          const writes = mappingDifference(cached, inEtcd).changes.map(toWrite);
+          const { changes } = mappingDifference(cached, inEtcd);
+          for (const each of changes)
+            if ('delete' in each) this.#deleted.add(originalKey(each.delete));
+          const halves = cached.filter((each) => !originals.has(originalKey(each)));
+          const writes = [...changes, ...halves.map((put) => ({ put }))].map(toWrite);
           cached = [];
+          originals.clear();
           // The map sends nothing while it lists, so each change since `load` is still pending.
           for (const { key, value } of writes) if (!map.pending.has(key)) map.write(key, value);
         },
@@ -118,5 +161,32 @@ export class MappingMirror {
     this.#map = map;
     map.lead(this.#lock.guard);
     map.attach(this.#lock.etcd);
+    this.#originals = this.#watchOriginals();
+    this.#originals.attach(this.#lock.etcd);
+  }
+
+  #watchOriginals(): PrefixWatcher {
+    let hasBegun = false;
+    return new PrefixWatcher(
+      { prefix: originalPrefix, resyncMs: mappingMapOptions.resyncMs },
+      { revision: 0, save: () => undefined },
+      {
+        list: async (etcd) => ({
+          revision: (await etcd.get(originalPrefix)).revision,
+          apply: () => {
+            // A watch only begins anew if it has missed changes.
+            this.#isDamaged ||= hasBegun;
+            hasBegun = true;
+          },
+        }),
+        apply: (changes) => {
+          for (const { type, key } of changes) {
+            if (type === 'delete' && !this.#deleted.delete(key)) this.#isDamaged = true;
+          }
+        },
+        advanced: () => undefined,
+      },
+      this.#context,
+    );
   }
 }

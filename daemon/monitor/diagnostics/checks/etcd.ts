@@ -1,4 +1,4 @@
-// Checks the etcd of cluster mode. A running daemon reports its state. Without a daemon, the check
+// Checks the etcd of replicas, or of a single syncer. A running replica reports its state. Otherwise, the check
 // asks the configured etcd, or looks for the program that each replica would run.
 
 import { errorMessage } from '../../../../proto/error-message.ts';
@@ -30,6 +30,10 @@ export const etcd: Check = {
         return fail(text, remedy, Object.fromEntries(values) as Record<string, string>);
       }
       const detail = errorMessage(thrown);
+      if (wanted.isOfSingle === true) {
+        const values = { subject: wanted.place, reason: 'error', detail };
+        return warn('health.text.mapping-not-in-etcd', 'health.remedy.mapping-not-in-etcd', values);
+      }
       return fail('doctor.text.etcd-silent', 'doctor.remedy.etcd', { place: wanted.place, detail });
     }
   },

@@ -12,7 +12,7 @@ export const site: Check = {
       return fail(
         'health.text.pool-waiting',
         'health.remedy.pool-waiting',
-        waitingFacts(closedMarkers, etcd !== undefined),
+        waitingFacts(closedMarkers, etcd !== undefined && etcd.isOfSingle !== true),
       );
     }
     if (running === undefined) return skipped('doctor.text.needs-daemon');
