@@ -149,6 +149,12 @@ export interface ExportSource {
   callsRequested?(site: string, request: RequestedCalls | undefined): void;
 }
 
+export interface ExportSize {
+  readonly records: number;
+  /** Of all records together. 0 if that is not known. */
+  readonly payloadBytes: number;
+}
+
 /** Receives the export of one peer from replication. Implemented by `sync/peers/peer-state.ts`. */
 export interface ImportSink {
   readonly cluster: string;
@@ -157,10 +163,10 @@ export interface ImportSink {
   /** Where to resume, or `undefined` for a snapshot. */
   readonly position: Position | undefined;
   /**
-   * Returns whether there is memory for a snapshot of this many records or, without a number, for what has arrived. After
+   * Returns whether there is memory for a snapshot of this size or, without one, for what has arrived. After
    * a refusal, only a snapshot may follow.
    */
-  admit?(records?: number): boolean;
+  admit?(size?: ExportSize): boolean;
   /** A snapshot begins: what follows until `snapshotEnd` is the whole set at `position`. */
   snapshotBegin(position: Position): void;
   /** Records of a snapshot, or upserts of a delta. */

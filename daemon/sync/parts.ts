@@ -36,7 +36,7 @@ import { DownWatch } from './measure/down-watch.ts';
 import { Objectives } from './measure/objectives.ts';
 import { ReadBack } from './measure/read-back.ts';
 import { MoveMemory } from './move-memory.ts';
-import { roomFor } from './peers/capacity.ts';
+import { roomFor, weightOf } from './peers/capacity.ts';
 import { PeerRegistry } from './peers/peer-registry.ts';
 import type { PeerObserver } from './peers/peer-state.ts';
 import { Prober, type ProbeOptions } from './peers/prober.ts';
@@ -99,7 +99,10 @@ export function createParts(options: SyncEngineOptions, changed: () => void) {
     peerChanged: (peer) => events.peerChanged(peer),
     canaryChanged: (peer, change) => void parts.canary.follow(peer, change),
     reportTo: (peer) => importReport(parts, peer),
-    roomFor: (peer) => roomFor(peer, parts.state.peers.all, parts.log.size, capacity),
+    roomFor(peer) {
+      const { size: records, payloadBytes } = parts.log;
+      return roomFor(peer, parts.state.peers.all, weightOf({ records, payloadBytes }), capacity);
+    },
     isAnswering: () => parts.state.isAnswering,
     heedsAccessLists: () => parts.driver.builtIn?.keepsAccessLists?.() === true,
     usesCalls: () => parts.state.rules.hasVia,

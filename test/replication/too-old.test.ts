@@ -27,7 +27,7 @@ describe.each([
     fill(source, 3);
     const link = new MemoryStream({ clock, source, sink, delayMs: 5, inTunnel, isTooOld });
     clock.advance(3_000);
-    expect([sink.size, sink.provesAbsence]).toEqual([3, true]);
+    expect([sink.weight, sink.provesAbsence]).toEqual([3, true]);
 
     isOld = true;
     link.cut();
@@ -35,12 +35,12 @@ describe.each([
     fill(source, 5, 'b');
     for (let seconds = 0; seconds < 300; seconds++) {
       clock.advance(1_000);
-      expect([sink.size, sink.streamState, sink.provesAbsence]).toEqual([3, 'connected', false]);
+      expect([sink.weight, sink.streamState, sink.provesAbsence]).toEqual([3, 'connected', false]);
     }
 
     isOld = false;
     link.exportStreams.review();
     clock.advance(10_000);
-    expect([sink.size, sink.provesAbsence]).toEqual([7, true]);
+    expect([sink.weight, sink.provesAbsence]).toEqual([7, true]);
   });
 });

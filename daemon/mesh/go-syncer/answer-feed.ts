@@ -56,7 +56,9 @@ export class AnswerFeed {
         return { kind, key, revision: ++revision, proof, originTimeMs: nowMs } as const;
       });
     const position = { epoch: from?.epoch ?? randomUUID(), revision };
-    if (sink.admit?.(from === undefined ? records.size : undefined) === false) {
+    const payloadBytes = upserts.reduce((sum, { payload }) => sum + payload.length, 0);
+    const size = from === undefined ? { records: records.size, payloadBytes } : undefined;
+    if (sink.admit?.(size) === false) {
       this.restart();
       return;
     }

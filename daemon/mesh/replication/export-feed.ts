@@ -132,7 +132,11 @@ export class ExportFeed {
     };
     figures.snapshots++;
     this.#buckets.clear();
-    return { content: { type: 'snapshot-begin', position, records: records.length }, bytes: 0 };
+    const payloadBytes = records.reduce((sum, { payload }) => sum + payload.length, 0);
+    return {
+      content: { type: 'snapshot-begin', position, records: records.length, payloadBytes },
+      bytes: 0,
+    };
   }
 
   #nextOfSnapshot(job: Snapshot): NextFrame {

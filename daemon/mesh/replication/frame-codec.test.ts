@@ -101,7 +101,13 @@ const exporterFrame: fc.Arbitrary<ExporterFrame> = fc.oneof(
     relays: fc.boolean(),
   }),
   mirrored.map((part) => ({ sequence: 0, ...part })),
-  fc.record({ sequence: count, type: type('snapshot-begin'), position, records: count }),
+  fc.record({
+    sequence: count,
+    type: type('snapshot-begin'),
+    position,
+    records: count,
+    payloadBytes: count,
+  }),
   fc.record({ sequence: count, type: type('snapshot-end'), position, digests, health }),
   fc.record({
     sequence: type('').map(() => 0),

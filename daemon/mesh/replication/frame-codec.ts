@@ -131,7 +131,11 @@ function exporterUnion(frame: Plain): ExporterUnion['frame'] {
     case 'snapshot-begin':
       return {
         $case: 'snapshotBegin',
-        snapshotBegin: { ...frame.position, records: frame.records },
+        snapshotBegin: {
+          ...frame.position,
+          records: frame.records,
+          payloadBytes: frame.payloadBytes,
+        },
       };
     case 'snapshot-end':
       return {
@@ -186,11 +190,12 @@ function exporterContent(frame: ExporterUnion['frame']): Plain {
       };
     }
     case 'snapshotBegin': {
-      const { epoch, revision, records } = frame.snapshotBegin;
+      const { epoch, revision, records, payloadBytes } = frame.snapshotBegin;
       return {
         type: 'snapshot-begin',
         position: { epoch: name('epoch', epoch), revision },
         records,
+        payloadBytes,
       };
     }
     case 'snapshotEnd': {

@@ -3,7 +3,13 @@
 
 import type { Buffer } from 'node:buffer';
 import type { ImportReport } from '../../model/import-report.ts';
-import type { ExportHealth, ExportRecord, Position, RemovalRecord } from '../../model/records.ts';
+import type {
+  ExportHealth,
+  ExportRecord,
+  ExportSize,
+  Position,
+  RemovalRecord,
+} from '../../model/records.ts';
 
 /** Frames of the importing side. */
 export type ImporterFrame =
@@ -83,7 +89,7 @@ export type ExporterFrame = { readonly sequence: number } & ExporterContent;
 
 export type ExporterContent =
   | ExporterHello
-  | { readonly type: 'snapshot-begin'; readonly position: Position; readonly records: number }
+  | ({ readonly type: 'snapshot-begin'; readonly position: Position } & ExportSize)
   | RecordsContent
   | {
       readonly type: 'snapshot-end';

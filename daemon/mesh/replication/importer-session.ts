@@ -202,7 +202,7 @@ export class ImporterSession {
       switch (frame.type) {
         case 'snapshot-begin':
           this.#isBeatOutdated = true;
-          this.#incoming.beginSnapshot(frame.position, frame.records);
+          this.#incoming.beginSnapshot(frame.position, frame);
           break;
         case 'records':
           this.#incoming.takeRecords(frame);

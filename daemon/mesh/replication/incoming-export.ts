@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { checksumOf, differingBuckets } from '../../model/digest.ts';
-import type { ExportHealth, ImportSink, Position } from '../../model/records.ts';
+import type { ExportHealth, ExportSize, ImportSink, Position } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { BucketRepair } from './bucket-repair.ts';
 import { FrameError } from './frame-error.ts';
@@ -67,14 +67,14 @@ export class IncomingExport {
     this.#position = this.#options.sink.position;
   }
 
-  beginSnapshot(position: Position, records: number): void {
+  beginSnapshot(position: Position, size: ExportSize): void {
     const { sink, clock, figures } = this.#options;
     if (this.#snapshot !== undefined) throw new FrameError('a snapshot within a snapshot');
     this.#isAwaitingSnapshot = false;
-    if (!this.#admit(records)) return;
+    if (!this.#admit(size)) return;
     this.#repairs.clear();
     this.#position = undefined;
-    this.#snapshot = new IncomingSnapshot(position, records, clock);
+    this.#snapshot = new IncomingSnapshot(position, size, clock);
     figures.snapshots++;
     sink.snapshotBegin(position);
   }
@@ -145,6 +145,8 @@ export class IncomingExport {
     snapshot.add(frame);
     figures.recordsIn += frame.records.length;
     sink.upsert(frame.records, clock.nowMs());
+    // Bytes that were not announced only show as they arrive.
+    if (snapshot.size.payloadBytes === 0) this.#admit(snapshot.size);
   }
 
   #applyDelta(frame: RecordsContent): void {
@@ -170,9 +172,9 @@ export class IncomingExport {
     if (records.length > 0) this.#admit();
   }
 
-  #admit(records?: number): boolean {
+  #admit(size?: ExportSize): boolean {
     const { sink, clock } = this.#options;
-    if (sink.admit?.(records) !== false) return true;
+    if (sink.admit?.(size) !== false) return true;
     this.#refusedMs = clock.monotonicMs();
     this.#position = undefined;
     this.#options.onRefused?.();

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { differingBuckets, DigestTable } from '../../model/digest.ts';
-import type { Position } from '../../model/records.ts';
+import type { ExportSize, Position } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { FrameError } from './frame-error.ts';
 import type { RecordsContent } from './frames.ts';
@@ -11,16 +11,16 @@ import type { SnapshotFigures } from './stream-figures.ts';
 
 export class IncomingSnapshot {
   readonly #position: Position;
-  readonly #expected: number;
+  readonly size: ExportSize;
   readonly #clock: Clock;
   readonly #startedMs: number;
   readonly #digests = new DigestTable();
   #received = 0;
   #bytes = 0;
 
-  constructor(position: Position, expected: number, clock: Clock) {
+  constructor(position: Position, size: ExportSize, clock: Clock) {
     this.#position = position;
-    this.#expected = expected;
+    this.size = size;
     this.#clock = clock;
     this.#startedMs = clock.monotonicMs();
   }
@@ -29,8 +29,8 @@ export class IncomingSnapshot {
   add({ records, removals }: RecordsContent): void {
     if (removals.length > 0) throw new FrameError('removals within a snapshot');
     this.#received += records.length;
-    if (this.#received > this.#expected) {
-      throw new FrameError(`more records than the ${this.#expected} that were announced`);
+    if (this.#received > this.size.records) {
+      throw new FrameError(`more records than the ${this.size.records} that were announced`);
     }
     for (const record of records) {
       this.#digests.toggle(record.key, record.hash);
@@ -43,8 +43,8 @@ export class IncomingSnapshot {
     if (!isDeepStrictEqual(this.#position, position)) {
       throw new FrameError('a snapshot that ends at another position than it began');
     }
-    if (this.#received < this.#expected)
-      return `${this.#received} of ${this.#expected} records came`;
+    if (this.#received < this.size.records)
+      return `${this.#received} of ${this.size.records} records came`;
     const wrong = differingBuckets(this.#digests.values(), digests).length;
     return wrong === 0 ? undefined : `${wrong} of ${digests.length} digests differ`;
   }

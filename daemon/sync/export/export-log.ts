@@ -94,6 +94,9 @@ export class ExportLog implements ExportSource {
   get size(): number {
     return this.#records.size;
   }
+  get payloadBytes(): number {
+    return this.#records.payloadBytes;
+  }
   /** Whether the log may lack even the keys of instances whose owners are waited for. */
   get isPartial(): boolean {
     return this.#isPartial;

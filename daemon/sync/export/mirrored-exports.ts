@@ -39,8 +39,8 @@ export class MirroredExports {
         const { position } = sink;
         return isDeepStrictEqual(position, mirror.position) ? position : undefined;
       },
-      admit(records) {
-        isRefused = sink.admit?.(records) === false;
+      admit(size) {
+        isRefused = sink.admit?.(size) === false;
         return !isRefused;
       },
       snapshotBegin(position) {

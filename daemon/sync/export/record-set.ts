@@ -17,9 +17,13 @@ export class RecordSet {
   readonly #records = new Map<string, ExportRecord>();
   readonly #digests = new DigestTable();
   #services = 0;
+  #payloadBytes = 0;
 
   get size(): number {
     return this.#records.size;
+  }
+  get payloadBytes(): number {
+    return this.#payloadBytes;
   }
   get serviceCount(): number {
     return this.#services;
@@ -56,8 +60,9 @@ export class RecordSet {
     for (const key of this.#records.keys()) this.delete(key);
   }
 
-  #count({ kind, key, hash }: ExportRecord, by: 1 | -1): void {
+  #count({ kind, key, hash, payload }: ExportRecord, by: 1 | -1): void {
     this.#digests.toggle(key, hash);
+    this.#payloadBytes += by * payload.length;
     if (kind === 'service') this.#services += by;
   }
 }

@@ -9,6 +9,7 @@ import {
   serviceRecordKey,
   splitRecordKey,
   type ExportRecord,
+  type ExportSize,
   type RemovalProof,
   type RemovalRecord,
 } from '../../model/records.ts';
@@ -62,7 +63,7 @@ export function originalOf({ payload }: Pick<PeerInstance, 'payload'>): Instance
 export interface PeerService {
   readonly serviceId: string;
   /** `undefined` while only its instances have arrived. */
-  record: { readonly service: Service; readonly hash: number } | undefined;
+  record: { readonly service: Service; readonly hash: number; readonly bytes: number } | undefined;
   unproven: boolean;
   generation: number;
   readonly instances: Map<string, PeerInstance>;
@@ -92,6 +93,7 @@ export class PeerRecords {
   readonly #changed = new Set<PeerService>();
   #instances = 0;
   #records = 0;
+  #payloadBytes = 0;
   #unproven = 0;
   #generation = 0;
 
@@ -100,6 +102,9 @@ export class PeerRecords {
   }
   get serviceCount(): number {
     return this.#records - this.#instances;
+  }
+  get size(): ExportSize {
+    return { records: this.#records, payloadBytes: this.#payloadBytes };
   }
   get hasUnproven(): boolean {
     return this.#unproven > 0;
@@ -258,6 +263,8 @@ export class PeerRecords {
       this.#digests.toggle(key, before.hash);
     }
     this.#digests.toggle(key, hash);
+    const packed = packBytes(payload);
+    this.#payloadBytes += packed.length - (before?.payload.length ?? 0);
     const id = before?.instanceId ?? ownText(instanceId);
     // Without a spread, which would take more memory and time for each of 150,000 instances.
     service.instances.set(id, {
@@ -268,7 +275,7 @@ export class PeerRecords {
       spreadMs,
       receivedAtMs,
       wasWritten: false,
-      payload: packBytes(payload),
+      payload: packed,
       unproven: false,
       generation: this.#generation,
       derived: undefined,
@@ -282,12 +289,13 @@ export class PeerRecords {
     const isRevived = this.#revive(service, key, before?.hash);
     if (before?.hash === hash) return isRevived;
     try {
-      service.record = { service: decodeService(payload), hash };
+      service.record = { service: decodeService(payload), hash, bytes: payload.length };
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       this.#refused.set(key, error.message);
       return false;
     }
+    this.#payloadBytes += payload.length - (before?.bytes ?? 0);
     if (before === undefined) this.#records++;
     else this.#digests.toggle(key, before.hash);
     this.#digests.toggle(key, hash);
@@ -334,6 +342,7 @@ export class PeerRecords {
     if (subject.unproven) this.#unproven--;
     else this.#digests.toggle(keyOf(service, instance), hash);
     this.#records--;
+    this.#payloadBytes -= instance?.payload.length ?? service.record?.bytes ?? 0;
     if (instance === undefined) {
       service.record = undefined;
       service.unproven = false;

@@ -10,6 +10,7 @@ import type {
   CanaryChange,
   ExportHealth,
   ExportRecord,
+  ExportSize,
   ImportSink,
   StreamState,
   PeerHeartbeat,
@@ -19,6 +20,7 @@ import type {
 import { periodicSaveMs } from '../../store/state-keys.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
 import type { Excess } from '../types.ts';
+import { weightOf } from './capacity.ts';
 import { CatchUp, hasReached } from './catch-up.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerClock } from './peer-clock.ts';
@@ -33,7 +35,7 @@ export interface PeerObserver {
   peerChanged(peer: PeerState): void;
   /** Returns what we report to the peer about its copies here (`ImportSink.report`). */
   reportTo(peer: PeerState): ImportReport | undefined;
-  /** Returns how many records of the peer there is memory for. */
+  /** Returns the weight of the peer's records that there is memory for (capacity.ts). */
   roomFor?(peer: PeerState): number;
   /** Whether the registry here answers. */
   isAnswering?(): boolean;
@@ -74,7 +76,7 @@ export class PeerState implements ImportSink {
   #position: Position | undefined;
   /** A snapshot is arriving, or has to come before anything else. */
   #staging = false;
-  /** The size of the snapshot that is arriving; otherwise 0. */
+  /** The weight of the snapshot that is arriving; otherwise 0. */
   #announced = 0;
   #excess: Excess | undefined;
   /** This process has received a whole snapshot. */
@@ -205,9 +207,9 @@ export class PeerState implements ImportSink {
   get excess(): Excess | undefined {
     return this.#excess;
   }
-  /** How many records it has here, or is about to have. */
-  get size(): number {
-    return Math.max(this.#announced, this.instanceCount + this.serviceCount);
+  /** Of the records that it has here, or is about to have. */
+  get weight(): number {
+    return Math.max(this.#announced, weightOf(this.#records.size));
   }
   get instanceCount(): number {
     return this.#records.instanceCount;
@@ -247,15 +249,19 @@ export class PeerState implements ImportSink {
     this.theirClock.followOurs();
   }
 
-  admit(announced?: number): boolean {
-    const records = announced ?? this.size;
+  admit(announced?: ExportSize): boolean {
+    const held = this.#records.size;
+    const { records, payloadBytes } = announced ?? held;
+    // If the bytes are not known, those that have arrived are the least to expect.
+    const leastBytes = held.payloadBytes * Math.min(1, records / Math.max(1, held.records));
+    const weight = weightOf({ records, payloadBytes: payloadBytes || leastBytes });
     const room = this.#observer.roomFor?.(this) ?? Infinity;
-    if (records <= room) {
-      this.#announced = announced ?? 0;
+    if (weight <= room) {
+      this.#announced = announced === undefined ? 0 : weight;
       this.#excess = undefined;
       return true;
     }
-    this.#excess = { records, room };
+    this.#excess = { records, room: Math.floor((room * records) / weight) };
     this.#staging = true;
     this.#catchUp.fallBehind();
     this.#observer.peerChanged(this);

@@ -42,7 +42,7 @@ function contribution(site: string): Contribution {
   });
   const source = {
     serviceId: 'origin',
-    record: { service, hash: 1 },
+    record: { service, hash: 1, bytes: 0 },
     unproven: false,
     generation: 1,
     instances: new Map(),

@@ -325,6 +325,8 @@ export interface SnapshotBegin {
   epoch: string;
   revision: number;
   records: number;
+  /** Of all payloads together, so that the importer can tell whether they fit into its memory. 0: not known. */
+  payloadBytes: number;
 }
 
 export interface Records {
@@ -2997,7 +2999,7 @@ export const ExporterHello: MessageFns<ExporterHello> = {
 };
 
 function createBaseSnapshotBegin(): SnapshotBegin {
-  return { epoch: "", revision: 0, records: 0 };
+  return { epoch: "", revision: 0, records: 0, payloadBytes: 0 };
 }
 
 export const SnapshotBegin: MessageFns<SnapshotBegin> = {
@@ -3010,6 +3012,9 @@ export const SnapshotBegin: MessageFns<SnapshotBegin> = {
     }
     if (message.records !== 0) {
       writer.uint32(24).uint64(message.records);
+    }
+    if (message.payloadBytes !== 0) {
+      writer.uint32(32).uint64(message.payloadBytes);
     }
     return writer;
   },
@@ -3051,6 +3056,14 @@ export const SnapshotBegin: MessageFns<SnapshotBegin> = {
             message.records = longToNumber(reader.uint64());
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.payloadBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3071,6 +3084,7 @@ export const SnapshotBegin: MessageFns<SnapshotBegin> = {
     message.epoch = object.epoch ?? "";
     message.revision = object.revision ?? 0;
     message.records = object.records ?? 0;
+    message.payloadBytes = object.payloadBytes ?? 0;
     return message;
   },
 };
