@@ -43,6 +43,8 @@ export class DemoApplications {
   readonly #random: Random;
   readonly #link: { readonly isCut: boolean };
   readonly #running: Running[] = [];
+  /** At most one instance is down. It may have no copy, at which another change could be seen. */
+  #down: Running | undefined;
   #count = 0;
   /** Steps since the last one that removed an instance. */
   #sinceRemoval = 0;
@@ -61,7 +63,7 @@ export class DemoApplications {
 
   /** Does one step of this kind and waits until the other site shows it. */
   async step(kind: StepKind, signal: AbortSignal): Promise<StepResult> {
-    const chosen = kind === 'register' ? await this.#start() : this.#choose();
+    const chosen = kind === 'register' ? await this.#start() : this.#choose(kind);
     const { end, service, instance } = chosen;
     const other = end === this.#ends[0] ? this.#ends[1] : this.#ends[0];
     this.#sinceRemoval = kind === 'remove' ? 0 : this.#sinceRemoval + 1;
@@ -92,9 +94,13 @@ export class DemoApplications {
     return started;
   }
 
-  #choose(): Running {
-    const chosen = this.#running[randomInt(this.#random, this.#running.length)];
+  #choose(kind: StepKind): Running {
+    const down = this.#down;
+    const up = this.#running.filter((one) => one !== down);
+    const isUps = up.length > 0 && (kind !== 'status' || down === undefined);
+    const chosen = isUps ? up[randomInt(this.#random, up.length)] : down;
     if (chosen === undefined) throw new Error('no application runs');
+    if (kind === 'status' || (kind === 'remove' && !isUps)) this.#down = isUps ? chosen : undefined;
     return chosen;
   }
 
@@ -114,7 +120,8 @@ export class DemoApplications {
         const present = (await end.client.find(service)).find((one) => one.instanceId === instance);
         const status = present?.status === 'UP' ? 'DOWN' : 'UP';
         await end.client.setStatus(service, instance, status);
-        return async (client) => (await shown(client))?.status === status;
+        // A copy that is down is withheld beside one that is up.
+        return async (client) => ((await shown(client))?.status ?? 'DOWN') === status;
       }
       case 'properties': {
         this.#count += 1;
