@@ -4,6 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance, ServiceKey } from '../model/service.ts';
 import { stampInstance } from '../model/stamp.ts';
+import { compareView } from './codec/compare-view.ts';
 import * as consul from './drivers/consul/codec.ts';
 import * as consulId from './drivers/consul/service-id.ts';
 import { decodeInstances } from './drivers/consul/wire.ts';
@@ -11,8 +12,9 @@ import * as eureka from './drivers/eureka/codec.ts';
 import * as eurekaId from './drivers/eureka/service-id.ts';
 import { decodeSingle, encodeRegistration } from './drivers/eureka/wire.ts';
 import * as nacos from './drivers/nacos/codec.ts';
+import { endpointsOf as nacosEndpointsOf } from './drivers/nacos/endpoints.ts';
 import * as nacosId from './drivers/nacos/service-id.ts';
-import { writeSpring } from './drivers/zookeeper/layouts/spring-cloud.ts';
+import { readSpring, springClass, writeSpring } from './drivers/zookeeper/layouts/spring-cloud.ts';
 
 /** `https://host:port`, or `hidden`. */
 type Called = string;
@@ -153,6 +155,10 @@ describe('an application at a Eureka', () => {
       { hostName: 'pay.example.com', port: off(80), securePort: on(443) },
       'https://pay.example.com:443',
     ],
+    ['in a Kubernetes', { hostName: 'a.shop.svc.cluster.local' }, 'http://10.42.0.7:8080'],
+    ['at Amazon', { hostName: 'ip-10-42-0-7.ec2.internal' }, 'http://10.42.0.7:8080'],
+    ['on a laptop', { hostName: 'Mac.local' }, 'http://10.42.0.7:8080'],
+    ['in the domain of a company', { hostName: 'a.acme.local' }, 'http://a.acme.local:8080'],
     ['at a public address', { hostName: '203.0.113.7' }, 'http://203.0.113.7:8080'],
     ['that calls itself localhost', { hostName: 'localhost' }, 'http://10.42.0.7:8080'],
     [
@@ -169,16 +175,38 @@ describe('an application at a Eureka', () => {
     expect(atConsul(original).called).toBe(called);
     expect(atNacos(original)).toBe(called);
     expect(atZooKeeper(original)).toBe(called);
-    // A copy at another Eureka equals the original.
-    const { hostName, ipAddr, port, securePort, status, vipAddress } = json;
+    const { ipAddr, port, securePort, status, vipAddress } = json;
     expect(atEureka(original).instance).toMatchObject({
-      hostName,
+      hostName: called === 'hidden' ? ipAddr : new URL(called).hostname,
       ipAddr,
       port,
       securePort,
       status,
       vipAddress,
     });
+  });
+
+  it('has its pages at the host that consumers call, unless they are elsewhere', () => {
+    const pages = {
+      healthCheckUrl: 'http://host-1:8081/health',
+      homePageUrl: 'https://pay.example.com/',
+    };
+    const json = { ...springCloud, ...pages };
+    expect(
+      atEureka(eureka.decodeInstance(decodeSingle({ instance: json }))).instance,
+    ).toMatchObject({ ...pages, healthCheckUrl: 'http://10.42.0.7:8081/health' });
+  });
+
+  it('keeps its name at another Eureka if its `ipAddr` is a loopback address', () => {
+    const json = { ...springCloud, ipAddr: '127.0.1.1' };
+    const original = eureka.decodeInstance(decodeSingle({ instance: json }));
+    expect(atEureka(original).called).toBe('http://host-1:8080');
+  });
+
+  it('has its virtual address as its application at another Eureka if its own breaks gateways', () => {
+    const json = { ...springCloud, app: 'ORDER SERVICE' };
+    const original = eureka.decodeInstance(decodeSingle({ instance: json }));
+    expect(atEureka(original).instance).toMatchObject({ app: 'ORDERS', vipAddress: 'orders' });
   });
 
   it('is where a rule says, once one has rewritten its endpoints', () => {
@@ -234,6 +262,62 @@ describe('an application at a Consul', () => {
   });
 });
 
+describe('a protocol in the metadata', () => {
+  const dubbo = '[{"port":50051,"protocol":"tri"},{"port":8080,"protocol":"dubbo"}]';
+  const at = '10.42.0.7:8080';
+  const curator = { name: 'orders', id: 'i', address: '10.42.0.7', port: 8080 };
+
+  it.each<[Record<string, string>, string]>([
+    [{ kind: 'grpc' }, `grpc://${at}`],
+    [{ kind: 'grpcs' }, `grpc://${at}?sslEnabled=true`],
+    [{ kind: 'https' }, `rest://${at}?sslEnabled=true`],
+    [{ kind: 'http' }, `rest://${at}`],
+    [{ kind: 'backend' }, `rest://${at}`],
+    [{ protocol: 'http' }, `rest://${at}`],
+    [{ protocol: 'HTTPS' }, `rest://${at}?sslEnabled=true`],
+    [{ protocol: 'grpc', gRPC_port: '9090' }, `rest://${at}`],
+    [{ Endpoints: `grpc://${at}` }, `grpc://${at}`],
+    [{ 'dubbo.endpoints': dubbo }, `dubbo://${at}`],
+    [{ 'dubbo.endpoints': '[{"port":20880,"protocol":"dubbo"}]' }, `rest://${at}`],
+    [{ 'dubbo.metadata-service.url-params': '{"port":"8080","protocol":"tri"}' }, `tri://${at}`],
+  ])('%j is the endpoint %s at every kind', (metadata, endpoint) => {
+    const Service = { ...entry.Service, Address: '10.42.0.7', Meta: metadata };
+    const originals = [
+      eureka.decodeInstance(decodeSingle({ instance: { ...springCloud, metadata } })),
+      consul.decodeInstance(decodeInstances([{ ...entry, Service }])[0]!),
+      readSpring({ ...curator, payload: { '@class': springClass, metadata } })!.instance,
+      { endpoints: nacosEndpointsOf({ ip: '10.42.0.7', port: 8080 }, metadata) },
+    ];
+    expect(originals.map(({ endpoints }) => endpoints)).toEqual(originals.map(() => [endpoint]));
+  });
+
+  it.each(['http', 'grpc'])('%s keeps the TLS of an instance at a Nacos', (protocol) => {
+    const properties = { protocol, secure: 'true' };
+    const endpoints = nacosEndpointsOf({ ip: '10.42.0.7', port: 8080 }, properties);
+    expect(atEureka({ ...plainInstance, endpoints, properties }).called).toBe(`https://${at}`);
+  });
+
+  it('is a difference only where consumers do not read it', () => {
+    const copy = { ...plainInstance, endpoints: [`grpc://${at}`], properties: { kind: 'grpc' } };
+    const view = { name: 'orders', target: { host: '10.42.0.7', port: 8080, protocol: 'http' } };
+    expect(compareView(view, copy, 'consul', 'consul')).toEqual([]);
+    expect(compareView(view, copy, 'nacos', 'consul')).toMatchObject([{ kind: 'changed' }]);
+  });
+});
+
+it.each([
+  ['rest://10.0.0.5:8080', {}, 'http://10.0.0.5:8080/actuator/health'],
+  ['rest://[fd00::5]:8443?sslEnabled=true', {}, 'https://[fd00::5]:8443/actuator/health'],
+  [
+    'rest://10.0.0.5:8080',
+    { 'management.port': '8081', 'management.context-path': '/ops/', 'health.path': 'a b' },
+    'http://10.0.0.5:8081/ops/health',
+  ],
+])('a copy of %s with %j has the health URL %s at a Eureka', (endpoint, properties, url) => {
+  const { instance } = atEureka({ ...plainInstance, endpoints: [endpoint], properties });
+  expect(instance.healthCheckUrl).toBe(url);
+});
+
 describe('a copy of an earlier version', () => {
   // As 141988c has registered them.
   const endpoints = ['rest://10.0.0.5:8443?sslEnabled=true', 'highway://10.0.0.5:7070'];
@@ -246,6 +330,8 @@ describe('a copy of an earlier version', () => {
     expect(eureka.sameInstance(eureka.decodeInstance(written), eureka.decodeInstance(old))).toBe(
       false,
     );
+    const unwatched = eureka.decodeInstance({ ...written, healthCheckUrl: '' });
+    expect(eureka.sameInstance(eureka.decodeInstance(written), unwatched)).toBe(false);
     const nothing = copyOf(plainInstance);
     const hidden = eureka.encodeInstance(nothing, identity, undefined, 1);
     const { 'syncer-status': _said, ...metadata } = hidden.metadata;

@@ -132,7 +132,9 @@ export class Reconciler {
     };
     const due = this.#replicationWait.due(plan);
     if (due.length < plan.adds.length) this.#options.dirty.markWritten(keyText);
-    const adds = due.filter(({ route }) => route?.isReady !== false);
+    const adds = due.filter(
+      (each) => each.route?.isReady !== false && !state.desired.bars.isEarly(each),
+    );
     if (plan.create !== undefined && adds.length > 0)
       enqueue(writer.services.make(plan.create, adds.every(isFromSnapshot)));
     const postponed: string[] = [];

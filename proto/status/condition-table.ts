@@ -108,6 +108,7 @@ export const conditionTable = {
   // Services that consumers cannot call as at their origin.
   ...area('copies', {}, {
     //                     severity   effect      siteState        incident clause actions
+    'services-barred':    ['warning', 'degrades', _,               _,       'own', ['add-rule', 'own-site']],
     'services-merged':    ['warning', 'degrades', _,               _,       'own', ['add-rule', 'own-site']],
     'impaired-copies':    ['warning', 'degrades', 'differs',       _,       'own', ['site']],
     'impaired-there':     ['warning', 'degrades', 'differs-there', _,       'own', ['site']],

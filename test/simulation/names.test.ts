@@ -12,18 +12,9 @@ const ofZooKeeper = (group: string) => ({
 
 describe('services with one name here', () => {
   it.for<[string, string, Partial<Service>, string, Partial<Service>, string]>([
-    ['namespaces', 'kubernetes', { app: 'shop' }, 'kubernetes', { app: 'staging' }, 'pay-staging'],
+    ['namespaces', 'kubernetes', { app: 'shop' }, 'kubernetes', { app: 'store' }, 'pay-store'],
     ['two clusters', 'kubernetes-1', {}, 'kubernetes-2', { app: 'bank' }, 'pay-bank'],
-    ['groups', 'nacos', { app: 'PROD' }, 'servicecenter', { app: 'TEST' }, 'pay-test'],
-    ['tenants', 'servicecenter', {}, 'servicecenter', { domain: 'second' }, 'pay-second'],
-    [
-      'environments',
-      'old',
-      { environment: 'production' },
-      'old',
-      { environment: 'testing' },
-      'pay-testing',
-    ],
+    ['groups', 'nacos', { app: 'BANK' }, 'servicecenter', { app: 'SHOP' }, 'pay-shop'],
   ])('of different %s are a merge, which the offered rule ends', async (row) => {
     const [, oneSite, one, otherSite, other, name] = row;
     const { offer, engine, found, importRules } = await started();
@@ -49,8 +40,8 @@ describe('services with one name here', () => {
     'are a merge if the first instance has the endpoints %j',
     async ([after = []]) => {
       const { offer, engine } = await started();
-      await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2, after }]);
-      expect(engine().status().merges).toMatchObject([{ one: 'default/pay', other: 'test/pay' }]);
+      await offer('kubernetes', [{ at: 1 }, { app: 'bank', at: 2, after }]);
+      expect(engine().status().merges).toMatchObject([{ one: 'default/pay', other: 'bank/pay' }]);
     },
   );
 
@@ -60,7 +51,7 @@ describe('services with one name here', () => {
         throw new Error('broken');
       },
     });
-    await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2 }]);
+    await offer('kubernetes', [{ at: 1 }, { app: 'bank', at: 2 }]);
     await offer('nacos', [{ name: 'stock', at: 3 }]);
     expect(found()).toEqual({ pay: [1, 2], stock: [3] });
   });
@@ -69,16 +60,16 @@ describe('services with one name here', () => {
     const { offer, engine, found, importRules } = await started();
     const rewrite = '{ action: include, endpoints: [{ from: 10.0.0.2, to: 10.0.0.7 }] }';
     await importRules(rewrite);
-    await offer('kubernetes', [{ at: 1 }, { app: 'test', at: 2 }, { name: 'pay-test', at: 3 }]);
+    await offer('kubernetes', [{ at: 1 }, { app: 'bank', at: 2 }, { name: 'pay-bank', at: 3 }]);
     await importRules(engine().status().merges?.[0]?.rule ?? '', rewrite);
-    expect(found()).toEqual({ pay: [1], 'pay-test': [3], 'pay-test-2': [7] });
+    expect(found()).toEqual({ pay: [1], 'pay-bank': [3], 'pay-bank-2': [7] });
   });
 
   it('are separated by leaving one out if they are Dubbo’s', async () => {
     const { offer, engine, found, importRules } = await started();
     await offer('nacos', [
-      { name: api, app: 'PROD', at: 1 },
-      { name: api, app: 'TEST', at: 2 },
+      { name: api, app: 'BANK', at: 1 },
+      { name: api, app: 'SHOP', at: 2 },
     ]);
     await importRules(engine().status().merges?.[0]?.rule ?? '');
     expect(found()).toEqual({ [api]: [1] });

@@ -5,7 +5,7 @@ import { loadRules } from '../../daemon/config/rules-file.ts';
 import { encodeInstance, encodeService, decodeInstance } from '../../daemon/model/record-codec.ts';
 import type { ExportHealth } from '../../daemon/model/records.ts';
 import { defaultGuardLimits } from '../../daemon/model/rules.ts';
-import type { Service } from '../../daemon/model/service.ts';
+import type { Instance, Service } from '../../daemon/model/service.ts';
 import { targetOf } from '../../daemon/registry/codec/consumer-view.ts';
 import type { BuiltInFeatures, RegistryDriver } from '../../daemon/registry/driver.ts';
 import { interfaceOf } from '../../daemon/sync/rules/dubbo-names.ts';
@@ -15,6 +15,8 @@ import { instanceRecord, record, service, setUp } from './one-engine.ts';
 type Offer = Partial<Service> & {
   readonly at: number;
   readonly metadata?: Service['properties'];
+  /** In place of the usual one. */
+  readonly endpoints?: readonly string[];
   /** The endpoints of another instance, which comes first. */
   readonly after?: readonly string[];
 };
@@ -69,9 +71,15 @@ export async function started(
       const position = { epoch: 'e', revision: ++revision };
       sink.setStreamState('connected', '');
       sink.snapshotBegin(position);
-      for (const { at, after, metadata: properties = {}, ...more } of offers) {
+      for (const { at, after, endpoints, metadata: properties = {}, ...more } of offers) {
         const { serviceId = `s${at}` } = more;
-        const instance = { ...decodeInstance(instanceRecord(at).payload), serviceId, properties };
+        const usual = decodeInstance(instanceRecord(at).payload);
+        const instance = {
+          ...usual,
+          serviceId,
+          properties,
+          endpoints: endpoints ?? usual.endpoints,
+        };
         const own = { ...service, app: 'default', name: 'pay', ...more, serviceId };
         const key = `i/${serviceId}/${instance.instanceId}`;
         sink.upsert([record(`s/${serviceId}`, encodeService(own), 1)], 0);
@@ -85,6 +93,19 @@ export async function started(
       sink.snapshotEnd(position, healthOf(site));
       beat(site);
       await clock.advanceAsync(1_000);
+    },
+    /** Registers an application here. */
+    async native({
+      at,
+      endpoints,
+      status = 'UP',
+      ...more
+    }: Offer & Partial<Pick<Instance, 'status'>>) {
+      const usual = decodeInstance(instanceRecord(at).payload);
+      const own = { ...service, app: 'default', name: 'pay', ...more };
+      const serviceId = registry.putService(own);
+      registry.register(serviceId, { ...usual, status, endpoints: endpoints ?? usual.endpoints });
+      await clock.advanceAsync(3_000);
     },
     async leave(site: string, at: number) {
       const proven = { revision: ++revision, proof: 'tombstone', originTimeMs: 1 } as const;
@@ -106,7 +127,7 @@ export async function started(
       const found: Record<string, number[]> = {};
       for (const { service: each, instances } of registry.services.values()) {
         for (const { instance } of instances.values()) {
-          const at = Number(/(\d+):80$/.exec(instance.endpoints[0] ?? '')?.[1]);
+          const at = Number(/(\d+):\d+$/.exec(instance.endpoints[0] ?? '')?.[1]);
           found[each.name] = [...(found[each.name] ?? []), at].sort();
         }
       }

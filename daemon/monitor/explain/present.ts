@@ -33,6 +33,7 @@ const situations = [
   'paused',
   'excluded',
   'restricted',
+  'barred',
   'refused',
   'conflict',
   'expired',
@@ -139,6 +140,7 @@ function leftOut(reason: Reason | undefined): Situation {
   const key = reason?.key ?? '';
   if (isRegisteredTwice(reason)) return 'registered-twice';
   if (key === 'reason.excluded' || key === 'reason.reserve') return 'excluded';
+  if (key.startsWith('reason.barred-') || key === 'reason.coordinator') return 'barred';
   if (key === 'reason.restricted') return 'restricted';
   if (key === 'reason.policy-over') return 'expired';
   if (key.startsWith('reason.endpoint-')) return 'conflict';
@@ -231,6 +233,8 @@ function answerFor(
     }
     case 'restricted':
       return answer('restricted', { service, site }, 'show-differences', site);
+    case 'barred':
+      return answer('barred', { service, site, reason: reason ?? '' }, 'show-differences', site);
     case 'refused': {
       const detail = argument('detail');
       return answer('refused', { service, site, detail }, 'show-activity', name);

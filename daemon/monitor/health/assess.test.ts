@@ -183,6 +183,7 @@ describe('conditions', () => {
         ],
       },
     ],
+    ['services-barred', { barred: [verbatim('its name breaks gateways')] }],
     ['store-trouble', { storeProblem: 'ENOSPC' }],
   ])('%s', (code, sync) => {
     expect(codes(sync)).toEqual([code]);

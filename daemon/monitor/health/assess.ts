@@ -23,6 +23,7 @@ import {
   changedKeys,
   unprovenNames,
   mergedServices,
+  barredServices,
   ownNameRefused,
   refusedPeerNames,
 } from './name-conditions.ts';
@@ -95,6 +96,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...riskySettings(input.sync.registry),
     ...unreadableConditions(input.sync.registry),
     ...mergedServices(input.sync),
+    ...barredServices(input.sync),
     ...toolConditions(input.sync.registry),
     ...(replication === undefined ? [] : [replication]),
     // The two ends of a replication have the same instances, so they look like one registry.

@@ -1,6 +1,7 @@
 // Conditions of names. A closed pool knows each site by the name that it joined with, and refuses it under another one.
 // Services that are apart at home may get one name here.
 
+import { textArgument } from '../../../proto/status/health.ts';
 import { condition, type Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
 
@@ -58,6 +59,18 @@ export function mergedServices({ merges = [] }: HealthInput['sync']): readonly C
     const values = { ...merge, count: merges.length };
     const found = condition('services-merged', { subject: merge.name, values });
     // The summary counts them all in one clause.
+    return index === 0 ? found : { ...found, clause: undefined };
+  });
+}
+
+/** Returns a condition for each name under which consumers here never get some copies. */
+export function barredServices({ barred = [] }: HealthInput['sync']): readonly Condition[] {
+  return barred.slice(0, maxMerges).map((reason, index) => {
+    const [subject = '', rule = '', position = ''] = ['name', 'rule', 'position'].map((name) =>
+      textArgument(reason, name),
+    );
+    const values = { reason, rule, position, count: barred.length };
+    const found = condition('services-barred', { subject, values });
     return index === 0 ? found : { ...found, clause: undefined };
   });
 }

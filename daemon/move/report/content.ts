@@ -96,7 +96,8 @@ export function thirdSiteCopies(
       if (!discounted.has(row) && !isUncallable(row.instance))
         copies.usable = Math.max(0, copies.usable - 1);
       discounted.add(row);
-    } else if (needless.includes(kind) || reason.key === 'reason.reserve') copies.needless += 1;
+    } else if (needless.includes(kind) || /^reason\.(reserve|coordinator)$/.test(reason.key))
+      copies.needless += 1;
   }
   return [...byOrigin.values()];
 }

@@ -5,6 +5,7 @@ import type { ConsumerView, Target, ViewDifference } from '../../model/consumer-
 import { because } from '../../model/reason.ts';
 import type { Instance } from '../../model/service.ts';
 import { hostPort, plainAddress } from '../../support/address.ts';
+import { announces } from './announced-protocol.ts';
 import { targetOf } from './consumer-view.ts';
 import { dubboRoutesKey } from './dubbo/metadata.ts';
 import { lostNames } from './virtual-addresses.ts';
@@ -17,16 +18,18 @@ const twinProtocols = new Map([
 
 /**
  * Returns the differences, the worst first. `origin` is the exported instance, after the user's rules, and `originKind` the
- * kind of its registry, if that is known.
+ * kind of its registry, if that is known. At the same `kind`, consumers read the protocol in the metadata as they do there.
  */
 export function compareView(
   view: ConsumerView,
   origin: Pick<Instance, 'endpoints' | 'status'> & Partial<Pick<Instance, 'properties'>>,
   originKind?: string,
+  kind?: string,
 ): readonly ViewDifference[] {
   // At the origin, too, nobody calls an instance that is not UP, or an application that only consumes.
   const isCalled = origin.status === 'UP' && origin.endpoints.length > 0;
-  let found = isCalled ? callDifferences(view, inOrderOfUse(origin.endpoints, originKind)) : none;
+  const read = kind !== undefined && kind === originKind ? asAnnounced(view, origin) : view;
+  let found = isCalled ? callDifferences(read, inOrderOfUse(origin.endpoints, originKind)) : none;
   const rules = origin.properties?.[dubboRoutesKey];
   if (isCalled && rules !== undefined) {
     found = [...found, { kind: 'changed', reason: because('view-dubbo-routes', { rules }) }];
@@ -35,6 +38,18 @@ export function compareView(
   if (lost.length > 0) found = [...found, ...lost];
   if (view.isRenamed !== true) return found;
   return [...found, { kind: 'renamed', reason: because('view-renamed', { name: view.name }) }];
+}
+
+function asAnnounced(
+  view: ConsumerView,
+  { endpoints, properties = {} }: Parameters<typeof compareView>[1],
+): ConsumerView {
+  const [{ target }, there] = [view, targetOf(endpoints)];
+  if (target === undefined || there === undefined || there.protocol.startsWith('http')) return view;
+  const { protocol, port } = there;
+  return announces(properties, protocol, port)
+    ? { ...view, target: { ...target, protocol } }
+    : view;
 }
 
 /** Eureka exports the plain port first, as all versions have, but its consumers call the secure one. */

@@ -17,6 +17,8 @@ import {
 import { hasSameContent, hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash } from '../rules/copy.ts';
+import { roughName } from '../rules/dubbo-names.ts';
+import { KeysByName } from './keys-by-name.ts';
 
 /** An instance in the local registry that a syncer wrote. */
 export interface LocalCopy {
@@ -83,6 +85,8 @@ export class LocalView {
   readonly #byKey = new Map<string, Entry>();
   /** `withoutVersion` → the service in each of its versions. */
   readonly #versions = new Map<string, Set<Entry>>();
+  /** By `roughName`. */
+  readonly #namesakes = new KeysByName();
   /** Site → `keyText` → number of its copies there. */
   readonly #copies = new Map<string, Map<string, number>>();
   /** Site → number of all its copies. */
@@ -147,6 +151,10 @@ export class LocalView {
   /** Returns the service in each of its versions. */
   versionsOf(keyText: string): Iterable<LocalService> {
     return this.#versions.get(withoutVersion(keyText)) ?? [];
+  }
+  /** Returns the keys of the services with this `roughName`. */
+  namesakes(name: string): Iterable<string> {
+    return this.#namesakes.keysOf(name);
   }
   /** How many services there are, if their versions count as one. */
   get serviceNames(): number {
@@ -216,8 +224,8 @@ export class LocalView {
       this.#enter(made);
       return keyText;
     }
-    if (entry.keyText !== keyText) this.#rekey(entry, keyText);
     entry.service = service;
+    if (entry.keyText !== keyText) this.#rekey(entry, keyText);
     entry.madeBy = madeBy;
     entry.revision += 1;
     return keyText;
@@ -346,6 +354,7 @@ export class LocalView {
   #enter(entry: Entry): void {
     const { keyText } = entry;
     this.#offer(entry);
+    this.#namesakes.set(keyText, roughName(entry.service));
     const name = withoutVersion(keyText);
     const versions = this.#versions.get(name);
     if (versions === undefined) this.#versions.set(name, new Set([entry]));
@@ -360,6 +369,7 @@ export class LocalView {
     if (this.#byKey.get(keyText) !== entry) return;
     this.#byKey.delete(keyText);
     for (const other of this.#withKeyOf(entry)) this.#offer(other);
+    if (!this.#byKey.has(keyText)) this.#namesakes.set(keyText, undefined);
   }
   *#withKeyOf({ keyText }: Entry): Iterable<Entry> {
     for (const other of this.#versions.get(withoutVersion(keyText)) ?? []) {

@@ -254,7 +254,7 @@ export class ConsumerViews {
     const localServiceId = state.view.byKey(contribution.keyText)?.service.serviceId ?? '';
     const content = { quarantined: false, epoch: 0, localServiceId, copyId, route };
     const copy = copyOf(contribution, original, content);
-    const { name, differences } = comparedView(consumerView, copy, contribution);
+    const { name, differences } = comparedView(consumerView, driver.kind, copy, contribution);
     const isSameKind = contribution.peer.health.registryNames?.kind === driver.kind;
     const lacksList =
       contribution.service.accessList !== undefined && !state.desired.keepsAccessLists();
@@ -280,6 +280,7 @@ export class ConsumerViews {
 /** A fault of the driver with one copy must not end the status, or the heartbeats that carry the counts. */
 function comparedView(
   consumerView: NonNullable<RegistryDriver['consumerView']>,
+  kind: string,
   copy: Instance,
   { service, peer }: Contribution,
 ): ComparedView {
@@ -287,7 +288,7 @@ function comparedView(
     const seen = consumerView(copy, service);
     return {
       name: seen.name,
-      differences: compareView(seen, copy, peer.health.registryNames?.kind),
+      differences: compareView(seen, copy, peer.health.registryNames?.kind, kind),
     };
   } catch (error) {
     const reason = because('view-failed', { detail: errorMessage(error) });

@@ -117,6 +117,9 @@ export class PeerState implements ImportSink {
   get isClosed(): boolean {
     return this.closed !== undefined;
   }
+  get isInFirstSnapshot(): boolean {
+    return this.#staging && !this.#complete;
+  }
   get position(): Position | undefined {
     return this.#staging ? undefined : this.#position;
   }

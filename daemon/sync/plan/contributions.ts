@@ -3,8 +3,10 @@
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
 import type { PeerService } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import { roughName } from '../rules/dubbo-names.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import type { Contribution } from './desired.ts';
+import { KeysByName } from '../local/keys-by-name.ts';
 import { ownSpelling, type Spellings } from './spellings.ts';
 
 export class Contributions {
@@ -14,6 +16,8 @@ export class Contributions {
   readonly #byKey = new Map<string, Set<Contribution>>();
   /** `withoutVersion` → the keys of all versions that peers export. */
   readonly #versions = new Map<string, Set<string>>();
+  /** By `roughName`. */
+  readonly #namesakes = new KeysByName();
   readonly #bySource = new Map<PeerService, Contribution>();
 
   constructor(rules: CompiledRules, spellings: Spellings | undefined) {
@@ -81,12 +85,21 @@ export class Contributions {
     return new Set([...own, ...keys.filter((key) => withoutVersion(key) === name)]);
   }
 
+  /** Returns the keys of the services with this `roughName`, also those of aliases. */
+  *namesakes(name: string): Iterable<string> {
+    for (const keyText of this.#namesakes.keysOf(name)) {
+      yield keyText;
+      for (const alias of this.#spellings?.around(keyText) ?? []) yield alias.keyText;
+    }
+  }
+
   #attach(contribution: Contribution): void {
     const { source, keyText } = contribution;
     const name = withoutVersion(keyText);
     this.#bySource.set(source, contribution);
     this.#byKey.set(keyText, (this.#byKey.get(keyText) ?? new Set()).add(contribution));
     this.#versions.set(name, (this.#versions.get(name) ?? new Set<string>()).add(keyText));
+    this.#namesakes.set(keyText, roughName(contribution.service));
     this.#spellings?.add(contribution);
   }
 
@@ -96,6 +109,7 @@ export class Contributions {
     set?.delete(contribution);
     if (set?.size !== 0) return;
     this.#byKey.delete(contribution.keyText);
+    this.#namesakes.set(contribution.keyText, undefined);
     const name = withoutVersion(contribution.keyText);
     const versions = this.#versions.get(name);
     versions?.delete(contribution.keyText);

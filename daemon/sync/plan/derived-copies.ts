@@ -16,6 +16,7 @@ import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import { isIdFree, needsOwnId } from './kept-ids.ts';
+import { protocolsOf } from './protocols.ts';
 
 /**
  * What follows from the record of a peer's instance, cached with it until its contribution or its route changes. While
@@ -24,6 +25,8 @@ import { isIdFree, needsOwnId } from './kept-ids.ts';
 export interface Derived extends DesiredInstance {
   /** The kind of its registry, which a site may tell after its records. */
   readonly originKind: string | undefined;
+  /** `protocolsOf` its original. */
+  readonly protocols: readonly string[];
   readonly problem: Problem | undefined;
 }
 
@@ -95,6 +98,12 @@ export class DerivedCopies {
     return this.#known(contribution, source)?.copyId ?? this.copyId(contribution, source);
   }
 
+  /** Returns the copy with whichever status and route it was last derived. */
+  peek(contribution: Contribution, source: PeerInstance): Derived {
+    const known = this.#known(contribution, source);
+    return known?.contribution === contribution ? known : this.cached(contribution, source, false);
+  }
+
   #known(contribution: Contribution, source: PeerInstance): Derived | undefined {
     return contribution.aliasOf === undefined
       ? (source.derived as Derived | undefined)
@@ -153,6 +162,7 @@ export class DerivedCopies {
       isHostLocal: route === undefined && hostLocalReason(endpoints) !== undefined,
       route,
       originKind: contribution.peer.registryKind,
+      protocols: original === undefined ? [] : protocolsOf(original),
       problem,
     };
   }

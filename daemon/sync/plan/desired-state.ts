@@ -12,6 +12,7 @@ import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { copiesUnderList } from './access-lists.ts';
 import type { Alternatives } from './alternatives.ts';
+import { Bars, type BarsOptions } from './bars.ts';
 import { Contributions } from './contributions.ts';
 import { DerivedCopies, type DerivedOptions } from './derived-copies.ts';
 import type {
@@ -27,7 +28,7 @@ import { Reserves } from './reserves.ts';
 import { conflictsIn, without } from './resolve.ts';
 import { Spellings, type SpellingsOptions } from './spellings.ts';
 
-export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
+export interface DesiredOptions extends DerivedOptions, SpellingsOptions, BarsOptions {
   readonly addressFacts: (site: string, copy: AddressedCopy) => AddressFacts;
   readonly alternatives: Pick<Alternatives, 'betterFor'>;
   /** Returns how an instance is called through the pool. `present` is its copy in the registry. */
@@ -39,12 +40,13 @@ export interface DesiredOptions extends DerivedOptions, SpellingsOptions {
   /** The registry here treats `Orders` and `orders` as the same name. */
   readonly ignoresCase: boolean;
   readonly keepsAccessLists: () => boolean;
-  readonly view: DerivedOptions['view'] & SpellingsOptions['view'] & Pick<LocalView, 'byKey'>;
+  readonly view: DerivedOptions['view'] & SpellingsOptions['view'] & BarsOptions['view'];
   readonly moves: Pick<Moves, 'twinsIn' | 'isLost' | 'withStandIn'>;
 }
 
 /** The desired content of the registry under one set of rules. */
 export class DesiredState extends Contributions {
+  readonly bars: Bars;
   readonly #copies: DerivedCopies;
   readonly #reserves: Reserves;
   readonly #addressFacts: DesiredOptions['addressFacts'];
@@ -58,6 +60,7 @@ export class DesiredState extends Contributions {
   constructor(rules: CompiledRules, options: DesiredOptions) {
     super(rules, options.ignoresCase ? undefined : new Spellings(options));
     this.#copies = new DerivedCopies(options, (keyText) => this.contributions(keyText));
+    this.bars = new Bars(options, this, (...instance) => this.#copies.peek(...instance));
     this.#reserves = new Reserves(options.clock);
     this.#addressFacts = options.addressFacts;
     this.#alternatives = options.alternatives;
@@ -95,14 +98,10 @@ export class DesiredState extends Contributions {
   }
 
   /** Returns what should be in the service `keyText`; `view` is what is there now. */
-  desired(keyText: string, view: Pick<LocalView, 'byKey' | 'versionsOf'>): DesiredService {
+  desired(keyText: string, view: Pick<LocalView, 'byKey'>): DesiredService {
     const local = view.byKey(keyText);
-    const { instances: offered, leftOut, clusters } = this.#offered(keyText, view);
-    const twins = this.#moves.twinsIn(
-      keyText,
-      offered,
-      (key) => this.#offered(key, view).instances,
-    );
+    const { instances: offered, leftOut, clusters } = this.#offered(keyText);
+    const twins = this.#moves.twinsIn(keyText, offered, (key) => this.#offered(key).instances);
     const instances = without(offered, twins, 'twin', leftOut);
     const hasRivals = clusters.size > 1 || (local?.natives.size ?? 0) > 0;
     const winners =
@@ -125,14 +124,15 @@ export class DesiredState extends Contributions {
   }
 
   /** Returns what peers offer for a service under the rules, before instances with the same address are compared. */
-  #offered(keyText: string, view: Pick<LocalView, 'versionsOf'>) {
+  #offered(keyText: string) {
     const instances: DesiredInstance[] = [];
     const leftOut: LeftOut[] = [];
     const sites = new Set<string>();
     for (const contribution of this.withAliases(keyText)) {
       sites.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
-      const enough = this.#reserves.enough(keyText, reserve, view.versionsOf(keyText));
+      const natives = reserve === undefined ? [] : this.bars.nativesBeside(contribution);
+      const enough = this.#reserves.enough(keyText, reserve, natives);
       this.#collect(contribution, enough, instances, leftOut);
     }
     return { instances, leftOut, clusters: sites };
@@ -148,6 +148,7 @@ export class DesiredState extends Contributions {
     if (peer.isClosed) return;
     const copies = this.#view.byKey(contribution.keyText)?.copies;
     const permitted = this.#permittedCopies(contribution);
+    const bar = this.bars.of(contribution);
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
     const { cluster } = peer;
@@ -155,7 +156,9 @@ export class DesiredState extends Contributions {
     const reserve =
       enough === undefined
         ? undefined
-        : because('reserve', { natives: enough, rule: verdict.ruleName });
+        : verdict.isCoordinator
+          ? because('coordinator')
+          : because('reserve', { natives: enough, rule: verdict.ruleName });
     for (const instance of source.instances.values()) {
       const route = verdict.via && this.#routeOf(contribution, instance);
       const derived = this.#copies.cached(contribution, instance, quarantined, route);
@@ -166,6 +169,7 @@ export class DesiredState extends Contributions {
       };
       const isAsRegistered = route === undefined && verdict.endpoints.length === 0;
       const offer = offerOf({
+        barred: bar(derived),
         reserve,
         quarantine,
         obstacle: route?.obstacle?.reason,

@@ -1,8 +1,9 @@
 // Which services are the same for the consumers of a kind of registry. This is what is known of other sites, whose
 // drivers cannot be asked. Pure.
 
-import type { Service } from '../../model/service.ts';
+import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
+import type { RegistryDriver } from '../../registry/driver.ts';
 import { dubboName, interfaceOf, isDubbo, isLongName } from '../rules/dubbo-names.ts';
 
 export const allScopes = ['domain', 'project', 'environment', 'app'] as const;
@@ -49,6 +50,34 @@ export function lookupName(service: Service, { scopes, ignoresCase }: Naming): s
   return [...parts, ignoresCase ? name.toLowerCase() : name].join('|');
 }
 
+export type NamingDriver = Pick<RegistryDriver, 'kind' | 'ignoresCase' | 'consumerView'>;
+
+export interface NameHere {
+  /** What consumers here ask for. */
+  readonly name: string;
+  /** Equal for all that they get together. */
+  readonly together: string;
+}
+
+/** Returns `undefined` if consumers here cannot get the instance. */
+export function nameAt(
+  { consumerView, kind, ignoresCase }: NamingDriver,
+  instance: Instance,
+  service: Service,
+): NameHere | undefined {
+  try {
+    const seen = consumerView?.(instance, service);
+    if (seen !== undefined && seen.target === undefined) return undefined;
+    const name = seen?.name ?? lookupName(service, namingOf(kind));
+    // Dubbo's consumers choose providers by their group, even where all groups have one name.
+    const together = [ignoresCase === true ? name.toLowerCase() : name, dubboGroupOf(service)];
+    return { name, together: together.join('\n') };
+  } catch {
+    // A driver's fault must not stop the planning. measure/consumer-views.ts reports it.
+    return undefined;
+  }
+}
+
 /** The site where a service is registered. */
 export interface Home {
   readonly cluster: string;
@@ -80,8 +109,13 @@ function nameInAllVersions(service: Service): string {
 }
 
 /** Returns the group in the URLs of a Dubbo service, which is not its group in a Nacos. */
-export function dubboGroupOf(service: Service): string {
+function dubboGroupOf(service: Service): string {
   return dubboName(service)?.split(':')[3] ?? '';
+}
+
+/** Returns the parts of its key by which consumers at home may tell a service from others. */
+export function scopesInUse(service: ServiceAtHome): readonly Scope[] {
+  return allScopes.filter((scope) => useOf(scope, service) !== 'never');
 }
 
 function isApartBy(scope: Scope, one: ServiceAtHome, other: ServiceAtHome): boolean {

@@ -1,43 +1,44 @@
 // Finds services that no consumer at home gets together, and that have one name here. Only services with similar names
-// are compared, each by its first instance that consumers can get.
+// are compared, each by its first instance that consumers can get. Those of another environment have no copies (bars.ts),
+// so a service is planned again when one of its namesakes changes.
 
 import { isDeepStrictEqual } from 'node:util';
+import { textArgument } from '../../../proto/status/health.ts';
 import type { Merge } from '../../model/merge.ts';
 import { because, type Reason } from '../../model/reason.ts';
-import { withoutVersion, type Instance, type Service } from '../../model/service.ts';
-import type { RegistryDriver } from '../../registry/driver.ts';
-import { interfaceOf, type Named } from '../rules/dubbo-names.ts';
+import { withoutVersion, type Instance } from '../../model/service.ts';
+import { roughName } from '../rules/dubbo-names.ts';
+import type { Derived } from './derived-copies.ts';
 import type { Contribution } from './desired.ts';
-import { KeysByName } from './keys-by-name.ts';
-import {
-  dubboGroupOf,
-  lookupName,
-  namingOf,
-  partsApart,
-  type ServiceAtHome,
-} from './lookup-names.ts';
-import { byClaim, describeMerge, type Member } from './merge-remedy.ts';
+import { nameAt, type NameHere, type NamingDriver } from './lookup-names.ts';
+import { byClaim, isMerge, memberOf, type Member } from './members.ts';
+import { describeMerge } from './merge-remedy.ts';
 import type { ServicePlan } from './plan.ts';
 import type { Plans } from './plans.ts';
+import { speakerOf } from './protocols.ts';
 import type { SyncState } from './state.ts';
 
 /** The merges under one name, by the contributions that are part of them. */
 type Found = ReadonlyMap<Contribution, Merge>;
 
-type Driver = Pick<RegistryDriver, 'kind' | 'ignoresCase' | 'consumerView'>;
+type NamedMember = Member & NameHere;
 
 export class Merges {
   readonly #state: SyncState;
   readonly #plans: Pick<Plans, 'of'>;
-  readonly #driver: Driver;
-  /** By `roughName`, as are the next two. */
-  readonly #keys = new KeysByName();
+  readonly #driver: NamingDriver;
+  /** By key: the `roughName` and the `claimsOf` of each service that has namesakes. */
+  readonly #shared = new Map<string, { readonly name: string; readonly claims: string }>();
+  /** By key. */
+  readonly #bars = new Map<string, readonly Reason[]>();
+  /** By `roughName`, as are the next two: those with other `claimsOf`. */
+  readonly #changed = new Set<string>();
   readonly #stale = new Set<string>();
   readonly #found = new Map<string, readonly Found[]>();
   readonly #reasons = new Map<Contribution, Reason>();
-  readonly #members = new WeakMap<ServicePlan, readonly Member[]>();
+  readonly #members = new WeakMap<ServicePlan, readonly NamedMember[]>();
 
-  constructor(state: SyncState, plans: Pick<Plans, 'of'>, driver: Driver) {
+  constructor(state: SyncState, plans: Pick<Plans, 'of'>, driver: NamingDriver) {
     this.#state = state;
     this.#plans = plans;
     this.#driver = driver;
@@ -54,24 +55,46 @@ export class Merges {
       .sort((one, other) => (one.name < other.name ? -1 : 1));
   }
 
+  /** Returns why copies are never offered, once for each name. */
+  barred(): readonly Reason[] {
+    const byName = Map.groupBy(
+      [...this.#bars.values()].flat(),
+      (each) => textArgument(each, 'name') ?? '',
+    );
+    return [...byName.keys()].sort().flatMap((name) => byName.get(name)?.[0] ?? []);
+  }
+
   /** Notes the new plan of a service. */
-  planned({ keyText, desired }: ServicePlan): void {
-    const local = this.#state.view.byKey(keyText);
-    const native = local !== undefined && local.natives.size > 0 ? local.service : undefined;
-    const service = desired.instances[0]?.contribution.service ?? native;
-    const names = [this.#keys.nameOf(keyText), service && roughName(service)];
-    this.#keys.set(keyText, names[1]);
-    for (const name of names) {
-      if (name === undefined) continue;
-      if (this.#keys.keysOf(name).size > 1 || this.#found.has(name)) this.#stale.add(name);
+  planned(plan: ServicePlan): void {
+    const { keyText, desired } = plan;
+    const { view, desired: all } = this.#state;
+    const bars = desired.leftOut.flatMap(({ code, reason }) => (code === 'barred' ? reason : []));
+    if (bars.length === 0) this.#bars.delete(keyText);
+    else this.#bars.set(keyText, [...new Set(bars)]);
+    const before = this.#shared.get(keyText);
+    const [first] = all.withAliases(keyText);
+    const service = first?.service ?? view.byKey(keyText)?.service;
+    const name = service && roughName(service);
+    const now =
+      name !== undefined && all.bars.namesakes(name).size > 1
+        ? { name, claims: claimsOf(plan, this.#state) }
+        : undefined;
+    if (now === undefined) this.#shared.delete(keyText);
+    else this.#shared.set(keyText, now);
+    for (const each of [before, now]) {
+      if (each === undefined) continue;
+      this.#stale.add(each.name);
+      if (!isDeepStrictEqual(before, now)) this.#changed.add(each.name);
     }
   }
 
-  /** Compares the services that were planned since the last call. Returns the keys of those with another `reasonOf`. */
+  /** Compares the services that were planned since the last call. Returns the keys of those to plan again. */
   settle(): readonly string[] {
-    const changed: string[] = [];
+    const { bars } = this.#state.desired;
+    const changed = [...this.#changed].flatMap((name) => [...bars.namesakes(name)]);
+    this.#changed.clear();
     for (const name of this.#stale) {
-      const found = this.#mergesAmong([...this.#keys.keysOf(name)]);
+      const found = this.#mergesAmong([...bars.namesakes(name)]);
       const before = new Map(this.#found.get(name)?.flatMap((each) => [...each]));
       const now = new Map(found.flatMap((each) => [...each]));
       if (found.length === 0) this.#found.delete(name);
@@ -91,19 +114,15 @@ export class Merges {
   #mergesAmong(keys: readonly string[]): readonly Found[] {
     if (new Set(keys.map(withoutVersion)).size < 2) return [];
     const members = keys.flatMap((keyText) => this.#membersOf(keyText));
-    const folds = this.#driver.ignoresCase === true;
-    // Dubbo's consumers choose providers by their group, even where all groups have one name.
-    const byName = Map.groupBy(members, ({ name, here }) =>
-      [folds ? name.toLowerCase() : name, dubboGroupOf(here)].join('\n'),
-    );
+    const byName = Map.groupBy(members, ({ together }) => together);
     return [...byName.values()]
       .map((alike) => this.#mergesOf(alike.sort(byClaim)))
       .filter(({ size }) => size > 0);
   }
 
-  #mergesOf(members: readonly Member[]): Found {
+  #mergesOf(members: readonly NamedMember[]): Found {
     const families = [...Map.groupBy(members, ({ family }) => family).values()];
-    const isTaken = (name: string): boolean => this.#keys.keysOf(roughName({ name })).size > 0;
+    const isTaken = (name: string): boolean => this.#state.desired.bars.isTaken(name);
     const found = new Map<Contribution, Merge>();
     for (const member of members) {
       if (member.contribution === undefined) continue;
@@ -113,12 +132,15 @@ export class Merges {
         ?.find(isOther);
       if (other === undefined) continue;
       const { source } = this.#state.rules;
-      found.set(member.contribution, describeMerge(member, other, source, isTaken));
+      found.set(
+        member.contribution,
+        describeMerge(members[0]?.name ?? '', [member, other], source, isTaken),
+      );
     }
     return found;
   }
 
-  #membersOf(keyText: string): readonly Member[] {
+  #membersOf(keyText: string): readonly NamedMember[] {
     const plan = this.#plans.of(keyText)?.plan;
     if (plan === undefined) return [];
     let members = this.#members.get(plan);
@@ -126,20 +148,26 @@ export class Merges {
     return members;
   }
 
-  #readMembers({ keyText, desired }: ServicePlan): readonly Member[] {
+  #readMembers({ keyText, desired }: ServicePlan): readonly NamedMember[] {
     const { view, cluster } = this.#state;
     const { kind, ignoresCase = false } = this.#driver;
-    const members: Member[] = [];
-    const add = (instance: Instance, known: Omit<Member, 'name' | 'family'>): boolean => {
-      const name = this.#nameFor(instance, known.here);
-      if (name !== undefined) members.push({ ...known, name, family: withoutVersion(keyText) });
-      return name !== undefined;
+    const members: NamedMember[] = [];
+    const add = (instance: Instance, member: Member): boolean => {
+      const named = nameAt(this.#driver, instance, member.here);
+      if (named !== undefined) members.push({ ...member, ...named });
+      return named !== undefined;
     };
     const local = view.byKey(keyText);
     if (local !== undefined) {
       const { service } = local;
       const home = { cluster, kind, ignoresCase };
-      const known = { home, service, here: service, contribution: undefined };
+      const known = {
+        home,
+        service,
+        here: service,
+        family: withoutVersion(keyText),
+        isNative: true,
+      };
       for (const native of local.natives.values()) if (add(native, known)) break;
     }
     let last: Contribution | undefined;
@@ -148,42 +176,29 @@ export class Merges {
       if (contribution === last || contribution.aliasOf !== undefined) continue;
       // There may be thousands that only consume.
       if (wanted.endpoints.length === 0) continue;
-      const { peer, exported: service, service: here } = contribution;
-      const names = peer.health.registryNames;
-      const home = { cluster: peer.cluster, kind: names?.kind, ignoresCase: names?.ignoresCase };
       const copy = this.#state.desired.build(wanted, 0, local?.service.serviceId ?? '');
-      if (add(copy, { home, service, here, contribution })) last = contribution;
+      if (add(copy, memberOf(contribution))) last = contribution;
     }
     return members;
   }
+}
 
-  /** Returns what consumers here ask for; `undefined` if they cannot get the instance. */
-  #nameFor(instance: Instance, service: Service): string | undefined {
-    const { consumerView, kind } = this.#driver;
-    if (consumerView === undefined) return lookupName(service, namingOf(kind));
-    try {
-      const { name, target } = consumerView(instance, service);
-      return target === undefined ? undefined : name;
-    } catch {
-      // A driver's fault must not stop the planning. measure/consumer-views.ts reports it.
-      return undefined;
-    }
+/** Returns a text that changes with all that a service means for the bars and reserves of its namesakes. */
+function claimsOf({ keyText, desired }: ServicePlan, { view, desired: all }: SyncState): string {
+  const claims = new Set<string>();
+  for (const { peer, source, verdict } of all.withAliases(keyText)) {
+    const facts = [verdict.included, peer.isClosed, peer.registryKind, source.instances.size > 0];
+    claims.add([peer.cluster, source.serviceId, ...facts].join());
   }
-}
-
-/** Returns a text that is equal for all services that any registry may give the same name. */
-function roughName(service: Named): string {
-  return (interfaceOf(service) ?? service.name)
-    .toUpperCase()
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}]/gu, '');
-}
-
-/** Whether two services with one name here are apart at home, and no rule has asked to join them. */
-function isMerge(one: Member, other: Member): boolean {
-  if ([one, other].some(({ contribution }) => contribution?.verdict.merge === true)) return false;
-  const isNameGiven = one.service.name !== other.service.name && one.here.name === other.here.name;
-  if (isNameGiven || partsApart(one, other).length === 0) return false;
-  const afterRules = ({ home, here }: Member): ServiceAtHome => ({ home, service: here });
-  return partsApart(afterRules(one), afterRules(other)).length > 0;
+  for (const some of [desired.instances, desired.leftOut]) {
+    for (const { source } of some)
+      claims.add((source.derived as Derived | undefined)?.protocols[0] ?? '');
+  }
+  const local = view.byKey(keyText);
+  let up = 0;
+  for (const native of local?.natives.values() ?? []) {
+    claims.add(`native ${speakerOf(native).protocols[0]}`);
+    if (native.status === 'UP') up += 1;
+  }
+  return [...[...claims].sort(), up, (local?.copies.size ?? 0) > 0].join('\n');
 }

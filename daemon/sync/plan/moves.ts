@@ -8,13 +8,13 @@ import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
 import type { RegistryDriver, RegistryCondition } from '../../registry/driver.ts';
 import { mayHaveLostData } from '../local/condition.ts';
+import { KeysByName } from '../local/keys-by-name.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf } from '../peers/peer-records.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { isConfirmed, type DesiredInstance, type Contribution } from './desired.ts';
 import type { HostNames } from './host-names.ts';
-import { KeysByName } from './keys-by-name.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
 import { providerOf, matchTwins } from './twins.ts';
 

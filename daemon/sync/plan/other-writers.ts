@@ -72,7 +72,7 @@ function viewFor(
   { view, driver, condition }: SyncState,
   keyText: string,
   desiredState: DesiredState,
-): Pick<LocalView, 'byKey' | 'versionsOf'> {
+): Pick<LocalView, 'byKey'> {
   const { replication, lastListedMs } = driver.builtIn ?? {};
   const isOff = replication !== undefined && replication() === undefined;
   const local = isOff && mayHaveLostData(condition) ? view.byKey(keyText) : undefined;
@@ -85,7 +85,7 @@ function viewFor(
       if (isMissing) natives.delete(instanceId);
     }
   }
-  return { byKey: () => ({ ...local, natives }), versionsOf: (key) => view.versionsOf(key) };
+  return { byKey: () => ({ ...local, natives }) };
 }
 
 function withoutProvided(desired: DesiredService, toolCopies: ToolCopies): DesiredService {

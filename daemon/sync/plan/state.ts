@@ -124,6 +124,9 @@ export class SyncState {
     const { driver, clock, addressFacts, routeOf } = this.#options;
     return new DesiredState(rules, {
       clock,
+      cluster: this.cluster,
+      driver,
+      peers: this.peers,
       view: this.view,
       moves: this.moves,
       addressFacts,

@@ -29,6 +29,14 @@ export function interfaceOf(service: Named): string | undefined {
   return dubboName(service)?.split(':', 2)[1];
 }
 
+/** Returns a text that is equal for all services that any registry may give the same name. */
+export function roughName(service: Named): string {
+  return (interfaceOf(service) ?? service.name)
+    .toUpperCase()
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N}]/gu, '');
+}
+
 /** Returns the names by which people know a service: its own, then its interface if that is another one. */
 export function namesOf(service: Named): readonly string[] {
   const { name } = service;

@@ -99,7 +99,7 @@ export function directWithinMove(
 }
 
 /** Returns a function that changes each verdict once, because verdicts are compared by identity. */
-function variant(changesOf: (verdict: RuleVerdict) => Partial<RuleVerdict>) {
+export function variant(changesOf: (verdict: RuleVerdict) => Partial<RuleVerdict>) {
   const made = new Map<RuleVerdict, RuleVerdict>();
   return (verdict: RuleVerdict): RuleVerdict => {
     const changed = made.get(verdict) ?? { ...verdict, ...changesOf(verdict) };

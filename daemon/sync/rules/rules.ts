@@ -13,6 +13,7 @@ import type { MoveContext } from '../../model/succession.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../registry/codec/dubbo/metadata.ts';
 import { compileAddress } from './address-match.ts';
 import { admits, callersOf, offeredToOf, withSuccessions } from './audience.ts';
+import { reservingCoordinators } from './coordinators.ts';
 import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { FormerIndex } from './former-names.ts';
 import { directWithinMove, exportingMoved, importingMoved } from './moved-services.ts';
@@ -68,7 +69,10 @@ export function compileRules(rules: Rules): CompiledRules {
   };
   const byExportRules = verdicts(exporting, otherwise);
   const exported = (service: Tagged, registered?: Tagged) => byExportRules(service, '', registered);
-  const byImportRules = directWithinMove(verdicts(importing, otherwise), rules.moves);
+  const byImportRules = directWithinMove(
+    reservingCoordinators(verdicts(importing, otherwise)),
+    rules.moves,
+  );
   const imported = importingMoved(byImportRules, exported, rules.moves);
   const former = new FormerIndex(rules.moves?.formerNames);
   const renaming = importing.filter(({ verdict }) => verdict.rename !== undefined);
@@ -109,10 +113,15 @@ export function choiceFor(verdict: RuleVerdict, instance: Instance, service: Tag
 }
 
 /** Whether a native service may only go where its access list is in force: no rule includes it by its exact name. */
-export function isRestricted({ accessList }: Service, { sources }: RuleVerdict): boolean {
+export function isRestricted({ accessList }: Service, verdict: RuleVerdict): boolean {
+  return accessList !== undefined && !isNamed(verdict);
+}
+
+/** Whether the deciding rule includes a service by its exact name. */
+export function isNamed({ sources }: RuleVerdict): boolean {
   const isNaming = ({ action, match }: Rule) =>
     action === 'include' && !/[*?]/.test(match.service ?? '*');
-  return accessList !== undefined && !sources.slice(-1).some(isNaming);
+  return sources.slice(-1).some(isNaming);
 }
 
 /** Whether a service with this `offeredTo` goes to `site`. */
@@ -144,8 +153,8 @@ function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
     const positions: number[] = [];
     let verdict = otherwise;
     for (const [position, rule] of rules.entries()) {
-      const isNamed = registered !== undefined && rule.service === registered.name;
-      if (!rule.matches(service, site) && !(isNamed && rule.matches(registered, site))) continue;
+      const isExact = registered !== undefined && rule.service === registered.name;
+      if (!rule.matches(service, site) && !(isExact && rule.matches(registered, site))) continue;
       positions.push(position);
       if (rule.fits === undefined) {
         ({ verdict } = rule);

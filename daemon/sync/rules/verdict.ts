@@ -17,6 +17,8 @@ export interface RuleVerdict {
   readonly unreachable: UnreachablePolicy;
   /** Copies exist only while fewer native instances than this are up; `undefined` if they always exist. */
   readonly reserve: number | undefined;
+  /** `reserve` is the default of a coordinator (coordinators.ts), and not that of a rule. */
+  readonly isCoordinator?: true;
   /** Sharing its name here with another service is intended. */
   readonly merge: boolean;
   /** The sites that it is offered to (audience.ts); `undefined` if it is offered to all. */

@@ -126,6 +126,8 @@ export interface SyncStatus {
   readonly ignoresCase?: boolean | undefined;
   /** The names under which consumers here get services that are apart at home. */
   readonly merges?: readonly Merge[];
+  /** Why copies are never offered, once for each name. */
+  readonly barred?: readonly Reason[];
   readonly invisible?: readonly InvisibleServices[];
   readonly blindSpots?: UnexportedPlaces | undefined;
   /** The unexported places that no export rule withholds anyway. */

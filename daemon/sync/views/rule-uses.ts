@@ -53,7 +53,7 @@ export function* ruleUses(
     };
     if (after.choose === undefined) count(after.position, subject.size);
     else for (const each of subject.instances()) count(choiceFor(after, each, service).position, 1);
-    if (after.reserve === undefined) continue;
+    if (after.reserve === undefined || after.isCoordinator) continue;
     const local = serviceKeyText(after.rename?.(service, cluster) ?? service);
     uses[after.position ?? -1]?.fallbacks.add(withoutVersion(local));
   }

@@ -38,7 +38,7 @@ export interface StatusSources {
   readonly log: OfferingLog;
   readonly exporter: Pick<Exporter, 'awaitsEarlierExport'>;
   readonly consumerViews: ConsumerViews;
-  readonly merges: Pick<Merges, 'list'>;
+  readonly merges: Pick<Merges, 'list' | 'barred'>;
   readonly visibility: Pick<Visibility, 'list'>;
   readonly queue: WriteQueue;
   readonly leases: LeaseKeeper;
@@ -106,6 +106,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
       0,
     ),
     merges: sources.merges.list(),
+    barred: sources.merges.barred(),
     invisible: sources.visibility.list(),
     awaitedGrants: awaitedGrants(state, awaitsGrant),
     // After the move, a site without calls may be what the operator wants.

@@ -148,7 +148,7 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
       async () => {
         const status = await syncer(place, 'status');
         expect(status).toContain(origins);
-        expect(status).toContain('different services share');
+        expect(status).toContain('copies are kept from');
         return /add (\{ match.*?\}) to rules\.import as rule 1\./.exec(status)?.[1];
       },
       limitMs,
@@ -216,16 +216,16 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
     }
   }
 
-  it('reports two namespaces under one name, and the offered rule separates them at each kind', async () => {
+  it('keeps staging from the name of production, and the offered rule separates them at each kind', async () => {
     await applyService('shop', 'pay', '10.8.0.1');
     await applyService('staging', 'pay', '10.8.9.1');
-    const origins = 'shop/pay of kubernetes and staging/pay of kubernetes';
-    await gets('zookeeper', 'pay', ['10.8.0.1', '10.8.9.1']);
+    const origins = 'staging/pay of kubernetes has no copies';
     await until(async () => expect(await syncer('zookeeper', 'why', 'pay')).toContain(origins));
     expect(await syncer('zookeeper', 'diff')).toContain(origins);
     for (const place of ['zookeeper', 'consul', 'eureka'] as const) {
-      await gets(place, 'pay', ['10.8.0.1', '10.8.9.1']);
-      await setRules(place, 'import', await offeredRule(place, origins));
+      const rule = await offeredRule(place, origins);
+      await gets(place, 'pay', ['10.8.0.1']);
+      await setRules(place, 'import', rule);
       await gets(place, 'pay', ['10.8.0.1']);
       await gets(place, 'pay-staging', ['10.8.9.1']);
       await until(async () => expect(await syncer(place, 'status')).not.toContain(origins));
@@ -237,7 +237,7 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
   it('reports two groups of a Nacos, until a rule says that this is intended', async () => {
     await atNacos('PROD', 'stock', '10.7.0.1');
     await atNacos('TEST', 'stock', '10.7.9.1');
-    const origins = 'PROD/stock of nacos and TEST/stock of nacos';
+    const origins = 'TEST/stock of nacos has no copies';
     await until(async () => expect(await syncer('zookeeper', 'status')).toContain(origins));
     await setRules('zookeeper', 'import', '{ action: include, merge: true }');
     await until(async () => expect(await syncer('zookeeper', 'status')).not.toContain(origins));
@@ -251,9 +251,12 @@ describe.skipIf(skipped !== '')(`names at five kinds of registry${skipped}`, () 
     await dubboAtNacos('PROD', payout, '10.6.0.1');
     await dubboAtNacos('PROD', order, '10.6.0.2');
     await dubboAtNacos('TEST', order, '10.6.9.2');
-    await until(async () => expect(await providersOf(order)).toEqual(['10.6.0.2', '10.6.9.2']));
+    await until(async () => expect(await providersOf(order)).toEqual(['10.6.0.2']));
     const rule = await poll(
-      async () => /add (\{ match.*?\}) to rules/.exec(await syncer('zookeeper', 'why', order))?.[1],
+      async () =>
+        /add (\{ match: \{ app: TEST, service: "?providers.*?\}) to rules/.exec(
+          await syncer('zookeeper', 'diff'),
+        )?.[1],
       limitMs,
       1_000,
     );

@@ -28,6 +28,22 @@ export function announcedPorts(properties: StringMap): readonly string[] {
   return [...new Set((own + more).match(/(?<="port":\s*"?)\d+/g))];
 }
 
+const noProtocols: ReadonlyMap<number, string> = new Map();
+
+/** Returns the protocol at each port of an instance at application level. A mere consumer has that of its metadata service. */
+export function dubboProtocolsOf(properties: StringMap): ReadonlyMap<number, string> {
+  const { 'dubbo.endpoints': own = '', 'dubbo.metadata-service.url-params': more = '' } =
+    properties;
+  if (own === '' && more === '') return noProtocols;
+  const protocols = new Map<number, string>();
+  for (const entry of (more + own).split('}')) {
+    const port = /"port":\s*"?(\d+)/.exec(entry)?.[1];
+    const protocol = /"protocol":\s*"([a-z][a-z0-9]{0,31})"/.exec(entry)?.[1];
+    if (port !== undefined && protocol !== undefined) protocols.set(Number(port), protocol);
+  }
+  return protocols;
+}
+
 /** Returns the announced ports that do not lead to a copy at `port`. */
 export function stalePorts(properties: StringMap, port: number): readonly string[] {
   const noted = properties[dubboRewrittenPortsKey];

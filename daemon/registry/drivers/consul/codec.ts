@@ -3,6 +3,7 @@
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { readInstanceStamp, type InstanceStamp } from '../../../model/stamp.ts';
 import type { Entry, Tools } from '../../assemble.ts';
+import { announcedEndpoints } from '../../codec/announced-protocol.ts';
 import {
   dataCenterFrom,
   dataCenterText,
@@ -98,6 +99,7 @@ export function decodeInstance(from: ConsulInstance): Instance {
   const serviceId = serviceIdOf(identity);
   const modelled = isModelled(from);
   const stored = valueIn(meta, contentKeys.health);
+  const properties = modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta };
   const instance: Instance = {
     serviceId,
     instanceId: instanceIdOf(from, serviceId),
@@ -105,10 +107,11 @@ export function decodeInstance(from: ConsulInstance): Instance {
       listIn(valueIn(meta, contentKeys.endpoints)) ??
       (modelled
         ? endpointsOf(addressIn(from))
-        : (taggedEndpoints(from)?.endpoints ?? nativeEndpointsOf(addressIn(from)))),
+        : (taggedEndpoints(from)?.endpoints ??
+          announcedEndpoints({ endpoints: nativeEndpointsOf(addressIn(from)), properties }))),
     hostName: valueIn(meta, contentKeys.hostName) ?? from.node,
     status: statusOf(from),
-    properties: modelled ? propertiesIn(meta) : { ...nativeProperties(from), ...meta },
+    properties,
     healthCheck: healthFrom(stored) ?? defaultHealthCheck,
     dataCenterInfo: modelled
       ? dataCenterFrom(valueIn(meta, contentKeys.dataCenter))

@@ -3,6 +3,7 @@
 import type { DataCenterInfo, Instance, InstanceStatus } from '../../../model/service.ts';
 import { leaseSecondsOf } from '../../../model/service.ts';
 import { readInstanceStamp } from '../../../model/stamp.ts';
+import { announcedEndpoints } from '../../codec/announced-protocol.ts';
 import {
   contentText,
   dataCenterFrom,
@@ -21,6 +22,7 @@ import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-ke
 import type { InstanceRef } from '../../driver.ts';
 import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
 import { nativeFieldsFrom, nativeProperties } from './native-fields.ts';
+import { pageUrlsOf } from './page-urls.ts';
 import { identityMetadata, identityOf, serviceIdOf, type Identity } from './service-id.ts';
 import type { EurekaInstance, EurekaStatus } from './wire.ts';
 
@@ -56,10 +58,13 @@ export function decodeInstance(from: EurekaInstance, identity = identityIn(from)
   const { metadata } = from;
   const modelled = metadata[contentKeys.model] !== undefined;
   const properties = metadataToProperties(metadata);
+  const endpoints = endpointsOf(from);
   const instance: Instance = {
     serviceId: serviceIdOf(identity),
     instanceId: from.id,
-    endpoints: listIn(metadata[contentKeys.endpoints]) ?? endpointsOf(from),
+    endpoints:
+      listIn(metadata[contentKeys.endpoints]) ??
+      (modelled ? endpoints : announcedEndpoints({ endpoints, properties })),
     hostName: metadata[contentKeys.hostName] ?? from.hostName,
     status: statusFrom(from.status, modelled ? metadata[contentKeys.status] : undefined),
     properties: modelled
@@ -85,22 +90,26 @@ function visibleFieldsOf(
   const address = addressOf(instance);
   // Consumers call every instance that is UP, so one without an address must not be UP.
   const isHidden = address === undefined && instance.status === 'UP';
+  const { properties, hostName } = instance;
+  const fields = nativeFieldsFrom(properties, identity.key.name);
   return {
     ...(address ?? noAddress),
-    ...nativeFieldsFrom(instance.properties, identity.key.name),
+    ...fields,
+    ...(address && pageUrlsOf(fields, hostName, address, properties)),
     status: isHidden ? 'OUT_OF_SERVICE' : statusTo(instance.status),
   };
 }
 
 /**
  * Returns false if an earlier version wrote this copy, and this version would write another
- * address, virtual address or status.
+ * address, virtual address or status, or add a health URL.
  */
 function isInCurrentFormat(from: EurekaInstance, instance: Instance, identity: Identity): boolean {
   const visible = visibleFieldsOf(instance, identity);
   return (
     sameAddress(from, visible) &&
     from.status === visible.status &&
+    (from.healthCheckUrl !== '' || visible.healthCheckUrl === '') &&
     from.vip === visible.vip &&
     from.secureVip === visible.secureVip
   );

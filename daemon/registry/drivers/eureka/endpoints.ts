@@ -49,7 +49,7 @@ export function addressProperty(address: Address): Readonly<Record<string, strin
 
 /**
  * Returns the address that Eureka's consumers call, or `undefined` if there is none. An instance
- * from another Eureka keeps its address, unless a rule has changed its endpoints.
+ * from another Eureka keeps its `ipAddr` and its ports, unless a rule has changed its endpoints.
  */
 export function addressOf(
   instance: Pick<Instance, 'endpoints' | 'hostName' | 'properties'>,
@@ -59,7 +59,10 @@ export function addressOf(
   const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
   const kept = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
   const isKept = match !== null && hostName !== '' && sameEndpoints(endpointsOf(kept), endpoints);
-  return isKept ? kept : addressAt(dialsOf(endpoints));
+  if (!isKept) return addressAt(dialsOf(endpoints));
+  // Any name is more likely to work than a loopback address.
+  const isReplaced = hostOf(kept) !== hostName && !ownHost.test(ipAddr);
+  return isReplaced ? { ...kept, hostName: bracketed(ipAddr) } : kept;
 }
 
 /** Returns true if consumers call the same ports of the same host. */
@@ -87,15 +90,20 @@ function addressAt(dials: readonly Dial[]): Address | undefined {
   return { ipAddr: host, hostName: shown, port: portOf(false), securePort: portOf(true) };
 }
 
+const ownHost = /^(127\.|0\.0\.0\.0$|\[?::1?\]?$)|\.?localdomain$|\.localhost$/;
+/** The domains that multicast DNS, Kubernetes, Docker, Windows and the large clouds give to the machines of one network. */
+const homeDomain =
+  /(^[^.]+\.local|\.(svc|cluster\.local|mshome\.net|internal\.cloudapp\.net|(docker|ec2|compute|c\.[^.]+)\.internal))\.?$/i;
+
 /**
- * Returns the host that other networks can call. A name without a domain only works in its own
+ * Returns the host that other networks can call. A name without a domain, or with a `homeDomain`, only works in its own
  * network, and a loopback address only on its own machine, so `ipAddr` replaces them.
  */
 function hostOf({ hostName, ipAddr }: Pick<Address, 'hostName' | 'ipAddr'>): string {
   const isAddress = hostName.includes(':') || /^\d+(\.\d+){3}$/.test(hostName);
   const isKnown = isAddress || /^[^\s/?#@]+\.[^\s/?#@.]+\.?$/.test(hostName);
-  const isOwn = /^(127\.|\[?::1\]?$)|\.?localdomain$/.test(hostName);
-  return ipAddr === '' || (isKnown && !isOwn) ? hostName : ipAddr;
+  const isLocal = ownHost.test(hostName) || (homeDomain.test(hostName) && !ownHost.test(ipAddr));
+  return ipAddr === '' || (isKnown && !isLocal) ? hostName : ipAddr;
 }
 
 /** A disabled port has a minus sign. */

@@ -2,6 +2,7 @@
 // or `ORDERS:shop:Orders:1.2.3:production` (registry/codec/service-ids.ts).
 
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
+import { breaksGateways } from '../../codec/gateway-names.ts';
 import { identityKeys } from '../../codec/metadata-keys.ts';
 import { createServiceIds, defaultKey } from '../../codec/service-ids.ts';
 import { isServiceName } from '../../codec/virtual-addresses.ts';
@@ -55,9 +56,10 @@ const unnamed = 'unknown';
 /**
  * Returns the identity of a service that does not exist yet. Its application has the name of the
  * service. A service from another Eureka, where `originId` is its id, keeps its application, unless
- * a rule has renamed it.
+ * a rule has renamed it, or that name breaks gateways.
  */
 export function identityFor(key: ServiceKey, originId = ''): Identity {
   const origin = parseServiceId(originId);
-  return { app: origin?.key.name === key.name ? origin.app : key.name.toUpperCase(), key };
+  const isKept = origin?.key.name === key.name && !breaksGateways(origin.app);
+  return { app: isKept ? origin.app : key.name.toUpperCase(), key };
 }

@@ -141,6 +141,22 @@ describe('the driver', () => {
     ]);
   });
 
+  it.each([
+    ['production', 'testing'],
+    ['testing', 'production'],
+  ])('gives a name to production, if %s comes before %s', async (...environments) => {
+    await start().untilCondition('answering');
+    for (const environment of environments)
+      await put(sampleService({ app: 'shop', name: 'pay', environment }));
+    const names = server
+      .all('endpointslices')
+      .map(({ metadata: { labels, annotations } }) => [
+        annotations?.['servicecenter-syncer/environment'],
+        labels?.['kubernetes.io/service-name'],
+      ]);
+    expect(Object.fromEntries(names)).toEqual({ production: 'pay', testing: 'pay-shop' });
+  });
+
   it('leaves the last addresses to applications', async () => {
     server.put('servicecidrs', { metadata: { name: 'all' }, spec: { cidrs: ['10.96.0.0/29'] } });
     for (const last of [1, 2, 3, 4]) putService(`own-${last}`, { clusterIP: `10.96.0.${last}` });

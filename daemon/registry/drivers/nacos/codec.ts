@@ -132,7 +132,7 @@ export function encodeInstance(
   const dial = parked ? undefined : dialOf(endpoints);
   const { ip, port } = dial ?? parkingAddress(instanceId);
   const properties = propertiesToMetadata(instance.properties);
-  // The endpoint of a Nacos instance with another protocol than HTTP does not repeat its `secure`.
+  // From a site with 0.5.0, an endpoint with another protocol than HTTP does not repeat its `secure`.
   const isSecure =
     dial?.secure === true ||
     (instance.properties[secureKey] === 'true' && mainEndpointOf(endpoints)?.overHttp === false);

@@ -3,6 +3,7 @@
 import type { ConsumerView, Defect, LookupScope, Target } from '../../../model/consumer-view.ts';
 import { because } from '../../../model/reason.ts';
 import type { Instance, Service, StringMap } from '../../../model/service.ts';
+import { announces } from '../../codec/announced-protocol.ts';
 import { httpTargetAt, keyValues, missingKeys, viewOf } from '../../codec/consumer-view.ts';
 import {
   dubboGroupKey,
@@ -79,7 +80,7 @@ const changed = (reason: Defect['reason']): Defect => ({ effect: 'changed', reas
 function targetAt({ endpoints, properties }: Instance): Target | undefined {
   if (dialOf(endpoints) === undefined) return undefined;
   const main = mainEndpointOf(endpoints);
-  if (main === undefined || main.overHttp || main.scheme !== properties.protocol) {
+  if (main === undefined || main.overHttp || !announces(properties, main.scheme, main.port)) {
     return httpTargetAt(main);
   }
   return { host: main.host, port: main.port, protocol: main.scheme };

@@ -4,6 +4,8 @@
 import { bracketed } from '../../../support/address.ts';
 import { hash52 } from '../../../support/hash.ts';
 import type { StringMap } from '../../../model/service.ts';
+import { announcedEndpoints } from '../../codec/announced-protocol.ts';
+import { interfaceIn } from '../../codec/dubbo/metadata.ts';
 import { dialOf as firstDial, endpointAt } from '../../codec/endpoints.ts';
 import { secureKey } from './metadata-keys.ts';
 import type { Address } from './wire.ts';
@@ -21,11 +23,16 @@ export function endpointsOf({ ip, port }: Address, metadata: StringMap): readonl
   if (isParkingAddress({ ip, port }) || ip === '' || port === 0) return [];
   const chassis = metadata[chassisKey] ?? '';
   if (chassis !== '') return chassis.split(',');
-  const secure = metadata[secureKey] === 'true';
+  const secure = metadata[secureKey]?.toLowerCase() === 'true';
+  const endpoint = endpointAt({ host: ip, port, secure });
   const protocol = metadata[protocolKey] ?? '';
-  const isOther = /^[a-z][a-z0-9+.-]{0,31}$/.test(protocol) && protocol !== 'rest';
-  const endpoint = endpointAt({ host: ip, port, secure: secure && !isOther });
-  return [isOther ? endpoint.replace(/^rest/, protocol) : endpoint];
+  // Dubbo can be extended by any protocol, and its `http` is not that of other frameworks.
+  const isLiteral =
+    /^[a-z][a-z0-9+.-]{0,31}$/.test(protocol) &&
+    (interfaceIn(metadata) !== undefined || !/^(http|grpc)s?$/.test(protocol));
+  return isLiteral
+    ? [endpoint.replace(/^rest/, protocol)]
+    : announcedEndpoints({ endpoints: [endpoint], properties: metadata });
 }
 
 /**

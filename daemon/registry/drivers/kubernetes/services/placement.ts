@@ -1,6 +1,8 @@
 // Chooses the namespace and the name of the Service under which the copies of a service go. A name belongs to its
-// owner: the service that has exactly this name. Any other one only has it until the owner arrives (relocation.ts).
+// owner: the service that has exactly this name, and of several environments production. Any other one only has it until
+// the owner arrives (relocation.ts).
 
+import { environmentRank } from '../../../../model/environment.ts';
 import type { ServiceKey } from '../../../../model/service.ts';
 import { hash52 } from '../../../../support/hash.ts';
 import { decodeSlice, movedTo, takesCopies } from '../codec.ts';
@@ -26,6 +28,16 @@ export function preferredPlace(
   // Unlike the name of a Service, the name of a namespace may begin with a digit.
   const namespace = /^[a-z0-9-]{1,63}$/.test(wanted) ? wanted : asServiceName(wanted);
   return { namespace, name: asServiceName(name) };
+}
+
+/** Whether `key` has a better right to `name` than `holder`. */
+function outranks(key: ServiceKey, holder: ServiceKey, name: string): boolean {
+  const rankOf = ({ domain, project, environment, app }: ServiceKey): string =>
+    environmentRank([domain, project, environment, app]);
+  if (key.name === name && holder.name !== name) return true;
+  return (
+    key.name === holder.name && asServiceName(key.name) === name && rankOf(key) < rankOf(holder)
+  );
 }
 
 type PlacementSettings = Pick<Settings, 'namespaceOf' | 'isOwn' | 'options'>;
@@ -120,7 +132,7 @@ export class Placement {
   #isAvailable(place: ObjectName, key: ServiceKey): boolean {
     const { service, slices } = this.#view.group(objectKey(place)) ?? {};
     const mayHave = (holder: ServiceKey): boolean =>
-      familyOf(holder) === familyOf(key) || (key.name === place.name && holder.name !== place.name);
+      familyOf(holder) === familyOf(key) || outranks(key, holder, place.name);
     const claim = this.#claims.get(objectKey(place));
     if (claim !== undefined && !mayHave(claim)) return false;
     if (service !== undefined) return this.#yields(service, key);
@@ -133,11 +145,8 @@ export class Placement {
   /** Returns whether `key` owns the name of a Service that another service has. */
   #yields(service: ServiceObject, key: ServiceKey): boolean {
     const { metadata } = service;
-    return (
-      key.name === metadata.name &&
-      identityOf(metadata, metadata.annotations).key.name !== metadata.name &&
-      this.#isMovable(service)
-    );
+    const holder = identityOf(metadata, metadata.annotations).key;
+    return outranks(key, holder, metadata.name) && this.#isMovable(service);
   }
 
   /** Slices of applications, or of another site's syncer, cannot be moved. */

@@ -53,8 +53,6 @@ export class Relocation {
       if (!placement.admits(identity))
         return failedAs('service-gone', `the Service ${key} is another application's by now`);
     }
-    // An owner is never displaced, so nothing has to wait for its writes.
-    if (identity.key.name === identity.place.name) return work();
     const running = work();
     const writes = this.#writing.get(key) ?? new Set();
     this.#writing.set(key, writes.add(running));

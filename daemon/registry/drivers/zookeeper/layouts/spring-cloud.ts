@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import type { Instance, InstanceStatus } from '../../../../model/service.ts';
+import { announcedEndpoints } from '../../../codec/announced-protocol.ts';
 import { dialOf, endpointAt } from '../../../codec/endpoints.ts';
 import { defaultKey, versionFrom } from '../../../codec/service-ids.ts';
 import { uncopiedProperty } from '../../../codec/uncopied-fields.ts';
@@ -35,7 +36,10 @@ export function readSpring(from: CuratorInstance): Native | undefined {
     service: {},
     instance: {
       instanceId: from.id,
-      endpoints: [endpointAt({ host: from.address, port, secure })],
+      endpoints: announcedEndpoints({
+        endpoints: [endpointAt({ host: from.address, port, secure })],
+        properties,
+      }),
       hostName: from.address,
       status: statusFrom(status),
       properties: { ...properties, ...uncopied },

@@ -1,0 +1,328 @@
+// Finds the copies that callers here must never get: those that this registry would mix, under one name, with another
+// environment or protocol, and those whose name breaks its frameworks. The result follows from what exists, and not from
+// what came first.
+
+import { stageOf } from '../../model/environment.ts';
+import { serviceCenterKind } from '../../model/frameworks.ts';
+import type { Reason } from '../../model/reason.ts';
+import { RecordError } from '../../model/record-codec.ts';
+import { withoutVersion, type Instance } from '../../model/service.ts';
+import { dubboServiceKey, isDubboApplication } from '../../registry/codec/dubbo/metadata.ts';
+import { breaksGateways } from '../../registry/codec/gateway-names.ts';
+import type { Clock } from '../../support/clock.ts';
+import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
+import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { isDubbo, roughName } from '../rules/dubbo-names.ts';
+import { isNamed } from '../rules/rules.ts';
+import type { Contributions } from './contributions.ts';
+import type { Derived } from './derived-copies.ts';
+import type { Contribution, DesiredInstance } from './desired.ts';
+import { allScopes, nameAt, type NamingDriver } from './lookup-names.ts';
+import { byClaim, isOtherEnvironment, memberOf, stageAtHome, type Member } from './members.ts';
+import { barredByEnvironment, barredByName, barredByProtocol } from './merge-remedy.ts';
+import {
+  byPreference,
+  dubbo,
+  http,
+  protocolsAt,
+  speakerOf,
+  tellingPortOf,
+  type Speaker,
+} from './protocols.ts';
+
+/** A bar outlasts its cause by this long, so that callers get nothing else while the holder of the name restarts. */
+const lingerMs = 300_000;
+
+/** The other kinds change the names that would break a gateway. */
+const kindsWithGateways = new Set(['eureka', 'consul', 'nacos', 'zookeeper']);
+/** Whoever asks for a name here gets a bare port, and takes it for HTTP. */
+const kindsWithoutDubbo = new Set(['eureka', 'consul']);
+
+export interface BarsOptions {
+  readonly cluster: string;
+  readonly driver: NamingDriver;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly view: Pick<LocalView, 'byKey' | 'namesakes'>;
+  readonly peers: Pick<PeerRegistry, 'originOf'>;
+}
+
+/** Returns why an instance of one contribution is never offered. */
+export type Bar = (instance: Derived) => Reason | undefined;
+
+/** Instances with the protocol that holds a name. */
+interface Rival {
+  readonly member: Member;
+  readonly protocol: string;
+  readonly ports: ReadonlySet<number | undefined>;
+}
+
+type Lingering<Cause> = { readonly cause: Cause; endedMs?: number } | undefined;
+
+export class Bars {
+  readonly #options: BarsOptions;
+  readonly #contributions: Contributions;
+  readonly #derive: (contribution: Contribution, source: PeerInstance) => Derived;
+  readonly #environments = new WeakMap<Contribution, Lingering<Member>>();
+  /** By the protocols that are barred. */
+  readonly #rivals = new WeakMap<Contribution, Map<string, Lingering<Rival>>>();
+
+  constructor(
+    options: BarsOptions,
+    contributions: Contributions,
+    derive: (contribution: Contribution, source: PeerInstance) => Derived,
+  ) {
+    this.#options = options;
+    this.#contributions = contributions;
+    this.#derive = derive;
+  }
+
+  /** Returns the keys of the services that callers may get together with those of this `roughName`. */
+  namesakes(name: string): ReadonlySet<string> {
+    return new Set([...this.#contributions.namesakes(name), ...this.#options.view.namesakes(name)]);
+  }
+
+  /** Whether a service here has such a name, apart from those that are called `except`. */
+  isTaken(name: string, except?: string): boolean {
+    return [...this.namesakes(roughName({ name }))].some((keyText) =>
+      this.#membersIn(keyText).some(({ here }) => here.name !== except),
+    );
+  }
+
+  of(contribution: Contribution): Bar {
+    const { verdict, peer, service } = contribution;
+    const rules = this.#contributions.rules.source;
+    // What moves away from here had its name here before.
+    if (!verdict.included || peer.cluster === rules.moves?.successor?.site) return () => undefined;
+    const isTaken = (name: string): boolean => this.isTaken(name, service.name);
+    const own = memberOf(contribution);
+    if (this.#breaksFrameworks(contribution)) {
+      const reason = barredByName(own, rules, isTaken);
+      return () => reason;
+    }
+    if (verdict.merge) return () => undefined;
+    const members = this.#membersBeside(own);
+    const holder = this.#linger(this.#environments, contribution, this.#holderFor(own, members));
+    if (holder !== undefined) {
+      const reason = barredByEnvironment(own, holder, rules, isTaken);
+      // Nobody calls an application that only consumes.
+      return ({ endpoints }) => (endpoints.length === 0 ? undefined : reason);
+    }
+    if (isDubbo(service)) return () => undefined;
+    const found = new Map<string, { reason: Reason; ports: Rival['ports'] } | undefined>();
+    return (instance) => {
+      const protocols = protocolsAt(this.#options.driver.kind, instance.protocols);
+      const slot = protocols.join();
+      if (slot === '') return undefined;
+      if (!found.has(slot)) found.set(slot, this.#mixed(own, instance, members, isTaken));
+      const { reason, ports } = found.get(slot) ?? {};
+      const port = reason && tellingPortOf(instance);
+      return port !== undefined && ports?.has(port) === true ? undefined : reason;
+    };
+  }
+
+  /** Returns the services whose natives callers get together with a contribution. */
+  nativesBeside(contribution: Contribution): readonly LocalService[] {
+    const members = this.#membersBeside(memberOf(contribution));
+    return members.flatMap(({ isNative, local }) => (isNative ? (local ?? []) : []));
+  }
+
+  /** Whether a new copy waits for the rest of its site's first export, which may hold what bars it. */
+  isEarly({ contribution, source }: DesiredInstance): boolean {
+    const { peer, service } = contribution;
+    if (!peer.isInFirstSnapshot) return false;
+    const keepsApart = this.#options.driver.kind === serviceCenterKind;
+    const isStaged = !keepsApart && stageOf(allScopes.map((scope) => service[scope])) !== '';
+    return isStaged || (this.#derive(contribution, source).protocols[0] ?? http) !== http;
+  }
+
+  #breaksFrameworks({ service, verdict, exported, keyText }: Contribution): boolean {
+    const { driver, view } = this.#options;
+    if (!breaksGateways(service.name) || !kindsWithGateways.has(driver.kind)) return false;
+    // These are in a folder that gateways do not read.
+    if (driver.kind === 'zookeeper' && dubboServiceKey in service.properties) return false;
+    if (isNamed(verdict) && exported.name === service.name) return false;
+    return (view.byKey(keyText)?.natives.size ?? 0) === 0;
+  }
+
+  /** Returns all that callers get under the name of `own`, including itself. */
+  #membersBeside(own: Member): readonly Member[] {
+    const members = [...this.namesakes(roughName(own.here))].flatMap((key) => this.#membersIn(key));
+    if (members.every(({ family }) => family === own.family)) return members;
+    const name = this.#nameOf(own);
+    return members.filter(
+      (each) => each.family === own.family || (name !== undefined && this.#nameOf(each) === name),
+    );
+  }
+
+  #membersIn(keyText: string): readonly Member[] {
+    const { cluster, driver, view } = this.#options;
+    const members = [...this.#contributions.withAliases(keyText)]
+      .filter(({ verdict, peer }) => verdict.included && !peer.isClosed)
+      .map(memberOf);
+    const local = view.byKey(keyText);
+    if (local === undefined) return members;
+    const { service } = local;
+    const known = { service, here: service, family: withoutVersion(keyText), local };
+    if (local.natives.size > 0) {
+      const home = { cluster, kind: driver.kind, ignoresCase: driver.ignoresCase === true };
+      members.push({ ...known, home, isNative: true });
+    }
+    // After a restart, copies keep their name until their site has sent its export.
+    const site = members.some(({ isNative }) => !isNative)
+      ? undefined
+      : this.#unheard(local).next().value?.stamp.originCluster;
+    if (site !== undefined) {
+      const home = { cluster: site, kind: undefined, ignoresCase: undefined };
+      members.push({ ...known, home, isNative: false });
+    }
+    return members;
+  }
+
+  *#unheard({ copies }: LocalService): Generator<LocalCopy, undefined> {
+    for (const copy of copies.values()) {
+      const { originCluster, originService } = copy.stamp;
+      const source = this.#options.peers.originOf(originCluster)?.service(originService);
+      if (source?.record === undefined) yield copy;
+    }
+  }
+
+  #nameOf(member: Member): string | undefined {
+    const { driver } = this.#options;
+    const sample = sampleOf(member);
+    const isCalled = sample !== undefined && sample.endpoints.length > 0;
+    return nameAt(driver, isCalled ? sample : anyInstance, member.here)?.together;
+  }
+
+  /** Returns the service of another environment that keeps the name of `own`. */
+  #holderFor(own: Member, members: readonly Member[]): Member | undefined {
+    // There, each environment gets a Service of its own.
+    if (this.#options.driver.kind === 'kubernetes') return undefined;
+    const others = members.filter(({ family }) => family !== own.family);
+    if (others.length === 0) return undefined;
+    const { predecessor } = this.#contributions.rules.source.moves ?? {};
+    const bars = (holder: Member, member: Member): boolean => {
+      // The applications that have moved here are those of the former site.
+      if (holder.isNative && member.home.cluster === predecessor) return false;
+      // A ServiceCenter keeps services without instances for ever. Only production keeps its name that long.
+      const isEmpty = holder.contribution?.source.instances.size === 0;
+      if (isEmpty && (stageAtHome(holder) !== '' || stageAtHome(member) === '')) return false;
+      return isOtherEnvironment(holder, member) && byClaim(holder, member) < 0;
+    };
+    const holders = others.filter((each) => bars(each, own)).sort(byClaim);
+    return holders.find((holder) => !members.some((each) => bars(each, holder)));
+  }
+
+  #mixed(
+    own: Member,
+    { protocols: all, source, contribution }: Derived,
+    members: readonly Member[],
+    isTaken: (name: string) => boolean,
+  ): { reason: Reason; ports: Rival['ports'] } | undefined {
+    const { kind } = this.#options.driver;
+    const protocols = protocolsAt(kind, all);
+    const isApplication =
+      protocols[0] === dubbo && isDubboApplication(originalOf(source).properties);
+    // Its driver writes no node for an application of Dubbo.
+    if (isApplication && kind === 'zookeeper') return undefined;
+    const found = this.#rivalOf(protocols, members);
+    const lingering = this.#rivals.get(contribution) ?? new Map<string, Lingering<Rival>>();
+    const isOwn = found?.member.contribution === contribution;
+    // A service may change its own protocol.
+    const rival = isOwn ? found : this.#linger(lingering, protocols.join(), found);
+    if (lingering.size > 0) this.#rivals.set(contribution, lingering);
+    const isForeign = isApplication && kindsWithoutDubbo.has(kind) && own.home.kind !== kind;
+    if (rival === undefined && !isForeign) return undefined;
+    const isWhole = [...this.#speakersOf(own)].every((each) => each.protocols[0] === all[0]);
+    const barred = { protocol: protocols[0] ?? '', original: originalOf(source), isWhole };
+    return {
+      reason: barredByProtocol(own, barred, rival, this.#contributions.rules.source, isTaken),
+      ports: rival === undefined || isApplication ? new Set() : rival.ports,
+    };
+  }
+
+  /** Returns who holds the name with another protocol: the natives or, without any, the preferred copies. */
+  #rivalOf(protocols: readonly string[], members: readonly Member[]): Rival | undefined {
+    const ofNatives = this.#spokenBy(members.filter(({ isNative }) => isNative));
+    if (ofNatives.length > 0)
+      return ofNatives.some(({ protocol }) => protocols.includes(protocol))
+        ? undefined
+        : ofNatives[0];
+    // A Service has a port for each protocol of its copies.
+    if (protocols.includes(http) || this.#options.driver.kind === 'kubernetes') return undefined;
+    const offered = members.filter((each) => this.#holderFor(each, members) === undefined);
+    const [preferred] = this.#spokenBy(offered);
+    return preferred && !protocols.includes(preferred.protocol) ? preferred : undefined;
+  }
+
+  /** Returns the protocols of the members' instances, the preferred one first. */
+  #spokenBy(members: readonly Member[]): readonly Rival[] {
+    const spoken = new Map<string, Rival & { readonly ports: Set<number | undefined> }>();
+    for (const member of members.toSorted(byClaim)) {
+      for (const speaker of this.#speakersOf(member)) {
+        for (const protocol of speaker.protocols) {
+          const rival = spoken.get(protocol) ?? { member, protocol, ports: new Set() };
+          spoken.set(protocol, rival);
+          rival.ports.add(speaker.port);
+          // Only a Service takes the calls of each protocol to a port of their own.
+          if (this.#options.driver.kind !== 'kubernetes') break;
+        }
+      }
+    }
+    return [...spoken.values()].sort((one, other) => byPreference(one.protocol, other.protocol));
+  }
+
+  *#speakersOf({ contribution, local, isNative }: Member): Iterable<Speaker> {
+    if (isNative) {
+      for (const native of local?.natives.values() ?? []) yield speakerOf(native);
+      return;
+    }
+    for (const source of contribution?.source.instances.values() ?? []) {
+      const derived = contribution && this.#derive(contribution, source);
+      if (derived === undefined || derived.problem !== undefined) continue;
+      yield { protocols: derived.protocols, port: tellingPortOf(derived) };
+    }
+    const there = local ?? this.#options.view.byKey(contribution?.keyText ?? '');
+    for (const { instance } of there ? this.#unheard(there) : []) yield speakerOf(instance);
+  }
+
+  #linger<Key, Cause>(
+    known: Pick<Map<Key, Lingering<Cause>>, 'get' | 'delete'> & {
+      set(key: Key, value: Lingering<Cause>): unknown;
+    },
+    key: Key,
+    cause: Cause | undefined,
+  ): Cause | undefined {
+    if (cause !== undefined) known.set(key, { cause });
+    const last = known.get(key);
+    if (cause !== undefined || last === undefined) return cause;
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - (last.endedMs ??= nowMs) < lingerMs) return last.cause;
+    known.delete(key);
+    return undefined;
+  }
+}
+
+function sampleOf({ contribution, local, isNative }: Member): Instance | undefined {
+  if (isNative) return local?.natives.values().next().value;
+  const first = contribution?.source.instances.values().next().value;
+  try {
+    return first ? originalOf(first) : local?.copies.values().next().value?.instance;
+  } catch (error) {
+    if (error instanceof RecordError) return undefined;
+    throw error;
+  }
+}
+
+/** Stands in for the instances of a service that has none now. */
+const anyInstance: Instance = {
+  serviceId: '',
+  instanceId: '',
+  endpoints: ['rest://192.0.2.1:80'],
+  hostName: '',
+  status: 'UP',
+  properties: {},
+  healthCheck: undefined,
+  dataCenterInfo: undefined,
+  version: '',
+};
