@@ -176,7 +176,8 @@ export function timedCluster(count: number, isDirect = true) {
     write,
     registered,
     /** Loses the pushes from now on. */
-    unsubscribe: () => subscribed.clear(),
+    unsubscribe: (except: readonly ServiceLocation[] = []) =>
+      void (subscribed = new Set(except.map(locationKey))),
     /** Lets only the server in use answer from now on. */
     stopOthers: () => void (others = 'fail'),
     /** The same, but the calls to the others only end with their time limit. */
