@@ -44,6 +44,11 @@ export interface EurekaApi {
   register(app: string, body: string, signal: AbortSignal): Promise<Result<void>>;
   /** Returns `false` if the server does not know the instance. */
   renew(app: string, id: string, signal: AbortSignal): Promise<Result<boolean>>;
+  /**
+   * Renews without counting towards the threshold of self-preservation. It also ends an operator's override. Returns
+   * `false` for an unknown instance, and for an expired lease.
+   */
+  renewUncounted(app: string, id: string, signal: AbortSignal): Promise<Result<boolean>>;
   /** Returns `false` if the server did not know the instance. */
   cancel(
     app: string,
@@ -129,6 +134,9 @@ export function createApi(
 
     renew: (app, id, signal) =>
       found({ method: 'PUT', path: pathOf(app, id), signal, expects: 'text' }),
+
+    renewUncounted: (app, id, signal) =>
+      found({ method: 'DELETE', path: `${pathOf(app, id)}/status`, signal, expects: 'text' }),
 
     cancel: (app, id, signal, address) =>
       found({

@@ -16,6 +16,7 @@ import { consumerView } from './consumer-view.ts';
 import * as fieldRows from './field-table.ts';
 import { createHealthCheck } from './health-check.ts';
 import { eureka, eurekaSettings } from './options.ts';
+import { createRenew } from './renewals.ts';
 import { createServerMonitor } from './server-monitor.ts';
 import { createSink } from './sink.ts';
 import { createSource, type App } from './source.ts';
@@ -32,12 +33,13 @@ export const driver = defineDriver({
 
 function create(options: OptionValues, environment: BuiltInEnvironment): BuiltInDriver {
   const settings = eurekaSettings({ ...options, ...environment.registry });
-  const { clock, logger } = environment;
+  const { clock, random, logger } = environment;
   const assembly = { ...settings, kind: eureka.kind };
   return assembleDriver<EurekaInstance, App>(environment, assembly, ({ informer, tools }) => {
     const client = createClient(settings, informer);
     const api = createApi(client, settings);
     const monitor = createServerMonitor(api, settings, clock, logger);
+    const renew = createRenew({ api, informer, monitor, clock, random });
     return {
       source: createSource({
         api,
@@ -49,7 +51,7 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
         logger,
       }),
       servers: client.servers.monitoredBy(createHealthCheck(client, settings)),
-      sink: createSink({ api, informer, monitor, clock }),
+      sink: createSink({ api, informer, monitor, renew, clock }),
       traits: {
         // A server that gets too few renewals no longer evicts anything, so long leases would keep dead natives listed.
         renewEveryMs: () => Math.min(settings.renewEveryMs, monitor.expectedRenewalMs),

@@ -20,6 +20,8 @@ const cachedIntervalMs = 1_000;
 /** Copies are renewed in this part of the time that the server expects, so that a few late renewals do no harm. */
 const renewalShare = 0.8;
 const minRenewalMs = 5_000;
+/** By default, a server wants 85 % of two renewals a minute from each instance. */
+const usualRenewals = 1.7;
 
 export interface ServerMonitor {
   /** Starts to measure how long the list takes to show a registration. */
@@ -36,6 +38,11 @@ export interface ServerMonitor {
   readonly minIntervalMs: number;
   /** In this time, the server expects a renewal of each instance. `Infinity` if it does not say so. */
   readonly expectedRenewalMs: number;
+  /**
+   * With only this many instances, the server would evict above this many renewals a minute. `undefined` if it has no
+   * self-preservation.
+   */
+  thresholdFor(instances: number): number | undefined;
   /** False only if the server says that it has none. */
   readonly mayHavePeers: boolean;
   readonly findings: Readonly<Record<string, string>>;
@@ -51,6 +58,8 @@ export function createServerMonitor(
   const delays: number[] = [];
   let state: ServerState | undefined;
   let instances = 0;
+  /** The last two. After a mass removal, one may combine the new threshold with a list from before. */
+  let thresholds = [thresholdOf(undefined, 0)];
   /** The dashboard lists every instance, so its time counts like that of a read. */
   const stateStep: Step = { share: 0.1, minIntervalMs: settings.auditMs, concurrent: true };
   let reading: Promise<void> | undefined;
@@ -65,6 +74,7 @@ export function createServerMonitor(
     if (state?.selfPreservation === 'in-force' && next.selfPreservation === 'not-in-force') {
       logger.info({}, 'the Eureka no longer preserves itself: it evicts again');
     }
+    thresholds = [...thresholds.slice(state === undefined ? 1 : -1), thresholdOf(next, instances)];
     state = next;
   };
 
@@ -104,6 +114,10 @@ export function createServerMonitor(
       if (fewestRenewals === 0 || instances === 0) return Infinity;
       return Math.max(minRenewalMs, (renewalShare * 60_000 * instances) / fewestRenewals);
     },
+    thresholdFor: (count) =>
+      state?.selfPreservation === 'off'
+        ? undefined
+        : Math.max(...thresholds.map((threshold) => threshold(count))),
     get mayHavePeers() {
       return state?.peers?.length !== 0;
     },
@@ -116,4 +130,16 @@ export function createServerMonitor(
       };
     },
   };
+}
+
+/** Scales the threshold of a server that lists `listed` instances to another number of them. */
+function thresholdOf(state: ServerState | undefined, listed: number): (count: number) => number {
+  const shown = state?.fewestRenewals;
+  // A Spring Cloud server that has started without peers expects one client more than it has.
+  const usualSpare = [0, 1].find((spare) => Math.floor((listed + spare) * usualRenewals) === shown);
+  const spare = usualSpare ?? ((state?.peers?.length ?? 0) > 0 ? 0 : 1);
+  const isUsual = shown === undefined || listed === 0 || usualSpare !== undefined;
+  // The server has rounded down.
+  const each = isUsual ? usualRenewals : (shown + 0.5) / (listed + spare);
+  return (count) => Math.floor((count + spare) * each);
 }

@@ -33,7 +33,6 @@ function withTwoServers() {
       for (const server of [inUse, other]) server.set(`${instance.app}/${instance.id}`, instance);
       return ok(undefined);
     },
-    renew: (app, id) => ok(inUse.has(`${app}/${id}`)),
     cancel(app, id, _signal, address) {
       if (address === undefined) inUse.delete(`${app}/${id}`);
       return ok(other.delete(`${app}/${id}`));
@@ -48,6 +47,7 @@ function withTwoServers() {
         api: api as EurekaApi,
         informer,
         monitor: { wrote: () => undefined },
+        renew: (app, id) => ok(inUse.has(`${app}/${id}`)),
         clock,
       }),
     }),
@@ -82,6 +82,7 @@ it.each([
     api: { addresses: [address], all } as unknown as EurekaApi,
     informer: { cache: { size } } as unknown as InformerContext<App>,
     monitor: { wrote: () => undefined },
+    renew: () => ok(true),
     clock: new VirtualClock(),
   }).replicas!;
   const listed = await replicas.probe!.list!('other', gets, signal);
@@ -107,6 +108,7 @@ describe('new content of a service', () => {
       api: api as unknown as EurekaApi,
       informer: { cache: { get: () => ({}) } } as unknown as InformerContext<App>,
       monitor: { wrote: () => undefined },
+      renew: () => ok(true),
       clock: new VirtualClock(),
     });
     const found = await sink.get(ref, signal);

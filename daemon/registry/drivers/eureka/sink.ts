@@ -18,6 +18,7 @@ import {
   sameInstance,
   serviceIdIn,
 } from './codec.ts';
+import type { Renew } from './renewals.ts';
 import type { ServerMonitor } from './server-monitor.ts';
 import { identityFor, locate, parseServiceId, serviceIdOf } from './service-id.ts';
 import type { App } from './source.ts';
@@ -39,10 +40,12 @@ export interface SinkOptions {
   readonly api: EurekaApi;
   readonly informer: Pick<InformerContext<App>, 'cache' | 'synced'>;
   readonly monitor: Pick<ServerMonitor, 'wrote'>;
+  readonly renew: Renew;
   readonly clock: Clock;
 }
 
-export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink<EurekaInstance> {
+export function createSink(options: SinkOptions): Sink<EurekaInstance> {
+  const { api, informer, monitor, renew, clock } = options;
   const registered = expiringMap<string, true>(clock, { ttlMs: maxListDelayMs, max: 1_000_000 });
   /** An id is unique in an application, whichever of its services has it. */
   const isCached = (ref: InstanceRef): boolean => informer.cache.get(keyFor(ref)) !== undefined;
@@ -123,7 +126,7 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
         return rewrite(existing, put.service?.text, signal);
       }
       if (existing !== undefined && isSame(existing, put)) {
-        const renewed = await api.renew(existing.app, existing.id, signal);
+        const renewed = await renew(existing.app, existing.id, signal);
         if (!renewed.ok) return failedBy(renewed.error, `renew ${existing.id}`);
         if (renewed.value) return 'unchanged';
       }
@@ -141,7 +144,7 @@ export function createSink({ api, informer, monitor, clock }: SinkOptions): Sink
       const error = await untilError(refs, renewConcurrency, async (ref) => {
         const app = parseServiceId(ref.serviceId)?.app;
         const isValid = app !== undefined && !isUnreachableId(ref.instanceId);
-        const renewed = isValid ? await api.renew(app, ref.instanceId, signal) : undefined;
+        const renewed = isValid ? await renew(app, ref.instanceId, signal) : undefined;
         if (renewed?.ok === false) return renewed.error;
         if (renewed?.value !== true) missing.push(ref);
         return undefined;

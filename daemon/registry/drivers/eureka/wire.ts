@@ -45,6 +45,8 @@ export interface EurekaInstance {
    * When the server accepted this registration, by its own clock. `undefined` if it does not say.
    */
   readonly registeredMs?: number | undefined;
+  /** When it was last renewed or registered, by the server's clock. */
+  readonly renewedMs?: number | undefined;
   /**
    * It was removed while its lease was valid, so by its application and not by the server
    * (`Lease.isExpired`).
@@ -137,8 +139,16 @@ function decodeInstance(value: unknown): EurekaInstance {
     metadata: mapOf(json.metadata, 'metadata'),
     lastDirty: Number(json.lastDirtyTimestamp ?? 0) || 0,
     registeredMs: positive(lease.registrationTimestamp),
+    renewedMs: renewedMsOf(lease),
     ...(wasCancelled(lease) ? { cancelled: true } : {}),
   };
+}
+
+/** A renewal stores a time that is one lease ahead (`Lease.renew`). A registration does not. */
+function renewedMsOf(lease: Json): number | undefined {
+  const storedMs = positive(lease.lastRenewalTimestamp);
+  if (storedMs === undefined || storedMs === positive(lease.registrationTimestamp)) return storedMs;
+  return storedMs - 1_000 * (positive(lease.durationInSecs) ?? defaultLease.durationSeconds);
 }
 
 function wasCancelled(lease: Json): boolean {
