@@ -199,6 +199,7 @@ export const errorTable = {
   'control.version': { grpc: 'FAILED_PRECONDITION', exit: 'unavailable' },
   'control.not-listening': { grpc: 'UNAVAILABLE', exit: 'system' },
   'control.workstation': { grpc: 'FAILED_PRECONDITION', exit: 'usage' },
+  'control.leave-too-long': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'control.no-pool': { grpc: 'FAILED_PRECONDITION', exit: 'failure' },
   'access.role': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'access.no-token': { grpc: 'UNAUTHENTICATED', exit: 'permission' },

@@ -11,6 +11,7 @@ import { createCheckContext } from '../monitor/diagnostics/context.ts';
 import { runningSites } from '../monitor/diagnostics/other-sites.ts';
 import { Moment } from '../support/clock.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
+import { longestLeaseMsOf } from '../sync/apply/lease-keeper.ts';
 import { mayProbe } from '../sync/rules/address-scope.ts';
 import { accept } from './accept.ts';
 import { certificateValidities } from './certificates.ts';
@@ -182,6 +183,10 @@ export function controlBackend(
       accept({ cluster, claim, claimStore, sameRegistry, suspension: site.suspension }, dryRun),
     rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,
+    copiesLastMs: () =>
+      parts.isLast() && engine.status().foreignInstances > 0
+        ? longestLeaseMsOf(sameRegistry.driver)
+        : Infinity,
     leave: (forMs, beforeGoodbye) => parts.leave(forMs, 'leave', beforeGoodbye),
   };
 }

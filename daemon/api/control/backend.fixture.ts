@@ -260,6 +260,7 @@ export function fixtureBackend(
     },
     accept: () => ({ site: '', registry: '', addresses: [] }),
     closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
+    copiesLastMs: () => Infinity,
     leave: async (forMs) => {
       order(forMs === undefined ? 'leave' : `leave ${forMs}`);
       return 0;

@@ -349,3 +349,14 @@ describe('streams', () => {
     expect(seen).toBeGreaterThan(0);
   });
 });
+
+it('refuses to leave for longer than the registry keeps copies, and goes on running', async () => {
+  Object.assign(backend, { copiesLastMs: () => 180_000 });
+  await expect(client.call('leave', { forMs: 7_200_000 })).rejects.toMatchObject({
+    code: 'control.leave-too-long',
+  });
+  expect(backend.orders).toEqual([]);
+  await client.call('leave', { forMs: 120_000 });
+  await client.call('leave', {});
+  expect(backend.orders).toEqual(['leave 120000', 'leave']);
+});

@@ -202,6 +202,8 @@ export interface ControlBackend {
   stopForUpgrade(): void;
   /** Restarts the daemon with the current configuration file. */
   restart(): void;
+  /** How long the registry can keep its copies without this syncer. `Infinity` if it has none, or a replica renews them. */
+  copiesLastMs(): number;
   /**
    * Leaves the pool, and then ends the daemon. Peers are told that it will be away for `forMs`.
    * Returns how many copies here expire before that.

@@ -134,7 +134,7 @@ export class LeaseKeeper {
    * Starts or continues renewing a copy. `written` is true if we have just registered it, so that its lease is fresh.
    */
   keep(ref: InstanceRef, leaseSeconds: number, written: boolean): void {
-    const leaseMs = Math.min(1000 * leaseSeconds, this.#longestLeaseMs);
+    const leaseMs = Math.min(1000 * leaseSeconds, longestLeaseMsOf(this.#options.driver));
     let lease = this.#leases.get(ref);
     if (lease === undefined) {
       lease = newLease(ref, leaseMs);
@@ -224,14 +224,9 @@ export class LeaseKeeper {
     return this.#options.driver.renewEveryMs?.() ?? Infinity;
   }
 
-  get #longestLeaseMs(): number {
-    const { longestLeaseSeconds: longest } = this.#options.driver;
-    return 1000 * ((typeof longest === 'function' ? longest() : longest) ?? Infinity);
-  }
-
   /** Shortens the leases if the driver has learnt of a limit. */
   #applyLimit(): void {
-    const limitMs = this.#longestLeaseMs;
+    const limitMs = longestLeaseMsOf(this.#options.driver);
     if (limitMs === this.#limitMs) return;
     this.#limitMs = limitMs;
     for (const lease of this.#leases.values()) {
@@ -373,6 +368,13 @@ export class LeaseKeeper {
       });
     }
   }
+}
+
+/** Returns how long the registry keeps a copy without a renewal, at most. */
+export function longestLeaseMsOf({
+  longestLeaseSeconds: longest,
+}: Pick<RegistryDriver, 'longestLeaseSeconds'>): number {
+  return 1000 * ((typeof longest === 'function' ? longest() : longest) ?? Infinity);
 }
 
 function newLease({ domain, project, serviceId, instanceId }: InstanceRef, leaseMs: number): Lease {

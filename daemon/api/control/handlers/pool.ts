@@ -36,6 +36,7 @@ export function poolHandlers(
     | 'lookup'
     | 'rename'
     | 'leave'
+    | 'copiesLastMs'
   >,
   serve: Serve,
 ) {
@@ -51,7 +52,7 @@ export function poolHandlers(
     query: serve.unary((request) => runQuery(backend, request)),
     leave: serve.unary(async ({ forMs }, _signal, by) => {
       poolOf(backend);
-      const absence = absenceOf(forMs);
+      const absence = absenceOf(forMs, backend.copiesLastMs());
       audit(backend, by, 'left-pool', because('left-pool'));
       const confirm = async (shortLeases: number): Promise<LeaveResponse> => {
         const reason = await storage.flush();
@@ -159,9 +160,14 @@ export function poolHandlers(
   } satisfies Partial<ControlServiceServer>;
 }
 
-function absenceOf(forMs: number | undefined): number | undefined {
-  if (forMs === undefined || (forMs > 0 && forMs <= longestAbsenceMs)) return forMs;
-  throw wrongArgument('for_ms', String(forMs), '1s … 365d');
+function absenceOf(forMs: number | undefined, copiesLastMs: number): number | undefined {
+  if (forMs === undefined) return undefined;
+  if (!(forMs > 0 && forMs <= longestAbsenceMs))
+    throw wrongArgument('for_ms', String(forMs), '1s … 365d');
+  // The rest is for the time between the last renewal and the stop, and for the next start.
+  const seconds = Math.floor(((5 / 6) * copiesLastMs) / 1_000);
+  if (forMs > 1_000 * seconds) throw new SyncerError('control.leave-too-long', { seconds });
+  return forMs;
 }
 
 function poolOf(backend: Pick<ControlBackend, 'pool'>): PoolAccess {
