@@ -18,6 +18,8 @@ export type RegistryError =
       readonly status: number;
       readonly code: string;
       readonly message: string;
+      /** The pause that the server has asked for. */
+      readonly retryAfterMs?: number;
     }
   /** No answer, or none that can be read. */
   | { readonly kind: 'failed'; readonly failure: CallFailure };

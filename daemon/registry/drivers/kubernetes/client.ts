@@ -212,6 +212,7 @@ export function createClient(
       if (method !== 'GET') await nextBatch();
       if (await shouldRetry(login.value, answer.status, answer.headers, tries, signal)) continue;
       const read = await readAnswer(answer, format);
+      if (read.kind === 'refused') return withPause(read, answer.headers['retry-after']);
       const isForeign = read.kind === 'ok' && path.startsWith('/api') && !isApiObject(read.body);
       return isForeign ? badAnswer(`${method} ${path} gave no object of the API`) : read;
     }
@@ -257,7 +258,7 @@ export function createClient(
       if (statusCode !== 200) {
         const text = redact(await body.text(), credentialsOf(login.value));
         const isPassing = await shouldRetry(login.value, statusCode, headers, tries, signal);
-        return isPassing ? 'again' : rejectionIn(statusCode, text);
+        return isPassing ? 'again' : rejectionIn(statusCode, text, headers['retry-after']);
       }
       isBegun = true;
       let rest = '';
@@ -346,8 +347,15 @@ function bound(
   };
 }
 
-export function rejectionIn(status: number, body: string): RegistryError {
-  return { kind: 'refused', status, ...errorOf(body) };
+/** An error within a watch has no headers, so its `Status` names the pause. */
+export function rejectionIn(status: number, body: string, retryAfter?: unknown): RegistryError {
+  const { details } = (parsed(body) ?? {}) as { details?: { retryAfterSeconds?: unknown } | null };
+  const seconds = retryAfter ?? details?.retryAfterSeconds;
+  return withPause({ kind: 'refused', status, ...errorOf(body) }, seconds);
+}
+
+function withPause(error: Extract<Answer, { kind: 'refused' }>, seconds: unknown): RegistryError {
+  return Number(seconds) > 0 ? { ...error, retryAfterMs: 1_000 * Number(seconds) } : error;
 }
 
 /** Reads a `Status` object. A proxy may answer with anything else. */

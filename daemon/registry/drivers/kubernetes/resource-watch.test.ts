@@ -1,9 +1,12 @@
-// Tests our own writes while a list is read, which may not contain them yet.
+// Tests our own writes while a list is read, which may not contain them yet, and the pauses after refused watches.
 
+import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
-import { systemClock } from '../../../support/clock.ts';
+import { sleep, systemClock } from '../../../support/clock.ts';
 import { systemRandom } from '../../../support/random.ts';
-import type { Result } from '../../result.ts';
+import { VirtualClock } from '../../../support/virtual-clock.fixture.ts';
+import { badAnswer, type Result } from '../../result.ts';
+import { rejectionIn, type Client } from './client.ts';
 import { sliceShape, type SliceObject } from './wire.ts';
 import { createResourceWatch, type ResourceWatch } from './resource-watch.ts';
 
@@ -75,4 +78,56 @@ it('uses the list if somebody else has changed or removed an object since then',
   await answer(13, [slice('theirs', 12)]);
   expect(made.get('apps/theirs')?.metadata.resourceVersion).toBe('12');
   expect(gone).toEqual(['apps/lost']);
+});
+
+/** Returns the seconds at which a server is listed in the first minute, if its watches end like this. */
+async function listedAt(end: (clock: VirtualClock) => Client['watch']): Promise<number[]> {
+  const clock = new VirtualClock();
+  const startMs = clock.monotonicMs();
+  const seconds: number[] = [];
+  const call = (): Promise<Result<unknown>> => {
+    seconds.push(Math.floor((clock.monotonicMs() - startMs) / 1_000));
+    return Promise.resolve({ ok: true, value: { metadata: { resourceVersion: '1' }, items: [] } });
+  };
+  watch = createResourceWatch<SliceObject>({
+    client: { call, probe: call, watch: end(clock), close: async () => undefined },
+    clock,
+    random: { next: () => 0.5 },
+    path: '/slices',
+    shape: sliceShape,
+    changed: () => undefined,
+    statusChanged: () => undefined,
+  });
+  watch.start();
+  for (let step = 0; step < 590; step++) {
+    await turn();
+    await clock.advanceAsync(100);
+  }
+  return seconds;
+}
+
+it.each<[string, Client['watch']]>([
+  ['its header', async () => rejectionIn(429, 'busy', '15')],
+  [
+    'an event',
+    async (_path, event) =>
+      void event({ type: 'ERROR', object: { code: 429, details: { retryAfterSeconds: 15 } } }),
+  ],
+])('waits as long as a refused watch asks in %s', async (_where, refuse) => {
+  expect(await listedAt(() => refuse)).toEqual([0, 15, 30, 45]);
+});
+
+it('lists less and less often while only watches are refused', async () => {
+  const seconds = await listedAt(() => async () => rejectionIn(500, 'no cache'));
+  expect(seconds.filter((second) => second >= 30).length).toBeLessThanOrEqual(6);
+});
+
+it('lists at once again after a watch that has lasted', async () => {
+  let watches = 0;
+  const seconds = await listedAt((clock) => async (_path, _event, signal) => {
+    if (++watches <= 10) return rejectionIn(500, 'no cache');
+    await sleep(clock, 10_000, signal);
+    return badAnswer('cut');
+  });
+  expect(seconds[11]! - seconds[10]!).toBeLessThanOrEqual(11);
 });

@@ -19,6 +19,8 @@ const pageSize = 500;
 const watchSeconds = 1_800;
 /** If a watch ends sooner than this, the next one starts only after a pause. */
 const shortWatchMs = 1_000;
+/** The server asks for up to 30 s while it builds its cache. A proxy must not stop the reading for hours. */
+const maxPauseMs = 120_000;
 /** No list is that old when it ends: the server expires its pages after five minutes. */
 const maxWriteAgeMs = 600_000;
 
@@ -210,9 +212,17 @@ export function createResourceWatch<T extends Named>(
       if (found !== undefined) version = undefined;
       if (!isOld && (found !== undefined || lastError !== undefined || from === undefined))
         setError(found);
-      const isCalm = clock.monotonicMs() - beganMs >= shortWatchMs;
-      if (found === undefined && (from === undefined || isCalm)) retries.reset();
-      else if (!isOld || !isCalm) await sleep(clock, retries.nextMs(), stopping.signal);
+      if (found === undefined && from === undefined) continue;
+      const refusal = found?.kind === 'refused' && !isOld ? found : undefined;
+      // A list proves little: a server that builds its cache answers lists, and refuses watches.
+      const hasLasted =
+        from !== undefined &&
+        refusal === undefined &&
+        clock.monotonicMs() - beganMs >= shortWatchMs;
+      if (hasLasted) retries.reset();
+      if (hasLasted && (found === undefined || isOld)) continue;
+      const askedMs = Math.min(refusal?.retryAfterMs ?? 0, maxPauseMs);
+      await sleep(clock, Math.max(askedMs, retries.nextMs()), stopping.signal);
     }
   };
 
