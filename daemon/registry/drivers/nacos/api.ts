@@ -71,6 +71,8 @@ export interface NacosApi {
   interfacesOf(project: string, application: string): Promise<Result<readonly string[]>>;
   /** Returns what the server reports about itself, or `undefined` if it reports nothing. */
   state(): Promise<ServerState | undefined>;
+  /** Fails if a 3.x server says that it is not ready. It answers lists all the same, which earlier versions refuse. */
+  checkReadiness(options: ReadOptions): Promise<Result<void>>;
   /** Returns the servers of the cluster as `host:port`. This needs an administrator. */
   members(): Promise<Result<readonly string[]>>;
   /** Sends any read, in the version of the API that earlier calls have found. */
@@ -322,6 +324,13 @@ export function createApi(
       types.forget(location);
       return deleted;
     },
+    async checkReadiness(options) {
+      const request = dialects.reads.readiness?.();
+      const ready = request && (await send(request, options));
+      return ready?.ok === false && showsFault(ready.error)
+        ? ready
+        : { ok: true, value: undefined };
+    },
     members: () => send(dialects.reads.members()),
     read: (request, signal) => send(request(dialects.reads), { signal }),
     async interfacesOf(project, application) {
@@ -345,6 +354,13 @@ export function createApi(
       return state.ok ? state.value : undefined;
     },
   };
+}
+
+/** A proxy may not pass the question for readiness on, and copies do not need the store of configurations. */
+function showsFault(error: RegistryError): boolean {
+  if (error.kind === 'refused' && error.status < 500) return false;
+  const text = error.kind === 'refused' ? error.message : error.failure.detail;
+  return text.includes('naming') || !text.includes('config');
 }
 
 const allServices = { name: '', group: '' } as const;

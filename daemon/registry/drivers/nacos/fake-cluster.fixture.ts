@@ -34,8 +34,10 @@ export interface FakeClusterOptions {
   readonly lagMs?: number;
   /** 2 has no `/v3`, 3 has `/v1` only for applications, 3.2 has no `/v1`. */
   readonly version?: 2 | 3 | 3.2;
-  /** The version that the console of a server without `/v3` reports. */
+  /** The version that the servers report. */
   readonly release?: string;
+  /** The modules of the first server that are not ready. */
+  readonly unready?: string;
   /** The names of the persistent services. Only 2.x tells them. */
   readonly persistent?: readonly string[];
   /** Removals are accepted, but have no effect. */
@@ -146,7 +148,11 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
     const data = (value: unknown) => (api === 'v3' ? { code: 0, data: value } : value);
     if (path === '/v3/admin/core/state') {
       const mode = count > 1 ? 'cluster' : 'standalone';
-      return data({ version: `${version}.0`, startup_mode: mode });
+      return data({ version: release ?? `${version}.0`, startup_mode: mode });
+    }
+    if (path === '/v3/admin/core/state/readiness') {
+      const unready = here === 0 ? cluster.options.unready : undefined;
+      return unready ? { code: 30_000, message: `${unready} not in readiness` } : data('ok');
     }
     if (path === '/v1/console/server/state' && release !== undefined) return { version: release };
     const isFirst = release?.startsWith('1.') === true;
@@ -184,7 +190,7 @@ export async function startFakeCluster(given: FakeClusterOptions = {}): Promise<
       return method === 'PUT' && !form.has('beat') ? { code: 20_404 } : 400;
     }
     const client = `${text('ip')}:${text('port')}`;
-    const at = api === 'v1' ? responsible(client) : here;
+    const at = api === 'v1' || release === '3.2.2' ? responsible(client) : here;
     const beat = text('beat');
     const { cluster: named = text('clusterName', 'DEFAULT') } = JSON.parse(beat || '{}') as {
       readonly cluster?: string;

@@ -24,16 +24,21 @@ export interface Generation {
 
 export const currentGeneration: Generation = { isOld: false, mixesTypes: false };
 
+/** Releases after 3.2.1 forward the writes of `/v3` to the responsible server. */
+const forwardsV3 = /^(3\.2\.([2-9]|\d\d)|3\.([3-9]|\d\d)|[4-9]\.|\d\d)/;
+
 type Send = <T>(request: ApiRequest<T>) => Promise<Result<T>>;
 type DialectCall<Dialect, T> = (dialect: Dialect) => Promise<Result<T>>;
 
 export class Dialects {
   readonly #send: Send;
   #generation: Generation | undefined;
+  /** As the server in use last reported it. */
+  #version = '';
   readonly #reads = createNegotiator(() => [readsV3, this.generation.isOld ? oldReads : readsV2]);
   readonly #writes = createNegotiator(() => [
     this.generation.isOld ? oldWrites : writesV1,
-    writesV3,
+    forwardsV3.test(this.#version) ? { ...writesV3, forwarded: true } : writesV3,
   ]);
   /** Asks the server about itself, which also renews `generation`. */
   readonly state = createSharedRead(() => this.#askState());
@@ -54,13 +59,24 @@ export class Dialects {
 
   async read<T>(call: DialectCall<ReadDialect, T>): Promise<Result<T>> {
     const answer = await this.#reads.run(call);
-    if (!answer.ok) return answer;
+    if (!answer.ok) return { ok: false, error: await this.#explained(answer.error) };
     if (this.reads === readsV3) this.#generation = currentGeneration;
     return this.#withGeneration(() => Promise.resolve(answer));
   }
 
   write<T>(call: DialectCall<WriteDialect, T>): Promise<Result<T>> {
     return this.#withGeneration(() => this.#writes.run(call));
+  }
+
+  /** The refusal itself does not say that no role could get the permission. */
+  async #explained(error: RegistryError): Promise<RegistryError> {
+    if (error.kind !== 'refused' || error.status !== 403) return error;
+    const state = this.#version === '' ? await this.#send(readsV3.state()) : undefined;
+    const version = state?.ok === true ? (state.value.version ?? '') : this.#version;
+    if (!/^3\.0\.[01]\b/.test(version)) return error;
+    const remedy = 'use an administrator account, or upgrade Nacos to 3.0.2';
+    const message = `Nacos ${version} lists instances only for administrators: ${remedy} (${error.message})`;
+    return { ...error, message };
   }
 
   async #withGeneration<T>(next: () => Promise<Result<T>>): Promise<Result<T>> {
@@ -70,8 +86,9 @@ export class Dialects {
 
   async #askState(): Promise<Result<ServerState | undefined>> {
     const state = await this.#reads.run((dialect) => this.#send(dialect.state()));
+    this.#version = state.ok ? (state.value.version ?? '') : '';
     if (state.ok) {
-      this.#generation = generationOf(state.value.version ?? '');
+      this.#generation = generationOf(this.#version);
       return state;
     }
     if (state.error.kind === 'failed' && isTemporary(state.error)) return state;

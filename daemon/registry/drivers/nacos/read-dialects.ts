@@ -68,6 +68,7 @@ export interface ReadDialect {
   namespacesOf(clientId: string): ApiRequest<readonly string[]>;
   configurations(query: Pick<PageQuery, 'namespace' | 'number'>): ApiRequest<ConfigurationPage>;
   state(): ApiRequest<ServerState>;
+  readonly readiness?: () => ApiRequest<void>;
   /** Lists the servers of the cluster, as `host:port`. */
   members(): ApiRequest<readonly string[]>;
   /**
@@ -136,6 +137,10 @@ export const readsV3: ReadDialect = {
   state: () => ({
     call: read('/v3/admin/core/state', {}),
     decode: (body) => stateIn(decodeData(body)),
+  }),
+  readiness: () => ({
+    call: read('/v3/admin/core/state/readiness', {}),
+    decode: (body) => void decodeData(body),
   }),
   members: () => ({ call: read('/v3/admin/core/cluster/node/list', {}), decode: membersIn }),
   clearOverlay: (edited, namespace) => ({

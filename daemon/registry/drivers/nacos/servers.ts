@@ -36,8 +36,10 @@ export function connect(
   return {
     // No server is stale, because every read asks all of them.
     monitored: client.servers.monitoredBy(async (server) => {
-      const listed = await checked.get(server)?.service(nothing, { address: server, use: 'check' });
-      return listed?.ok === false ? listed : { ok: true, value: {} };
+      const how = { address: server, use: 'check' } as const;
+      const listed = await checked.get(server)?.service(nothing, how);
+      const ready = listed?.ok === false ? listed : await checked.get(server)?.checkReadiness(how);
+      return ready?.ok === false ? ready : { ok: true, value: {} };
     }),
     api: createApi(client, settings),
     address,

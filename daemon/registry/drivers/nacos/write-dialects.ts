@@ -96,7 +96,7 @@ function beatCall(target: Target, namespace: string, more: Readonly<Record<strin
 
 const instanceUnknown = 21_003;
 
-/** For 3.2 and later, which have no `/v1`. The first of these versions do not forward writes. */
+/** For 3.2 and later, which have no `/v1`. Up to 3.2.1, they do not forward writes. */
 export const writesV3: WriteDialect = {
   forwarded: false,
   register: (instance, namespace) => ({
