@@ -87,6 +87,9 @@ export class Cache<Data> implements CacheView<Data> {
   services(): Iterable<ServiceRecord<Data>> {
     return this.#services.values();
   }
+  get serviceCount(): number {
+    return this.#services.size;
+  }
   serviceRecord(serviceId: string): ServiceRecord<Data> | undefined {
     return this.#services.get(serviceId);
   }

@@ -268,6 +268,7 @@ export interface CacheView<Data = undefined> {
   groups(): Iterable<Group>;
   sizeOf(group: Group): number;
   services(): Iterable<CachedService<Data>>;
+  readonly serviceCount: number;
   service(serviceId: string): Service | undefined;
   instancesOf(serviceId: string): ReadonlyMap<string, Cached<Data>> | undefined;
   /** Returns the id of the derived service with this key. */

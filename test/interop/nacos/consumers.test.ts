@@ -104,6 +104,32 @@ describe.skipIf(missing !== '')(`the official client at a Nacos${missing}`, () =
     await untilFound('tuned', port);
   });
 
+  it('reaches a protection threshold by its own instances, not by copies that are down', async () => {
+    const [{ service, copy }, healthy, failing] = await Promise.all([
+      copyIn('guarded'),
+      listen(),
+      listen(),
+    ]);
+    failing.close();
+    for (const { port } of [healthy, failing]) await register('guarded', port);
+    const observed = await start();
+    await observed.until(() => observed.service({ ...service, serviceId: 'guarded' }));
+    const down = { ...copy, status: 'DOWN' } as const;
+    await expect
+      .poll(() => observed.driver.putInstance(service, down, never), limit)
+      .toMatchObject({ ok: true });
+    const protect = async (protectThreshold: string): Promise<void> => {
+      const body = new URLSearchParams({ protectThreshold, ephemeral: 'false' });
+      const url = `${server.url}/v3/admin/ns/service?serviceName=guarded`;
+      expect((await fetch(url, { method: 'PUT', body })).status).toBe(200);
+    };
+    // One of two is healthy. With the copy, it would be one or two of three.
+    await protect('0.5');
+    await untilFound('guarded', healthy.port, failing.port);
+    await protect('0.4');
+    await untilFound('guarded', healthy.port);
+  });
+
   it('registers as persistent in a new listed service, and as ephemeral in others', async () => {
     const observed = await start({ copyType: 'per-service', persistentServices: ['ledger'] });
     for (const name of ['ledger', 'web']) {

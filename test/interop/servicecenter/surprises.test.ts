@@ -18,6 +18,7 @@ import {
 } from '../../contract/native-application.ts';
 import { observe, type ObservedDriver } from '../../contract/observed-driver.ts';
 import { serviceCenterBinary, startServiceCenter } from '../../support/servicecenter.ts';
+import { copyUnder } from '../driver-under-test.ts';
 import { realFixture } from './fixture.ts';
 
 const never = new AbortController().signal;
@@ -136,6 +137,19 @@ describe("a real ServiceCenter's surprises", () => {
     expect(again.created).toBe(false);
     const second = await driver.driver.ensureService(sampleService(), 'south', never);
     expect(failureCode(second)).toBe('quota');
+  });
+
+  it('leaves room in its quota for applications', async () => {
+    const fixture = await fixtureWith({}, { QUOTA_INSTANCE: '20' });
+    const service = sampleService();
+    const ref = await fixture.native.registerService(service);
+    const driver = observed(fixture);
+    await driver.until(() => driver.service(ref));
+    for (let count = 0; count < 30; count++) {
+      await driver.driver.putInstance(service, copyUnder(ref.serviceId), never);
+    }
+    expect(await fixture.native.instanceIds(ref)).toHaveLength(15);
+    await fixture.native.registerInstance(ref, sampleInstance());
   });
 
   it('uses the second address if the first is down', async () => {

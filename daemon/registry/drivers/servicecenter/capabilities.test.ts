@@ -10,6 +10,7 @@ import { createApi } from './api.ts';
 import { findCapabilities, type Capabilities } from './capabilities.ts';
 import { ok, refused } from './driver.fixture.ts';
 import { MongoDb } from './mongodb.ts';
+import { Protections } from './protections.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { createSink } from './sink.ts';
 
@@ -106,6 +107,11 @@ it('does not replace a copy again and again because the server raises its health
       lacksService: () => false,
       creating: () => undefined,
       detailsWritten: () => undefined,
+      protections: new Protections({
+        clock: new VirtualClock(),
+        capabilities: () => undefined,
+        count: () => undefined,
+      }),
     });
     const ref = { ...tenant, serviceId: 's', instanceId: 'i' };
     const result = await sink.put(

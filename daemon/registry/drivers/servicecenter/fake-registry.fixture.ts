@@ -30,6 +30,7 @@ export class FakeRegistry {
   /** Services that look deleted, although their instances are found. */
   readonly hiddenServices = new Set<string>();
   extraInTotals = 0;
+  version: Json = { version: '1.4.8', config: { enableCache: true } };
 
   /** The reason of every condition that was reported, or `answering`. */
   get states(): readonly string[] {
@@ -86,7 +87,7 @@ export class FakeRegistry {
     const status = this.refuses(path);
     if (status !== undefined) return refused(status);
     const all = [...this.services.values()];
-    if (path.endsWith('/version')) return ok({ version: '1.4.8', config: { enableCache: true } });
+    if (path.endsWith('/version')) return ok(this.version);
     if (path.endsWith('/microservices?noCache=1')) {
       return ok({
         services: [...this.services].flatMap(([id, { service }]) =>

@@ -18,6 +18,7 @@ import {
   type ServiceCenterSettings,
 } from './options.ts';
 import { otherContent } from './other-content.ts';
+import { Protections, type Counted } from './protections.ts';
 import { createServerDefaults } from './server-defaults.ts';
 import { defaultServiceId } from './service-id.ts';
 import { createSink, renewBatchSize } from './sink.ts';
@@ -69,6 +70,11 @@ export function createDriver(
       ) &&
       informer.cacheOf(key).serviceIdOf(key) === undefined &&
       !source.isUnreadable({ ...key, serviceId: defaultServiceId(fitKey(key)) });
+    const count = (of: Counted): number | undefined => {
+      const caches = tenantsOf(settings).map((tenant) => informer.cacheOf(tenant));
+      const counts = caches.map((cache) => (of === 'services' ? cache.serviceCount : cache.listed));
+      return informer.synced ? counts.reduce((sum, each) => sum + each, 0) : undefined;
+    };
     return {
       source,
       servers: client.servers?.monitoredBy(
@@ -82,13 +88,14 @@ export function createDriver(
         lacksService,
         capabilities,
         keepsAccessLists: () => source.keepsAccessLists,
+        protections: new Protections({ clock, capabilities, count }),
         creating: () => source.creating(),
         detailsWritten,
       }),
       // A longer host name is cut, and kept in the properties.
       traits: {
         maxHostNameLength: Infinity,
-        longestLeaseSeconds: () => mongodb.longestLeaseSeconds,
+        longestLeaseSeconds: () => mongodb.longestLeaseSeconds ?? capabilities()?.ttlSeconds,
       },
       normalise: (instance) => defaults.normalise(instance),
       // Nothing is lost, because values that do not fit are kept in the properties.

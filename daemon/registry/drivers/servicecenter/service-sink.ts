@@ -28,6 +28,7 @@ import { codes, isRefusal, isRefused, type ServiceCenterApi } from './api.ts';
 import type { Capabilities } from './capabilities.ts';
 import { fitKey, fitService } from './codec.ts';
 import { equalMaps } from './content.ts';
+import type { Protections } from './protections.ts';
 import { writeFirstDetails, writeSchemas, writeTags } from './service-details.ts';
 import { defaultServiceId } from './service-id.ts';
 import { putServiceProperties } from './service-properties.ts';
@@ -45,6 +46,7 @@ export interface ServiceSinkOptions {
   readonly logger: Logger;
   readonly capabilities: () => Capabilities | undefined;
   readonly keepsAccessLists: () => boolean;
+  readonly protections: Protections;
   readonly creating: () => void;
   /** The tags and schemas of a service were written. */
   readonly detailsWritten: (ref: ServiceRef) => void;
@@ -222,7 +224,10 @@ export function createServiceSink(options: ServiceSinkOptions): StoredServices<L
       options.creating();
       justCreated.set(serviceKeyText(service), true);
       const fitted = fit(service);
-      return create(fitted, fitted.alias, signal);
+      return options.protections.addService(
+        () => options.lacksService(service),
+        () => create(fitted, fitted.alias, signal),
+      );
     },
 
     async update(existing, service, signal) {

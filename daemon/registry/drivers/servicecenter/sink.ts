@@ -56,7 +56,7 @@ export interface SinkOptions extends ServiceSinkOptions {
 }
 
 export function createSink(options: SinkOptions): Sink<Instance> {
-  const { api, defaults, informer, mongodb } = options;
+  const { api, defaults, informer, mongodb, protections } = options;
   const pathOf = (serviceId: string, instanceId?: string): string =>
     `/registry/microservices/${encodeURIComponent(serviceId)}/instances` +
     (instanceId === undefined ? '' : `/${encodeURIComponent(instanceId)}`);
@@ -349,7 +349,9 @@ export function createSink(options: SinkOptions): Sink<Instance> {
           `instance ${copy.instanceId} takes ${bytes} bytes, the registry ${limits.large}`,
         );
       }
-      if (existing === undefined) return register(key, copy, signal, encoded);
+      if (existing === undefined) {
+        return protections.addInstance(() => register(key, copy, signal, encoded));
+      }
       if (mongodb.takeDuplicate(copy.instanceId)) return replace(key, copy, signal);
       const compare = (): InstanceDifference => {
         const [found, wanted] = [defaults.normalise(existing), defaults.normalise(copy)];
@@ -367,7 +369,13 @@ export function createSink(options: SinkOptions): Sink<Instance> {
     },
 
     delete: (_instance, ref, signal) =>
-      (ref.instanceId.startsWith(standInPrefix) ? removeStandIn : unregister)(ref, signal),
+      ref.instanceId.startsWith(standInPrefix)
+        ? removeStandIn(ref, signal)
+        : protections.delete(
+            () => informer.cacheOf(ref).find(ref)?.listed === true,
+            () => unregister(ref, signal),
+            signal,
+          ),
 
     async renew(refs, signal) {
       const missing: InstanceRef[] = [];
