@@ -68,20 +68,17 @@ export function createRenew({ api, informer, monitor, clock, random }: RenewalOp
     const serverNowMs = copy.ok ? copy.value?.renewedMs : undefined;
     if (serverNowMs === undefined) return false;
 
-    const ask = async (size: number): Promise<boolean> => {
+    const hasSmallSample = !isInDoubt && natives.length > sampleSize.usual;
+    for (const size of [...(hasSmallSample ? [sampleSize.usual] : []), sampleSize.inDoubt]) {
       const rates = await ratesOf(sampleOf(natives, size, random), serverNowMs, signal);
       if (rates === undefined) return false;
       const mean = rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
-      const isEnough =
-        Math.round(mean * natives.length) > (monitor.thresholdFor(natives.length) ?? 0);
+      const threshold = monitor.thresholdFor(natives.length) ?? 0;
+      const isEnough = Math.round(mean * natives.length) > threshold;
       isInDoubt = !isEnough || rates.includes(0);
-      return isEnough;
-    };
-    if (!isInDoubt && natives.length > sampleSize.usual) {
-      const isEnough = await ask(sampleSize.usual);
-      if (!isInDoubt) return isEnough;
+      if (!isInDoubt || size === sampleSize.inDoubt) return isEnough;
     }
-    return ask(sampleSize.inDoubt);
+    return false;
   };
 
   return async (app, id, signal): Promise<Result<boolean>> => {

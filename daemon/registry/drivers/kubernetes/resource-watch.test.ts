@@ -110,8 +110,10 @@ it.each<[string, Client['watch']]>([
   ['its header', async () => rejectionIn(429, 'busy', '15')],
   [
     'an event',
-    async (_path, event) =>
-      void event({ type: 'ERROR', object: { code: 429, details: { retryAfterSeconds: 15 } } }),
+    async (_path, event) => {
+      event({ type: 'ERROR', object: { code: 429, details: { retryAfterSeconds: 15 } } });
+      return undefined;
+    },
   ],
 ])('waits as long as a refused watch asks in %s', async (_where, refuse) => {
   expect(await listedAt(() => refuse)).toEqual([0, 15, 30, 45]);
