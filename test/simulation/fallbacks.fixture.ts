@@ -43,7 +43,9 @@ export async function besideSite(count: number, { kind, native = '1.0.0', ...mor
   let engine = await world.start(disk, undefined, undefined, more);
   let epoch: string | undefined;
   const stop = () => Promise.all([engine.stop(0), clock.advanceAsync(1_000)]);
-  onTestFinished(async () => void (await stop()));
+  onTestFinished(async () => {
+    await stop();
+  });
 
   const site = {
     ...world,

@@ -36,7 +36,7 @@ export function sitePlaces(
   return {
     /** Returns the hosts of a site's syncers that certainly lead to that site. */
     hostsOf,
-    placeOf(site: string) {
+    placeOf: (site: string) => {
       if (!places.has(site)) places.set(site, findPlace(site));
       return places.get(site);
     },

@@ -4,15 +4,32 @@
 import { serviceCenterKind } from '../../model/frameworks.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
-import type { DesiredInstance } from './desired.ts';
+import type { LocalView } from '../local/local-view.ts';
+import type { LostCopy } from '../local/lost-copies.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import type { DesiredInstance, DesiredService } from './desired.ts';
+import type { RemovalCause } from './guard.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
+import type { Moves } from './moves.ts';
 import type { Better } from './offer.ts';
-import type { ServicePlan } from './plan.ts';
-import type { SyncState } from './state.ts';
+
+/** The part of `SyncState` that alternatives depend on. */
+interface Known {
+  readonly view: Pick<LocalView, 'byKey'>;
+  readonly peers: Pick<PeerRegistry, 'isPaused'>;
+  readonly moves: Pick<Moves, 'isLost'>;
+}
+
+/** The part of a `ServicePlan` that they depend on. */
+interface Planned {
+  readonly keyText: string;
+  readonly desired: DesiredService;
+  readonly unwanted: readonly { readonly cause: RemovalCause; readonly parked?: LostCopy }[];
+}
 
 /** A service that has instances, as it was last planned. */
 interface Entry {
-  readonly plan: ServicePlan;
+  readonly plan: Planned;
   readonly name: string;
   readonly version: string;
   readonly copies: number;
@@ -22,18 +39,18 @@ interface Entry {
   readonly standingWorks: boolean;
 }
 
-const withheldIds = new WeakMap<ServicePlan, ReadonlySet<string>>();
+const withheldIds = new WeakMap<Planned, ReadonlySet<string>>();
 
 export class Alternatives {
   /** The keys of the services with a copy that is not the only instance of its name. */
   readonly contested = new Set<string>();
-  readonly #state: Pick<SyncState, 'view' | 'peers' | 'moves'>;
+  readonly #state: Known;
   readonly #naming: Naming;
   readonly #asksForVersions: boolean;
   readonly #byKey = new Map<string, Entry>();
   readonly #byName = new Map<string, readonly Entry[]>();
 
-  constructor(state: Pick<SyncState, 'view' | 'peers' | 'moves'>, kind: string) {
+  constructor(state: Known, kind: string) {
     this.#state = state;
     this.#naming = namingOf(kind);
     this.#asksForVersions = kind === serviceCenterKind;
@@ -70,7 +87,7 @@ export class Alternatives {
   }
 
   /** Takes the new plan of a service. Returns the services that have to be planned again because of it. */
-  planned(plan: ServicePlan, standingWorks: boolean): readonly string[] {
+  planned(plan: Planned, standingWorks: boolean): readonly string[] {
     const { keyText } = plan;
     const before = this.#byKey.get(keyText);
     const entry = this.#entryOf(plan, standingWorks, before);
@@ -95,7 +112,7 @@ export class Alternatives {
     return affected.flatMap((each) => (each.copies > 0 ? each.plan.keyText : []));
   }
 
-  #entryOf(plan: ServicePlan, standingWorks: boolean, before?: Entry): Entry | undefined {
+  #entryOf(plan: Planned, standingWorks: boolean, before?: Entry): Entry | undefined {
     const { keyText, desired, unwanted } = plan;
     const local = this.#state.view.byKey(keyText);
     const withheld = withheldIn(plan);
@@ -136,6 +153,6 @@ export function isCallable({ status, endpoints }: Pick<Instance, 'status' | 'end
   return status === 'UP' && endpoints.length > 0;
 }
 
-function withheldIn({ desired }: ServicePlan) {
+function withheldIn({ desired }: Planned) {
   return desired.leftOut.filter(({ code }) => code === 'fallback');
 }

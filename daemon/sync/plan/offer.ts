@@ -101,7 +101,6 @@ export function isWithheldReason(reason: Reason | undefined): boolean {
 
 /** Returns why a fallback is not registered, if it yields to `better`. */
 export function withheldBeside({ yieldsTo, reason }: Fallback, better: Better): Reason | undefined {
-  const yields =
-    yieldsTo === 'any-version' ? better !== undefined : yieldsTo === better && better !== undefined;
+  const yields = yieldsTo === 'any-version' ? better !== undefined : yieldsTo === better;
   return yields ? because('withheld', { why: reason }) : undefined;
 }
