@@ -2,7 +2,7 @@
 // for a person. The registry has lost them, or they are parked: we have taken them out, so that callers do not get them.
 // Nobody else knows their content, so they are kept here until they are registered again. Parked ones are stored.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { because, type Reason } from '../../model/reason.ts';
 import {
   decodeInstance,

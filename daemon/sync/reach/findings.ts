@@ -1,7 +1,7 @@
 // What probes have found out about one site. The leader shares the part that decides about copies, so that followers plan
 // the same, and neither a restart nor a new leader gives callers a dead address again.
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { because, type Reason } from '../../model/reason.ts';
 import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import { hostPort } from '../../support/address.ts';
