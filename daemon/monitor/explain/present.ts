@@ -3,7 +3,7 @@
 import { textArgument, textOf, type TextValue } from '../../../proto/status/health.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
-import type { Reason } from '../../model/reason.ts';
+import { because, type Reason } from '../../model/reason.ts';
 import { serviceTitle, withoutParameters } from '../../model/service.ts';
 import { isWithheldReason } from '../../sync/plan/offer.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
@@ -59,7 +59,13 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
     assessSituation(each, sites.get(each.originCluster), facts.traces.get(each)),
   );
   const situation = situations.find((each) => by.has(each)) ?? 'down';
-  const found = answerFor(facts, situation, by.get(situation) ?? [], sites);
+  const main = answerFor(facts, situation, by.get(situation) ?? [], sites);
+  // Whoever asks for a name may mean the service that has not got it.
+  const barred = situation === 'barred' ? undefined : by.get('barred');
+  const rest = barred && answerFor(facts, 'barred', barred, sites).sentence;
+  const found = rest
+    ? { ...main, sentence: because('both', { first: main.sentence, rest }) }
+    : main;
   const withheld = situation === 'withheld' ? [] : (by.get('withheld') ?? []);
   const [first] = withheld;
   if (first === undefined) return found;
