@@ -129,6 +129,28 @@ describe('two protocols under one name', () => {
     expect(found()).toEqual(expected);
   });
 
+  it('do not leave it to a copy that cannot work', async () => {
+    const { offer, found } = await site();
+    await offer('nacos', [speaking(1, 'grpc', 9_000)]);
+    await offer('eureka', [{ at: 2, endpoints: ['rest://127.0.0.2:80'] }]);
+    expect(found()).toEqual({ pay: [1] });
+  });
+
+  it('are both there at a ServiceCenter whose own instance speaks both', async () => {
+    const { offer, found, native } = await site('servicecenter');
+    await native({ at: 9, endpoints: ['rest://10.0.0.9:80', 'grpc://10.0.0.9:9090'] });
+    await offer('nacos', [speaking(1, 'grpc', 9_000)]);
+    expect(found()).toEqual({ pay: [1, 9] });
+  });
+
+  it('are not mixed during a pause', async () => {
+    const { offer, found, native, engine } = await site();
+    await offer('eureka', [{ at: 2 }]);
+    engine().pause('eureka');
+    await native(speaking(9, 'grpc', 9_000));
+    expect(found()).toEqual({ pay: [9] });
+  });
+
   it('leave it to HTTP among copies, in whichever version that arrives later', async () => {
     const { offer, found, applyOfferedRule } = await site('zookeeper');
     await offer('nacos', [speaking(1, 'grpc', 9_000)]);

@@ -179,6 +179,30 @@ describe('one dead address', () => {
     expect(site.offered()).toEqual(['10.0.0.4']);
   });
 
+  it.each(['127.0.0.1', '10.0.0.9'])(
+    'is not hidden by a port for another protocol: %s',
+    async (host) => {
+      const site = await besideSite(1);
+      site.network.answer = (at) => (at === host ? 'refused' : 'open');
+      site.change(1, { endpoints: [`rest://${host}:80`, 'highway://10.0.0.1:7070'] });
+      await site.pass(40);
+      expect(site.offered()).toEqual(['10.0.0.0', 'own']);
+    },
+  );
+
+  it.each(['leave', 'fallSilent'] as const)(
+    'takes no version away without a route: %s',
+    async (how) => {
+      const site = await besideSite(0, { native: '2.0.0' });
+      site.network.answer = () => 'silent';
+      site.connect(2);
+      await site.pass(5);
+      await site[how]();
+      await site.pass(60);
+      expect(site.offered()).toEqual(all);
+    },
+  );
+
   it('is not what a line with 10 % loss looks like', async () => {
     const site = await besideSite(100);
     let seed = 1;
@@ -212,7 +236,7 @@ describe('one dead address', () => {
 });
 
 describe('an address that needs no probe', () => {
-  it.each(['127.0.0.1', '0.0.0.0', 'localhost', '[::1]'])(
+  it.each(['127.0.0.1', '0.0.0.0', 'localhost', '[::1]', 'ip6-localhost', 'host.docker.internal'])(
     '%s is never offered beside a better one',
     async (host) => {
       const site = await besideSite(0);

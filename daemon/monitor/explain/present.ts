@@ -3,7 +3,7 @@
 import { textArgument, textOf, type TextValue } from '../../../proto/status/health.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import { inNetworks } from '../../model/network.ts';
-import { because, type Reason } from '../../model/reason.ts';
+import { inOneReason, type Reason } from '../../model/reason.ts';
 import { serviceTitle, withoutParameters } from '../../model/service.ts';
 import { isWithheldReason } from '../../sync/plan/offer.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
@@ -60,12 +60,14 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   );
   const situation = situations.find((each) => by.has(each)) ?? 'down';
   const main = answerFor(facts, situation, by.get(situation) ?? [], sites);
-  // Whoever asks for a name may mean the service that has not got it.
-  const barred = situation === 'barred' ? undefined : by.get('barred');
-  const rest = barred && answerFor(facts, 'barred', barred, sites).sentence;
-  const found = rest
-    ? { ...main, sentence: because('both', { first: main.sentence, rest }) }
-    : main;
+  // Whoever asks for a name may mean the service that has not got it, or wonder why only some calls fail.
+  const besides = (['barred', 'unreachable', 'own-address'] as const).flatMap((each) => {
+    const rows = by.get(each)?.filter(({ state }) => state !== 'native') ?? [];
+    return each === situation || rows.length === 0
+      ? []
+      : answerFor(facts, each, rows, sites).sentence;
+  });
+  const found = { ...main, sentence: inOneReason([main.sentence, ...besides]) ?? main.sentence };
   const withheld = situation === 'withheld' ? [] : (by.get('withheld') ?? []);
   const [first] = withheld;
   if (first === undefined) return found;

@@ -66,10 +66,8 @@ export function mergedServices({ merges = [] }: HealthInput['sync']): readonly C
 /** Returns a condition for each name under which consumers here never get some copies. */
 export function barredServices({ barred = [] }: HealthInput['sync']): readonly Condition[] {
   return barred.slice(0, maxMerges).map((reason, index) => {
-    const [subject = '', rule = '', position = ''] = ['name', 'rule', 'position'].map((name) =>
-      textArgument(reason, name),
-    );
-    const values = { reason, rule, position, count: barred.length };
+    const [subject = '', rule = ''] = ['name', 'rule'].map((name) => textArgument(reason, name));
+    const values = { reason, rule, count: barred.length };
     const found = condition('services-barred', { subject, values });
     return index === 0 ? found : { ...found, clause: undefined };
   });

@@ -10,7 +10,7 @@ export const protocolKeys = ['protocol', 'kind', 'scheme'] as const;
 const knownProtocol = /^(https?|grpcs?|dubbo|tri|thrift|highway|mucp)$/;
 
 /** Returns the protocol that the metadata names for a port, as a scheme in lower case. */
-export function announcedProtocol(metadata: StringMap, port: number): string | undefined {
+function announcedProtocol(metadata: StringMap, port: number): string | undefined {
   const ofPort = dubboProtocolsOf(metadata).get(port) ?? schemeInUrls(metadata, port);
   if (ofPort !== undefined) return ofPort;
   // The starters for gRPC name a second port, and register that of HTTP.

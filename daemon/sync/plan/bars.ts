@@ -259,20 +259,19 @@ export class Bars {
   #spokenBy(members: readonly Member[]): readonly Rival[] {
     const spoken = new Map<string, Rival & { readonly ports: Set<number | undefined> }>();
     for (const member of members.toSorted(byClaim)) {
-      for (const speaker of this.#speakersOf(member)) {
-        for (const protocol of speaker.protocols) {
+      for (const speaker of this.#speakersOf(member, true)) {
+        // Callers at most registries only get the main port.
+        for (const protocol of protocolsAt(this.#options.driver.kind, speaker.protocols)) {
           const rival = spoken.get(protocol) ?? { member, protocol, ports: new Set() };
           spoken.set(protocol, rival);
           rival.ports.add(speaker.port);
-          // Only a Service takes the calls of each protocol to a port of their own.
-          if (this.#options.driver.kind !== 'kubernetes') break;
         }
       }
     }
     return [...spoken.values()].sort((one, other) => byPreference(one.protocol, other.protocol));
   }
 
-  *#speakersOf({ contribution, local, isNative }: Member): Iterable<Speaker> {
+  *#speakersOf({ contribution, local, isNative }: Member, holdsName = false): Iterable<Speaker> {
     if (isNative) {
       for (const native of local?.natives.values() ?? []) yield speakerOf(native);
       return;
@@ -280,6 +279,8 @@ export class Bars {
     for (const source of contribution?.source.instances.values() ?? []) {
       const derived = contribution && this.#derive(contribution, source);
       if (derived === undefined || derived.problem !== undefined) continue;
+      // A fallback never displaces a copy that works.
+      if (holdsName && (derived.status !== 'UP' || derived.isHostLocal)) continue;
       yield { protocols: derived.protocols, port: tellingPortOf(derived) };
     }
     const there = local ?? this.#options.view.byKey(contribution?.keyText ?? '');

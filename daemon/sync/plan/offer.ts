@@ -7,7 +7,7 @@ import type { InstanceStatus } from '../../model/service.ts';
 /** Why a site counts as dark. */
 export interface Darkness {
   readonly reason: Reason;
-  /** False if none of its addresses may be probed, so that only its silence speaks against it. */
+  /** False if none of its addresses may be probed, or has ever answered, so that only its silence speaks against it. */
   readonly isProbed: boolean;
 }
 

@@ -95,17 +95,21 @@ export class DarkWatch {
     this.#next = Math.max(0, this.#samples.list.indexOf(sample));
   }
 
-  /** Returns the verdict, which is `before` until more is known. */
-  judge(peer: PeerState, hasAnnouncedStop: boolean, before: Findings['dark']): Findings['dark'] {
+  /** Returns the verdict, which stays as it is until more is known. */
+  judge(
+    peer: PeerState,
+    hasAnnouncedStop: boolean,
+    { dark, hasAnswered }: Findings,
+  ): Findings['dark'] {
     const { streamState, silentForMs, heardHere, listeningForMs } = peer;
-    const isProbed = this.#samples.list.length > 0;
-    const isSilent =
-      streamState !== 'connected' && (hasAnnouncedStop || silentForMs >= reconnectMs);
+    const isSampled = this.#samples.list.length > 0;
+    // If no address has ever answered, this syncer may just lack a route, and only the silence says something.
+    const isProbed = isSampled && hasAnswered;
     if (streamState === 'connected' || this.isLit || (!isProbed && hasAnnouncedStop))
       return undefined;
+    const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
     const mayBeConnecting = !heardHere && listeningForMs < (isProbed ? connectMs : startGraceMs);
-    if (!isSilent || mayBeConnecting) return before;
-    if (!isProbed) return 'silent';
-    return this.#failed >= failuresNeeded ? 'probed' : before;
+    if (!isSilent || mayBeConnecting || (isSampled && this.#failed < failuresNeeded)) return dark;
+    return isProbed ? 'probed' : 'silent';
   }
 }

@@ -4,7 +4,7 @@ import type { LocalCopy } from '../local/local-view.ts';
 import type { Prober } from '../peers/prober.ts';
 import type { ProbedCopy } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import type { ProbeTarget } from '../rules/address-scope.ts';
+import { calledEndpoints, type ProbeTarget } from '../rules/address-scope.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { isRouted } from '../rules/routed-copy.ts';
 
@@ -46,7 +46,7 @@ export function targetsOf(
   prober: Pick<Prober, 'chooseTargets'>,
   { site, copy }: Omit<Candidate, 'keyText'>,
 ): readonly ProbeTarget[] {
-  const endpoints = endpointKeys(copy);
+  const endpoints = endpointKeys({ endpoints: calledEndpoints(copy.endpoints) });
   if (copy.route === undefined) return prober.chooseTargets(site, endpoints).slice(0, maxEndpoints);
   return copy.route.ports.slice(0, 1).map(({ host, port, target }) => {
     return { host, port, endpoint: endpoints[0] ?? '', through: { site, target } };

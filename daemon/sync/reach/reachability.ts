@@ -12,7 +12,12 @@ import type { ProbeResult } from '../peers/prober.ts';
 import type { AddressedCopy, ProbedCopy } from '../plan/desired.ts';
 import type { AddressFacts } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
-import { hostLocalReason, hostOf, type ProbeTarget } from '../rules/address-scope.ts';
+import {
+  calledEndpoints,
+  hostLocalReason,
+  hostOf,
+  type ProbeTarget,
+} from '../rules/address-scope.ts';
 import type { Probe } from '../types.ts';
 import { DarkWatch, isInDoubt, type Sample } from './dark-watch.ts';
 import { Findings, isProven, reasonOf, wayOf } from './findings.ts';
@@ -209,7 +214,9 @@ export class Reachability {
   #judge(peer: PeerState): void {
     const { cluster: site } = peer;
     const before = this.#findings.get(site)?.dark;
-    const dark = this.#watches.get(site)?.judge(peer, this.#options.hasAnnouncedStop(peer), before);
+    const dark = this.#watches
+      .get(site)
+      ?.judge(peer, this.#options.hasAnnouncedStop(peer), this.#of(site));
     if (dark === before) return;
     this.#of(site).dark = dark;
     this.#unshared.add(site);
@@ -284,7 +291,7 @@ export class Reachability {
   }
 
   #privateReason(site: string, { endpoints, isAsRegistered }: AddressedCopy): Reason | undefined {
-    const hosts = isAsRegistered ? endpoints.map(hostOf) : [];
+    const hosts = isAsRegistered ? calledEndpoints(endpoints).map(hostOf) : [];
     const isHidden = (host: string): boolean =>
       privateNetworkOf(host) !== undefined && !this.#options.prober.mayProbe(site, host);
     const [host] = hosts;

@@ -64,10 +64,16 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
     works || service === undefined
       ? 'own-version'
       : state.alternatives.betterFor(keyText, service, desired.instances);
+  // A pause must not leave a copy among instances of another environment or protocol.
+  const barred = new Map(
+    desired.leftOut.flatMap(({ code, copyId, reason }) =>
+      code === 'barred' ? [[copyId, reason] as const] : [],
+    ),
+  );
   const withheld = new Map<LocalCopy, Reason>();
   for (const [index, each] of standing.entries()) {
     const fallback = fallbacks[index];
-    const reason = fallback && withheldBeside(fallback, better);
+    const reason = barred.get(idOf(each)) ?? (fallback && withheldBeside(fallback, better));
     if (reason === undefined) continue;
     state.lost.park(each, reason);
     parked.add(idOf(each));

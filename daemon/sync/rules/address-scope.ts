@@ -5,6 +5,7 @@ import { isIP, isIPv6 } from 'node:net';
 import type { CallDestination } from '../../model/calls.ts';
 import { inNetworks, isForbiddenAddress, privateNetworkOf } from '../../model/network.ts';
 import { because, type Reason } from '../../model/reason.ts';
+import { endpointPartsOf, mainEndpointOf } from '../../registry/codec/endpoints.ts';
 import { readAddress } from '../../support/address.ts';
 
 /** Loopback, unspecified and link-local addresses, which mean a different machine, or none, everywhere. */
@@ -17,6 +18,10 @@ const isHostLocalIPv6 = inNetworks([
   '::ffff:169.254.0.0/112',
   'fe80::/10',
 ]);
+
+/** Names for the caller's own machine, in the hosts files of Linux and of containers. */
+const hostLocalName =
+  /^(?:(?:.+\.)?localhost[46]?(?:\.localdomain[46]?)?|ip6-(?:localhost|loopback)|host\.(?:docker|containers)\.internal)\.?$/;
 
 export interface ProbeTarget {
   readonly host: string;
@@ -50,7 +55,7 @@ export function isLocalHost(host: string): boolean {
   const [bare = ''] = host.toLowerCase().split('%', 1);
   const family = isIP(bare);
   if (family !== 0) return family === 4 ? hostLocalIPv4.test(bare) : isHostLocalIPv6(bare);
-  return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/.test(bare);
+  return hostLocalName.test(bare);
 }
 
 /**
@@ -77,8 +82,16 @@ function areNear(host: string, syncer: string): boolean {
   return inNetworks([`${syncer}/${isIPv6(syncer) ? 48 : 16}`])(host);
 }
 
-/** Returns why none of these endpoints can be reached from elsewhere, if that is clear without trying. */
-export function hostLocalReason(endpoints: readonly string[]): Reason | undefined {
+/** Returns the endpoints with the protocol that most callers use. One with another protocol does not stand in for them. */
+export function calledEndpoints(endpoints: readonly string[]): readonly string[] {
+  if (endpoints.length < 2) return endpoints;
+  const main = mainEndpointOf(endpoints);
+  return endpoints.filter((each) => !main || endpointPartsOf(each)?.scheme === main.scheme);
+}
+
+/** Returns why callers elsewhere cannot reach an instance with these endpoints, if that is clear without trying. */
+export function hostLocalReason(all: readonly string[]): Reason | undefined {
+  const endpoints = calledEndpoints(all);
   const [first] = endpoints;
   if (first === undefined || !endpoints.every((each) => isLocalHost(hostOf(each))))
     return undefined;
