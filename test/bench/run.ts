@@ -67,6 +67,11 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./failover/run.ts')).runFailoverBench(context),
     hasQuick: true,
   },
+  'dead-addresses': {
+    run: async (context) =>
+      (await import('./dead-addresses/run.ts')).runDeadAddressesBench(context),
+    hasQuick: true,
+  },
   mapping: {
     run: async (context) => (await import('./mapping/run.ts')).runMappingBench(context),
     hasQuick: true,
