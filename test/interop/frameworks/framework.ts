@@ -32,6 +32,8 @@ export interface Deployment {
   readonly port: number;
   /** Absent for an application that only calls. */
   readonly build?: Build;
+  /** After this time, a call of Spring Cloud fails. By default it waits. */
+  readonly callLimitMs?: number;
 }
 
 export interface Application {

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startDaemon } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
 import { skipNote } from '../../support/missing.ts';
-import { askSyncer } from '../../support/run-syncer.ts';
 import { loopback, pullMs, type Application, type Framework, type Registry } from './framework.ts';
 import { startServiceCenter } from './servicecenter.ts';
 import { goChassis, javaChassis2, springCloudHuawei } from './servicecomb.ts';
@@ -19,7 +18,7 @@ describe.skipIf(skipped !== '')(
     const stack = new AsyncDisposableStack();
     let callers: readonly Application[];
     let ports: { readonly local: string; readonly far: string };
-    let dataDir: string;
+    let farProvider: Application;
 
     async function startSite(cluster: string, join?: readonly string[]) {
       const registry = stack.adopt(await startServiceCenter(), (each) => each.close());
@@ -70,15 +69,13 @@ describe.skipIf(skipped !== '')(
       ]);
       callers = [local, ...others];
       ports = { local: local.port, far: provider.port };
-      ({ dataDir } = home.daemon);
+      farProvider = provider;
     }, 900_000);
     afterAll(() => stack.disposeAsync());
 
-    it('call a copy, and only the local instance once the syncer has marked the copy', async () => {
+    it('call a copy, and only the local instance once its provider is out of service', async () => {
       await untilAnswers(ports.local, ports.far);
-      // A copy with a loopback address counts as unreachable.
-      const marked = await askSyncer(dataDir, ['config', 'set', '--yes', 'rules.unreachable=mark']);
-      expect(marked).toMatchObject({ code: 0 });
+      await farProvider.setInService(false);
       await untilAnswers(ports.local);
     });
   },

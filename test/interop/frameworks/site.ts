@@ -21,6 +21,8 @@ export async function startSite(
   const port = await freePortRange(callPorts);
   const daemon = await startDaemon({
     cluster,
+    // Only addresses near a syncer are probed.
+    host,
     registries: [registry.url],
     // They have to survive the restarts of `invite` and `move finish`.
     gossipPort: await freePort(),

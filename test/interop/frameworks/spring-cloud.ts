@@ -15,13 +15,14 @@ import { startZooKeeper } from '../zookeeper/zookeeper-server.ts';
 import { callsOf, flagsOf, loopback, type Deployment, type Framework } from './framework.ts';
 
 export function startSpring(
-  { registry, name, host, port }: Deployment,
+  { registry, name, host, port, callLimitMs = 0 }: Deployment,
   flags: readonly string[],
 ): Promise<JavaProcess> {
   const own = flagsOf({
     'spring.application.name': name,
     'server.address': host,
     'server.port': port,
+    'call-limit-ms': callLimitMs,
     'logging.level.root': 'warn',
   });
   // The client of Consul sets a status with a class of Actuator.

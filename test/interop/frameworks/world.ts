@@ -24,6 +24,9 @@ import type { Row } from './table.ts';
 /** Only reached if something never happens, even on a busy machine. */
 export const limitMs = 120_000;
 
+/** A third service of the other site, which stays healthy. */
+const bystander = 'billing';
+
 type State = Omit<Situation, 'title'>;
 type Running = Application & { readonly port: number };
 interface Platform {
@@ -36,25 +39,28 @@ export class World {
   readonly far: Site;
   readonly #row: Row;
   readonly #stack: AsyncDisposableStack;
+  /** A neighbour at which nothing listens. */
+  readonly #nowhere: string;
   readonly #here: Platform;
   #there: Platform;
   #state: State = { provider: 'killed' };
   readonly #callers = new Map<Age, Application>();
   #local: Running | undefined;
+  #hasBystander = false;
   readonly #providers = new Map<Placement, Running>();
   /** The ports that the import rule gives to the copies, by those of their providers. */
   #ports: Record<number, number> = {};
 
   static async start(row: Row, stack: AsyncDisposableStack): Promise<World> {
-    // The syncer calls no loopback address reachable.
-    const { ownAddress } = stack.adopt(createNetwork(1), (network) => network.close());
+    // The syncer probes no loopback address.
+    const { ownAddress, hosts } = stack.adopt(createNetwork(1), (network) => network.close());
     const home = await startSite('home', row.framework, ownAddress, stack);
     const far = await startSite('far', row.framework, ownAddress, stack);
     const { code } = JSON.parse(await home.run('invite', '--json')) as { code: string };
     await far.run('join', code);
     // Otherwise `new-contract` would be `own-build` at the other site.
     await home.set({ 'rules.export': [{ match: { service: 'stock' }, action: 'exclude' }] });
-    const world = new World(row, home, far, stack);
+    const world = new World(row, home, far, hosts[0]!.address, stack);
     await world.restartLocal();
     await world.#restartCaller('running');
     // A caller may remember that a service did not exist.
@@ -62,7 +68,14 @@ export class World {
     return world;
   }
 
-  private constructor(row: Row, home: Site, far: Site, stack: AsyncDisposableStack) {
+  private constructor(
+    row: Row,
+    home: Site,
+    far: Site,
+    nowhere: string,
+    stack: AsyncDisposableStack,
+  ) {
+    this.#nowhere = nowhere;
     this.home = home;
     this.far = far;
     this.#row = row;
@@ -120,8 +133,12 @@ export class World {
     const former = this.#state;
     this.#state = next;
     if (former.silent && !next.silent) this.far.setSilent(false);
-    // A registry that is suddenly empty may have lost its data, so the syncer would keep the copies.
-    if (next.provider === 'killed') await this.#start(this.#there, 'billing', firstBuild);
+    // A registry that is suddenly empty may have lost its data, so the syncer would keep the copies. And failed probes
+    // only count if another address of the site answers.
+    if (!this.#hasBystander && (next.provider === 'killed' || next.address === 'nowhere')) {
+      await this.#start(this.#there, bystander, firstBuild);
+      this.#hasBystander = true;
+    }
     if (next.prefix !== former.prefix && next.localBuild === undefined) await this.restartLocal();
     // Such copies never have an address that works.
     if (next.address === 'nowhere') await this.setImportRules();
@@ -135,7 +152,9 @@ export class World {
     }
     if (next.move === 'finished' && former.move !== 'finished') await this.#finishMove();
     await this.#untilCopies(
-      (placement) => this.#isUsed(placement) || (next.address === 'nowhere' && !next.import),
+      (placement) =>
+        this.#isUsed(placement) ||
+        (placement === 'alone' && next.address === 'nowhere' && !next.import),
     );
     if (next.localBuild !== undefined) {
       await this.#callBoth();
@@ -148,7 +167,7 @@ export class World {
   async setImportRules(remedy?: object): Promise<void> {
     const { suffix, address } = this.#state;
     const { host } = this.far;
-    const to = address === 'gateway' ? host : loopback;
+    const to = address === 'gateway' ? host : this.#nowhere;
     const rule = {
       match: {},
       action: 'include',
@@ -157,8 +176,10 @@ export class World {
       ...this.#state.import,
     };
     const match = { service: this.#registeredName('beside') };
+    const spared =
+      address === 'nowhere' ? [{ match: { service: `*${bystander}*` }, action: 'include' }] : [];
     await this.home.set({
-      'rules.import': remedy ? [{ ...rule, match, ...remedy }, rule] : [rule],
+      'rules.import': [...spared, ...(remedy ? [{ ...rule, match, ...remedy }] : []), rule],
     });
   }
 

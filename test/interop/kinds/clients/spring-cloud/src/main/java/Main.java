@@ -14,6 +14,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
@@ -61,8 +62,11 @@ public class Main {
 
   @Bean
   @LoadBalanced
-  public RestTemplate calls() {
-    return new RestTemplate();
+  public RestTemplate calls(@Value("${call-limit-ms:0}") int limitMs) {
+    SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
+    requests.setConnectTimeout(limitMs);
+    requests.setReadTimeout(limitMs);
+    return new RestTemplate(requests);
   }
 
   private static JsonNode run(ConfigurableApplicationContext context, JsonNode order) {
