@@ -1,7 +1,8 @@
-// A copy that the Go syncer had registered keeps its id and its lease, so consumers never get it twice.
+// A copy that the Go syncer had registered keeps its id, and gets our lease.
 
 import { expect, it } from 'vitest';
 import { decodeInstance } from '../../daemon/model/record-codec.ts';
+import { leaseSecondsOf } from '../../daemon/model/service.ts';
 import { stampAdopted } from '../../daemon/model/stamp.ts';
 import { instanceRecord, service, setUp } from './one-engine.ts';
 
@@ -32,7 +33,7 @@ it.each(['s', 'the id of the Go syncer'])(
   async (originService) => {
     const { clock, engine, instances, pass } = await withAdoptedCopy(originService);
     await pass(300);
-    expect(instances()).toMatchObject([{ instanceId: 'random', healthCheck }]);
+    expect(instances()).toMatchObject([{ instanceId: 'random' }]);
 
     const changed = instanceRecord(0, { properties: { lane: 'blue' } });
     engine.peer('b').upsert([{ ...changed, revision: 101 }], clock.nowMs());
@@ -48,12 +49,23 @@ it.each(['s', 'the id of the Go syncer'])(
   },
 );
 
+it('gets the same lease as other copies', async () => {
+  const { clock, engine, instances, pass, snapshot } = await withAdoptedCopy('s');
+  snapshot(engine, 2);
+  await pass(3);
+  const [adopted, other] = instances();
+  expect(adopted).toMatchObject({ instanceId: 'random', healthCheck: other!.healthCheck });
+  expect(leaseSecondsOf(adopted!)).toBeGreaterThan(120);
+  void engine.stop(0);
+  await clock.advanceAsync(1_000);
+});
+
 it('gets a longer lease for an announced absence', async () => {
   const { clock, engine, instances, pass } = await withAdoptedCopy('s');
-  const tooShort = engine.extendLeases(3_600_000);
+  const tooShort = engine.extendLeases(3 * 86_400_000);
   await pass(10);
   expect(await tooShort).toBe(0);
-  expect(instances()[0]!.healthCheck!.interval).toBeGreaterThan(900);
+  expect(leaseSecondsOf(instances()[0]!)).toBeGreaterThan(3 * 86_400);
   void engine.stop(0);
   await clock.advanceAsync(1_000);
 });

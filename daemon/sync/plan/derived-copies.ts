@@ -188,10 +188,7 @@ export class DerivedCopies {
       ? outOfServiceAt(this.#kind)
       : copiedStatus(built.status, this.#kind);
     const copy = status === built.status ? built : { ...built, status };
-    if (adopted === undefined) return this.#normalise(copy);
-    // An announced absence needs the longer lease.
-    const check = this.#minLeaseSeconds === 0 ? adopted.healthCheck : undefined;
-    return this.#normalise(asAdopted(copy, adopted.instanceId, check));
+    return this.#normalise(adopted === undefined ? copy : asAdopted(copy, adopted.instanceId));
   }
 
   #adoptedOf(

@@ -98,17 +98,10 @@ export function buildCopy(original: Instance, options: CopyOptions): Instance {
   };
 }
 
-/**
- * Returns `copy` with the id of an adopted copy and, if given, its health check. A ServiceCenter can change neither, and
- * consumers would get both registrations while one replaces the other.
- */
-export function asAdopted(
-  copy: Instance,
-  instanceId: string,
-  check: HealthCheck | undefined,
-): Instance {
+/** Returns `copy` with the id of an adopted copy, by which consumers know it already. */
+export function asAdopted(copy: Instance, instanceId: string): Instance {
   const properties = { ...copy.properties, [stampKeys.adopted]: instanceId };
-  return { ...copy, instanceId, properties, healthCheck: check ?? copy.healthCheck };
+  return { ...copy, instanceId, properties };
 }
 
 /** Returns a push health check with a lease of `leaseSeconds`, or slightly more if that cannot be expressed. */

@@ -126,8 +126,10 @@ export class Observer {
           // An echo may outlive the instance.
           if (own.length > 1 || (isStamped && !instance.isAlive)) this.#fault('echo', instance);
           else if (isStamped) this.#fault('changed native', instance);
-          const count = copies.filter(({ host }) => host === instance.host).length;
-          this.#judge(instance, count, askedMs);
+          const listed = copies.filter(({ host }) => host === instance.host);
+          // An adopted copy has a stand-in while it gets our lease. One that stays is among the `differences`.
+          const standIns = listed.length > 1 && listed.some(({ isStandIn }) => isStandIn) ? 1 : 0;
+          this.#judge(instance, listed.length - standIns, askedMs);
         }
       }),
     );

@@ -7,6 +7,7 @@ import { startEureka } from '../eureka/eureka-server.ts';
 export type Plugin = 'servicecenter' | 'eureka';
 
 export interface Listed {
+  readonly isStandIn?: boolean;
   readonly host: string;
   readonly properties: Readonly<Record<string, string>>;
 }
@@ -48,7 +49,8 @@ async function serviceCenterSite(name: string): Promise<Site> {
       const { instances = [] } = await get(
         `instances?${key}&serviceName=${origin.name}&version=0%2B`,
       );
-      return instances.map(({ endpoints, properties = {} }: any) => ({
+      return instances.map(({ instanceId, endpoints, properties = {} }: any) => ({
+        isStandIn: instanceId.startsWith('next-'),
         host: new URL(endpoints[0]).hostname,
         properties,
       }));
