@@ -60,6 +60,17 @@ it('gets the same lease as other copies', async () => {
   await clock.advanceAsync(1_000);
 });
 
+it('keeps its id while only its stand-in is registered', async () => {
+  const { clock, engine, instances, pass, registry } = await withAdoptedCopy('s');
+  const adopted = instances()[0]!;
+  registry.register(adopted.serviceId, { ...adopted, instanceId: 'next-random' });
+  registry.unregister(adopted.serviceId, 'random');
+  await pass(60);
+  expect(instances()).toMatchObject([{ instanceId: 'random' }]);
+  void engine.stop(0);
+  await clock.advanceAsync(1_000);
+});
+
 it('gets a longer lease for an announced absence', async () => {
   const { clock, engine, instances, pass } = await withAdoptedCopy('s');
   const tooShort = engine.extendLeases(3 * 86_400_000);

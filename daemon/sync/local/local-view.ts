@@ -12,6 +12,7 @@ import {
   isAlias,
   readInstanceStamp,
   readServiceStamp,
+  stampKeys,
   type InstanceStamp,
 } from '../../model/stamp.ts';
 import { hasSameContent, hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
@@ -247,9 +248,7 @@ export class LocalView {
     } else {
       const copy = new StampedCopy(instance, hash ?? copyHash(instance));
       entry.copies.set(instance.instanceId, copy);
-      if (isAdopted(instance)) {
-        this.#adopted.set(originText(stamp.originCluster, stamp.originInstance), copy);
-      }
+      this.#noteAdopted(copy);
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
       if (isAlias(instance)) this.#countAlias(stamp.originCluster, 1);
@@ -320,6 +319,18 @@ export class LocalView {
     return true;
   }
 
+  /** A stand-in keeps the id of an adopted copy while that is registered again. Otherwise a second copy would be written. */
+  #noteAdopted(copy: Pick<LocalCopy, 'instance' | 'stamp'>): void {
+    const instanceId = copy.instance.properties[stampKeys.adopted];
+    if (instanceId === undefined) return;
+    const { instance, stamp } = copy;
+    const origin = originText(stamp.originCluster, stamp.originInstance);
+    if (isAdopted(instance)) this.#adopted.set(origin, copy);
+    else if (!this.#adopted.has(origin)) {
+      this.#adopted.set(origin, { instance: { ...instance, instanceId }, stamp });
+    }
+  }
+
   #drop(entry: Entry, instanceId: string): boolean {
     entry.revision += 1;
     if (entry.natives.delete(instanceId)) {
@@ -331,9 +342,13 @@ export class LocalView {
     if (copy === undefined) return false;
     entry.copies.delete(instanceId);
     const { originCluster, originInstance } = copy.stamp;
+    const adoptedId = copy.instance.properties[stampKeys.adopted];
     const adopted = this.adopted(originCluster, originInstance)?.instance;
-    if (adopted?.serviceId === entry.service.serviceId && adopted.instanceId === instanceId) {
+    if (adopted?.serviceId === entry.service.serviceId && adopted.instanceId === adoptedId) {
       this.#adopted.delete(originText(originCluster, originInstance));
+      for (const other of entry.copies.values()) {
+        if (other.instance.properties[stampKeys.adopted] === adoptedId) this.#noteAdopted(other);
+      }
     }
     this.#count(originCluster, entry.keyText, -1);
     if (isAlias(copy.instance)) this.#countAlias(originCluster, -1);
