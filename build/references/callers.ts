@@ -39,14 +39,6 @@ const contract = both(
 );
 
 const causes: Readonly<Record<Cause, readonly [meaning: Localized, remedy: Localized]>> = {
-  'ignored-status': [
-    both('it calls instances that are not up', '框架会调用状态不是 UP 的实例'),
-    reserve,
-  ],
-  'unreadable-status': [
-    both('it cannot read a list that has `OUTOFSERVICE`', '框架无法读取含有 `OUTOFSERVICE` 的列表'),
-    reserve,
-  ],
   'highest-version': [both('it depends on the highest version', '框架依赖最高的版本'), reserve],
   'dead-address': [
     both('it keeps calling an address that does not answer', '框架会继续调用没有响应的地址'),

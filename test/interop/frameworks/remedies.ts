@@ -12,8 +12,6 @@ async function registerContract(world: World): Promise<void> {
 }
 
 export const remedies: Readonly<Record<Cause, (world: World) => Promise<void>>> = {
-  'ignored-status': keepInReserve,
-  'unreadable-status': keepInReserve,
   'highest-version': keepInReserve,
   'dead-address': keepInReserve,
   'no-contract': registerContract,

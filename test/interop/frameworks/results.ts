@@ -12,8 +12,6 @@ export const ages = ['running', 'new'] as const;
 export type Age = (typeof ages)[number];
 
 export type Cause =
-  | 'ignored-status'
-  | 'unreadable-status'
   | 'highest-version'
   | 'dead-address'
   | 'no-contract'
