@@ -57,6 +57,7 @@ import type { EngineCoordinator } from './role.ts';
 import { PortKeeper, type PortSettings } from './routes/port-keeper.ts';
 import { RouteProber } from './routes/route-prober.ts';
 import { Router } from './routes/router.ts';
+import { planCountsOf } from './views/peer-copies.ts';
 import { importReport } from './views/queries.ts';
 import { SiteKeys } from './site-keys.ts';
 
@@ -145,14 +146,17 @@ function keepRecords({
 }
 
 function createHeldSources(
-  { state, held, log, exporter, decisions }: Writing,
+  { state, plans, held, log, exporter, decisions }: Writing,
   { refused }: Reconciler,
 ): HeldSources {
-  const { view, peers } = state;
+  const { view, lost, peers } = state;
   return {
     removals: () => held.list(),
-    servicesOf: (site) => [...view.keysWithCopiesOf(site)].flatMap((key) => view.byKey(key) ?? []),
-    copiesOf: (site) => view.copiesOf(site),
+    servicesOf: (site) =>
+      [...new Set([...view.keysWithCopiesOf(site), ...lost.keys()])].flatMap(
+        (key) => state.withParked(key) ?? [],
+      ),
+    copiesOf: (site) => view.copiesOf(site) + planCountsOf({ state, plans }, site).withheld,
     listedAt(site) {
       const peer = peers.all.get(site);
       return peer?.provesAbsence === true
@@ -234,7 +238,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
       (!heardHere && decisions.absenceOf(site)?.kind === 'away'),
     isLeader: () => state.leads,
   });
-  const held = new HeldRemovals(clock, decisions.add, state.view);
+  const held = new HeldRemovals(clock, decisions.add, state);
   const absenceWatch = new AbsenceWatch(state, dirty, clock);
   const environment = { driver, store, overrides, clock, random, logger, changed, gateway };
   const openValues = () => options.coordinator.openCallPorts();

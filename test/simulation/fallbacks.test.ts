@@ -215,6 +215,18 @@ describe('one dead address', () => {
     expect(site.probes.length).toBeGreaterThan(1_500);
   });
 
+  it('is held like any other copy if its registry loses it later', async () => {
+    const site = await besideSite(10);
+    site.network.answer = (host) => (host === '10.0.0.9' ? 'silent' : 'open');
+    await site.pass(60);
+    site.connect(4);
+    await site.pass(10);
+    expect([site.offered().length, site.engine.held().length]).toEqual([10, 6]);
+    site.network.answer = () => 'open';
+    await site.pass(20);
+    expect(site.offered()).toHaveLength(11);
+  });
+
   it('stays held for a person while it is withheld', async () => {
     const site = await besideSite(10);
     site.connect(4);
@@ -225,6 +237,7 @@ describe('one dead address', () => {
     site.connect(4);
     await site.pass(10);
     expect([site.offered().length, site.engine.held().length]).toEqual([8, 6]);
+    expect(site.engine.held().map(({ endpoint }) => endpoint)).toContain('rest://10.0.0.9:80');
     site.network.answer = (host) => (host === '10.0.0.9' ? 'silent' : 'open');
     await site.pass(40);
     expect([site.offered().length, site.engine.held().length]).toEqual([10, 6]);

@@ -52,12 +52,14 @@ async function withCopies(count: number, connect?: Connect) {
 }
 
 it('names cause, consequence and other sites, and tells the approval as one', async () => {
+  let hasFailed = false;
   await using site = await withCopies(100, async ({ host }) =>
-    host === '10.0.0.7' ? 'open' : 'silent',
+    host === '10.0.0.7' || !hasFailed ? 'open' : 'silent',
   );
   const { engine, clock, review, say } = site;
   await site.report({ state: 'unknown', reason: 'unreachable: no answer' });
   await site.report({ state: 'unknown', reason: 'suspicious-loss: it is empty' });
+  hasFailed = true;
   site.snapshot(engine, 0, 'f');
   await site.report({ state: 'healthy', reason: '', held: { b: 100 } }, 'c');
   await site.report({ state: 'healthy', reason: '' }, 'old');

@@ -52,6 +52,7 @@ const waits: Readonly<Record<string, IncidentKind>> = {
 const causesOfRemoval: Readonly<Record<string, readonly IncidentKind[]>> = {
   'reason.policy-over': ['silent', 'away'],
   'reason.retired': ['closed'],
+  'reason.withheld': ['silent', 'away'],
   'reason.withdrawn': ['closed'],
   'reason.person-approved': ['held'],
 };

@@ -13,7 +13,7 @@ import { mayRemove, type RemovalCause } from './guard.ts';
 import { HostNames } from './host-names.ts';
 import { lowersCase } from './lookup-names.ts';
 import { Moves } from './moves.ts';
-import { LocalView } from '../local/local-view.ts';
+import { LocalView, type CopyName, type LocalService } from '../local/local-view.ts';
 import { LostCopies } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
@@ -90,6 +90,33 @@ export class SyncState {
       const contribution = this.#desired.contributionOf(source);
       if (contribution !== undefined) yield* this.#desired.keysAround(contribution);
     }
+  }
+
+  /** Returns a service with its parked copies. Those are down, because no caller gets them. */
+  withParked(keyText: string): LocalService | undefined {
+    const parked = this.lost.parkedOf(keyText);
+    const local = this.view.byKey(keyText);
+    const [first] = parked;
+    if (first === undefined) return local;
+    const copies = new Map(local?.copies);
+    for (const {
+      copy: { instance, stamp, hash },
+    } of parked)
+      copies.set(instance.instanceId, { instance: { ...instance, status: 'DOWN' }, stamp, hash });
+    return { ...(local ?? { ...first.local, natives: new Map() }), copies };
+  }
+
+  /** Like that of the view, but also for parked copies. */
+  namesOf(copyIds: ReadonlySet<string>): ReadonlyMap<string, CopyName> {
+    const names = new Map(this.view.namesOf(copyIds));
+    for (const { copy, local } of this.lost.all()) {
+      const {
+        instanceId,
+        endpoints: [endpoint = ''],
+      } = copy.instance;
+      if (copyIds.has(instanceId)) names.set(instanceId, { service: local.service.name, endpoint });
+    }
+    return names;
   }
 
   get driver(): SyncStateOptions['driver'] {

@@ -46,9 +46,8 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
   const standing = local === undefined ? [] : standingIn(sources, plan, local);
   const lost = state.lost.of(keyText);
   if (standing.length + lost.length + desired.leftOut.length === 0) return nothing;
-  const parked = local === undefined ? new Set<string>() : parkOfSilentSites(state, plan, local);
+  const parked = parkWithheld(state, plan, local);
   for (const each of lost) {
-    if (isAwaited(state, each, keyText)) parked.add(idOf(each));
     const reason = restoreReason(sources, each, plan);
     if (reason === undefined) continue;
     restored.set(each, reason);
@@ -113,28 +112,25 @@ function standingIn(
     .map((copy) => ({ copy, local, isMissing: isMissing(state, copy) }));
 }
 
-/** A restart loses the records of a silent site, so its withheld copies are parked too. Returns their ids. */
-function parkOfSilentSites(state: SyncState, plan: ServicePlan, local: LocalService): Set<string> {
+/**
+ * Parks the withheld copies of which there is a record, too: a restart or their registry may lose that. Returns their ids.
+ * One whose original is not up would come back with an outdated status.
+ */
+function parkWithheld(
+  { lost }: SyncState,
+  plan: ServicePlan,
+  local: LocalService | undefined,
+): Set<string> {
   const ids = new Set<string>();
-  for (const { code, contribution, copyId, reason, status } of plan.desired.leftOut) {
-    const copy = code === 'fallback' ? local.copies.get(copyId) : undefined;
-    if (copy === undefined || status !== 'UP' || contribution.peer.isCurrent) continue;
-    state.lost.park({ copy, local }, reason);
+  for (const { code, copyId, reason, status } of plan.desired.leftOut) {
+    if (code !== 'fallback' || status !== 'UP') continue;
+    const copy = local?.copies.get(copyId);
+    const known = local && copy ? { copy, local } : lost.get(plan.keyText, copyId);
+    if (known === undefined) continue;
+    lost.park(known, reason);
     ids.add(copyId);
   }
   return ids;
-}
-
-/** Whether a parked copy is only kept in case of a restart, because we still have its record. */
-function isAwaited({ peers, view }: SyncState, { copy, withheld }: LostCopy, key: string): boolean {
-  const { originCluster, originService, originInstance } = copy.stamp;
-  const peer = peers.originOf(originCluster);
-  return (
-    withheld !== undefined &&
-    peer?.service(originService)?.instances.has(originInstance) === true &&
-    !(peer.isCurrent || peer.isClosed || peers.isPaused(originCluster)) &&
-    view.byKey(key)?.copies.has(copy.instance.instanceId) !== true
-  );
 }
 
 function isMissing({ peers }: SyncState, { stamp }: LocalCopy): boolean {

@@ -128,7 +128,7 @@ export function createQueries(deps: QueryDependencies): Queries {
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {
       const list = held.list();
-      const names = state.view.namesOf(new Set(list.map(({ id }) => id)));
+      const names = state.namesOf(new Set(list.map(({ id }) => id)));
       const gone = { service: '', endpoint: '' };
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
