@@ -12,6 +12,7 @@ import type { ProbeResult } from '../peers/prober.ts';
 import type { AddressedCopy, ProbedCopy } from '../plan/desired.ts';
 import type { AddressFacts } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
+import { reconnectMs } from '../rules/absence.ts';
 import {
   calledEndpoints,
   hostLocalReason,
@@ -173,11 +174,14 @@ export class Reachability {
   }
 
   #tick(): void {
-    const { clock, isLeader, prober } = this.#options;
+    const { clock, isLeader, prober, peers } = this.#options;
     this.#reviewSites();
     const isProbing = isLeader() && prober.isOn && this.#probeNext();
     if (isLeader() && clock.monotonicMs() >= this.#sharedMs + shareEveryMs) this.#share();
-    const isBusy = isProbing || this.#order.running.size > 0;
+    const isFallingSilent = (site: string): boolean =>
+      Math.abs((peers.get(site)?.silentForMs ?? 0) - reconnectMs) <= pauseMs.idle;
+    const isBusy =
+      isProbing || this.#order.running.size > 0 || [...this.#watches.keys()].some(isFallingSilent);
     this.#timer = clock.after(pauseMs[isBusy ? 'busy' : 'idle'], () => this.#tick());
   }
 
