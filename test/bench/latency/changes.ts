@@ -17,7 +17,7 @@ const apartMs = 1_200;
 /** Keeps samples from having the endpoint of another instance, which would be a conflict. */
 const addressOffset = 1_000_000;
 
-export const wholeLife = ['register', 'status', 'properties', 'removal'] as const;
+export const wholeLife = ['register', 'down', 'up', 'properties', 'removal'] as const;
 type Kind = (typeof wholeLife)[number];
 
 export interface Changes {
@@ -96,8 +96,10 @@ async function write(client: LoadClient, kind: Kind, sample: Sample): Promise<vo
       const instance = makeInstance(instanceId, number, 30, systemRandom);
       return client.register(serviceId, { ...instance, properties: { mark } });
     }
-    case 'status':
+    case 'down':
       return client.setStatus(sample, 'DOWN');
+    case 'up':
+      return client.setStatus(sample, 'UP');
     case 'properties':
       return client.setProperties(sample, { mark, changed: 'yes' });
     case 'removal':
@@ -111,8 +113,11 @@ function shows(kind: Kind, { mark }: Sample, found: readonly SeenInstance[]): bo
   switch (kind) {
     case 'register':
       return instance !== undefined;
-    case 'status':
-      return instance?.status === 'DOWN';
+    case 'down':
+      // Its copy is withheld.
+      return instance?.status !== 'UP';
+    case 'up':
+      return instance?.status === 'UP';
     case 'properties':
       return instance?.properties.changed === 'yes';
     case 'removal':
