@@ -214,8 +214,8 @@ function createLifecycle(
       decisions.setFollowing(parts.role.name === 'follower');
 
       hooks.noteReview();
-      parts.absenceWatch.start();
-      parts.reachability.start(saved);
+      parts.reachability.load(saved);
+      parts.absenceWatch.start(() => parts.reachability.look());
       housekeeping();
       const timer = every(parts.clock, housekeepingMs, housekeeping);
       subscriptions.push(() => timer.cancel());

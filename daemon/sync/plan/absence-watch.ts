@@ -22,13 +22,15 @@ export class AbsenceWatch {
     this.#clock = clock;
   }
 
-  start(): void {
+  /** `andThen` runs after each look at the peers. */
+  start(andThen: () => void): void {
     const dueMs = this.#clock.monotonicMs() + intervalMs;
     this.#timer = this.#clock.after(intervalMs, () => {
       const lateMs = this.#clock.monotonicMs() - dueMs;
       for (const peer of this.#state.peers.all.values()) peer.frozen(lateMs);
       this.#tick();
-      this.start();
+      andThen();
+      this.start(andThen);
     });
   }
   stop(): void {

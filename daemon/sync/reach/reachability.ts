@@ -25,8 +25,10 @@ import { Findings, isProven, reasonOf, wayOf } from './findings.ts';
 import { otherCopies, ProbeOrder, type OrderOptions } from './probe-order.ts';
 import { targetsOf } from './probed-copies.ts';
 
-/** Between two probes, and between two looks if there is nothing to probe. */
-const pauseMs = { busy: 200, idle: 1_000 };
+/** Between two probes. */
+const pauseMs = 200;
+/** How often `look` is called. */
+const lookMs = 1_000;
 /** Each looks at all copies of its site, and hundreds of sites may fall silent together. */
 const maxNewWatches = 20;
 /** Dead copies are found one after the other, and shared together. */
@@ -84,9 +86,12 @@ export class Reachability {
     });
   }
 
-  start(saved: ReadonlyMap<string, string>): void {
+  load(saved: ReadonlyMap<string, string>): void {
     for (const [key, value] of saved) this.overrideChanged(key, value);
-    this.#tick();
+  }
+  /** Begins to probe if something is due. It has no timer of its own while nothing is, so an idle syncer wakes no more often. */
+  look(): void {
+    if (this.#timer === undefined) this.#tick();
   }
   stop(): void {
     this.#timer?.cancel();
@@ -179,10 +184,10 @@ export class Reachability {
     const isProbing = isLeader() && prober.isOn && this.#probeNext();
     if (isLeader() && clock.monotonicMs() >= this.#sharedMs + shareEveryMs) this.#share();
     const isFallingSilent = (site: string): boolean =>
-      Math.abs((peers.get(site)?.silentForMs ?? 0) - reconnectMs) <= pauseMs.idle;
+      Math.abs((peers.get(site)?.silentForMs ?? 0) - reconnectMs) <= lookMs;
     const isBusy =
       isProbing || this.#order.running.size > 0 || [...this.#watches.keys()].some(isFallingSilent);
-    this.#timer = clock.after(pauseMs[isBusy ? 'busy' : 'idle'], () => this.#tick());
+    this.#timer = isBusy ? clock.after(pauseMs, () => this.#tick()) : undefined;
   }
 
   #reviewSites(): void {
