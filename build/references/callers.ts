@@ -32,18 +32,12 @@ const words = {
   no: both('**no**', '**否**'),
 };
 
-const reserve = both('`reserve: 1` in an import rule', '在导入规则中设置 `reserve: 1`');
 const contract = both(
   "register the contract at the caller's ServiceCenter, and restart the caller",
   '在调用方的 ServiceCenter 注册契约，然后重启调用方',
 );
 
 const causes: Readonly<Record<Cause, readonly [meaning: Localized, remedy: Localized]>> = {
-  'highest-version': [both('it depends on the highest version', '框架依赖最高的版本'), reserve],
-  'dead-address': [
-    both('it keeps calling an address that does not answer', '框架会继续调用没有响应的地址'),
-    reserve,
-  ],
   'cached-address': [
     both('it keeps the first address of each instance id', '框架一直使用每个实例 ID 最初的地址'),
     both('restart the caller', '重启调用方'),

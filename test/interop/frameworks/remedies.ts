@@ -4,16 +4,12 @@ import type { Cause } from './results.ts';
 import { copyContract } from './servicecenter.ts';
 import type { World } from './world.ts';
 
-const keepInReserve = (world: World) => world.setImportRules({ reserve: 1 });
-
 async function registerContract(world: World): Promise<void> {
   await copyContract(world.home.registry, world.nameOf('beside'), world.nameOf('alone'));
   await world.restartCallers();
 }
 
 export const remedies: Readonly<Record<Cause, (world: World) => Promise<void>>> = {
-  'highest-version': keepInReserve,
-  'dead-address': keepInReserve,
   'no-contract': registerContract,
   'contract-from-instance': registerContract,
   async 'fixed-contract'(world) {
