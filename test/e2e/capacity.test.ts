@@ -47,7 +47,7 @@ it('a syncer refuses a site that it has no memory for, both say so, and it follo
   await expect
     .poll(() => said(daemon, 'status'), patience)
     .toMatch(
-      /large has 12,100 services and instances, but this syncer has memory for only 11,18\d/,
+      /large has 12,100 services and instances, but this syncer has memory for only 6,98\d/,
     );
   await expect
     .poll(

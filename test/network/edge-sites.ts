@@ -64,7 +64,7 @@ export async function addReplicas([first, ...others]: readonly [
 ]): Promise<void> {
   const { codes } = await askJson<{ codes: string[] }>(first, 'replicas invite');
   await Promise.all(others.map((other, index) => askJson(other, `join ${codes[index]}`)));
-  await askJson(first, 'cluster switch --wait 3m');
+  await askJson(first, 'replicas switch --wait 3m');
 }
 
 /** Waits until each of these sites says that it is connected to all the others. */
