@@ -231,11 +231,12 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     servicesOf: (site) => state.keysOf(site),
     contested: state.alternatives.contested,
     placeOf: (site) => options.placeOf?.(site),
-    hasAnnouncedStop: ({ cluster: site, streamState, silentForMs, reportedLeftMs, heardHere }) =>
+    hasAnnouncedStop: ({ cluster: site, streamState, silentForMs, reportedLeftMs }) =>
       streamState === 'left' ||
       silentForMs < 0 ||
       reportedLeftMs !== undefined ||
-      (!heardHere && decisions.absenceOf(site)?.kind === 'away'),
+      // The goodbye still counts after our restart, and while the site connects again.
+      decisions.absenceOf(site)?.kind === 'away',
     isLeader: () => state.leads,
   });
   const held = new HeldRemovals(clock, decisions.add, state);

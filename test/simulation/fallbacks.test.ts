@@ -61,6 +61,9 @@ describe('a silent site', () => {
     site.leave();
     await site.pass(120);
     expect([site.offered(), site.probes]).toEqual([all, []]);
+    site.engine.peer('b').setStreamState('connecting', '');
+    await site.pass(10);
+    expect(site.offered()).toEqual(all);
     await site.restart();
     await site.pass(120);
     expect(site.offered()).toEqual(all);

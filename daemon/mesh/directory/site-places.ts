@@ -22,7 +22,8 @@ export function sitePlaces(
       present.length > 0
         ? present.some(({ info }) => info.dialsOut === true)
         : storedOf(site).some(({ dialsOut }) => dialsOut === 'there');
-    const hosts = [...present.map(({ address }) => address), ...hostsOf(site)];
+    // Two edges may well have the same private address.
+    const hosts = hostsOf(site);
     if (hosts.length > 0 && hosts.every(isThisMachine)) return 'this-machine';
     return isEdge ? 'edge' : undefined;
   };
