@@ -46,9 +46,7 @@ it('a syncer refuses a site that it has no memory for, both say so, and it follo
   const patience = { timeout: 120_000, interval: 500 };
   await expect
     .poll(() => said(daemon, 'status'), patience)
-    .toMatch(
-      /large has 12,100 services and instances, but this syncer has memory for only 6,98\d/,
-    );
+    .toMatch(/large has 12,100 services and instances, but this syncer has memory for only 6,98\d/);
   await expect
     .poll(
       async () => JSON.parse(await said(daemon, 'status', '--json')).figures.foreignInstances,
