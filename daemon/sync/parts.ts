@@ -230,7 +230,12 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     peers: peers.all,
     servicesOf: (site) => state.keysOf(site),
     contested: state.alternatives.contested,
-    placeOf: (site) => options.placeOf?.(site),
+    placeOf(site) {
+      const place = options.placeOf?.(site);
+      // An edge that moves to another registry has both its daemons on one machine.
+      const isOwn = place === 'edge' && state.moves.partnersOf(cluster).includes(site);
+      return isOwn ? 'this-machine' : place;
+    },
     hasAnnouncedStop: ({ cluster: site, streamState, silentForMs, reportedLeftMs }) =>
       streamState === 'left' ||
       silentForMs < 0 ||

@@ -95,7 +95,7 @@ export class Moves {
   /** Whether natives of this site may be gone already, although the view keeps them until that is proven. */
   get hasLostNatives(): boolean {
     return (
-      this.#partnersOf(this.#state.cluster).length > 0 && mayHaveLostData(this.#state.condition)
+      this.partnersOf(this.#state.cluster).length > 0 && mayHaveLostData(this.#state.condition)
     );
   }
 
@@ -120,7 +120,7 @@ export class Moves {
       .map((native) => ({ ...providerOf(native), native }))
       .filter(({ isUp }) => !isUp);
     if (down.length === 0) return [];
-    const partners = this.#partnersOf(this.#state.cluster);
+    const partners = this.partnersOf(this.#state.cluster);
     const living = wanted
       .filter((each) => partners.includes(siteOf(each)) && !each.quarantined)
       .map(candidateOf)
@@ -142,7 +142,7 @@ export class Moves {
     const keys = new Set(this.#keys.keysOf(this.#keys.nameOf(keyText))).add(keyText);
     const lost = new Map<string, Reason>();
     for (const [site, ofSite] of Map.groupBy(wanted, siteOf)) {
-      for (const partner of this.#partnersOf(site)) {
+      for (const partner of this.partnersOf(site)) {
         const losers =
           partner === here
             ? this.#twinsOfNatives(ofSite, keys)
@@ -218,7 +218,8 @@ export class Moves {
     );
   }
 
-  #partnersOf(site: string): readonly string[] {
+  /** Returns the sites with which a site is in a move. */
+  partnersOf(site: string): readonly string[] {
     return this.#active.flatMap(({ from, to }) =>
       from === site ? [to] : to === site ? [from] : [],
     );
