@@ -87,7 +87,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await expect(old.run(check)).rejects.toThrow('ended with 1:');
     await register(next, 'payments');
     await old.run(
-      'curl -fsS -X DELETE http://127.0.0.1:30100/v4/default/registry/microservices/orders?force=true',
+      'curl -fsS -X DELETE http://127.0.0.1:30100/v4/default/registry/microservices/orders/instances/first',
     );
     await old.until(check, 'can be switched off');
     await old.confirm(page.take('move finish'));

@@ -12,7 +12,8 @@ export async function register(machine: Machine, name: string): Promise<void> {
     `curl -fsS http://127.0.0.1:30100/v4/default/registry/microservices${path} -d ${shellWord(JSON.stringify(body))}`;
   const service = { serviceId: name, serviceName: name, appId: 'shop', version: '1.0.0' };
   const healthCheck = { mode: 'push', interval: 900, times: 3 };
-  const instance = { hostName: 'host', endpoints: [`rest://${machine.address}:8080`], healthCheck };
+  const endpoints = [`rest://${machine.address}:8080`];
+  const instance = { instanceId: 'first', hostName: 'host', endpoints, healthCheck };
   await machine.run([post('', { service }), post(`/${name}/instances`, { instance })].join('\n'));
 }
 
