@@ -57,7 +57,7 @@ import type { EngineCoordinator } from './role.ts';
 import { PortKeeper, type PortSettings } from './routes/port-keeper.ts';
 import { RouteProber } from './routes/route-prober.ts';
 import { Router } from './routes/router.ts';
-import { planCountsOf } from './views/peer-copies.ts';
+import { planCountsOf, servicesWithCopiesOf } from './views/peer-copies.ts';
 import { importReport } from './views/queries.ts';
 import { SiteKeys } from './site-keys.ts';
 
@@ -149,13 +149,10 @@ function createHeldSources(
   { state, plans, held, log, exporter, decisions }: Writing,
   { refused }: Reconciler,
 ): HeldSources {
-  const { view, lost, peers } = state;
+  const { view, peers } = state;
   return {
     removals: () => held.list(),
-    servicesOf: (site) =>
-      [...new Set([...view.keysWithCopiesOf(site), ...lost.keys()])].flatMap(
-        (key) => state.withParked(key) ?? [],
-      ),
+    servicesOf: (site) => servicesWithCopiesOf(state, site),
     copiesOf: (site) => view.copiesOf(site) + planCountsOf({ state, plans }, site).withheld,
     listedAt(site) {
       const peer = peers.all.get(site);

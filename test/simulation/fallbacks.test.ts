@@ -70,6 +70,44 @@ describe('a silent site', () => {
   });
 
   it.each([
+    [undefined, ['own']],
+    ['edge', all],
+  ] as const)(
+    'has a minute to connect after our restart only as an edge: %s',
+    async (place, expected) => {
+      const site = await besideSite(0, { ...unprobed, placeOf: () => place });
+      site.change(0, { endpoints: ['rest://10.0.0.0:80', 'rest://orders.example:80'] });
+      site.change(1, { endpoints: ['rest://10.0.0.1:80', 'rest://orders.example:80'] });
+      await site.pass(2);
+      // That takes 35 s.
+      await site.restart();
+      expect(site.offered()).toEqual(expected);
+      await site.pass(30);
+      expect(site.offered()).toEqual(['own']);
+    },
+  );
+
+  it.each([false, true])(
+    'shows the expiry of withheld copies; after a restart: %s',
+    async (restarts) => {
+      const rules = { ...defaultRules, absence: { kind: 'grace', seconds: 300 } } as const;
+      const site = await besideSite(2, { rules });
+      site.network.answer = () => 'silent';
+      await site.fallSilent();
+      const endMs = site.clock.nowMs() + 296_000;
+      await site.pass(10);
+      if (restarts) await site.restart();
+      await site.pass(2);
+      expect(site.offered()).toEqual(['own']);
+      const [peer] = site.engine.status().peers;
+      expect(peer?.marked).toBe(2);
+      // The last contact is stored some heartbeats ahead.
+      expect(peer?.expiresAtMs).toBeCloseTo(endMs + (restarts ? 14_000 : 0), -4);
+      expect(site.engine.quarantineEffect('b')).toMatchObject({ copies: 2, losing: [] });
+    },
+  );
+
+  it.each([
     ['failed probes', {}, ['own']],
     ['silence alone', unprobed, all],
   ])('yields to another version only because of probes: %s', async (_, options, expected) => {

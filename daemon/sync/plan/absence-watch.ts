@@ -7,7 +7,7 @@ import type { DirtySet } from './dirty-set.ts';
 import type { SyncState } from './state.ts';
 
 /** The end of a countdown is noticed at most this late. */
-const intervalMs = 1000;
+export const lookMs = 1000;
 
 export class AbsenceWatch {
   readonly #state: SyncState;
@@ -24,8 +24,8 @@ export class AbsenceWatch {
 
   /** `andThen` runs after each look at the peers. */
   start(andThen: () => void): void {
-    const dueMs = this.#clock.monotonicMs() + intervalMs;
-    this.#timer = this.#clock.after(intervalMs, () => {
+    const dueMs = this.#clock.monotonicMs() + lookMs;
+    this.#timer = this.#clock.after(lookMs, () => {
       const lateMs = this.#clock.monotonicMs() - dueMs;
       for (const peer of this.#state.peers.all.values()) peer.frozen(lateMs);
       this.#tick();

@@ -13,7 +13,7 @@ const failuresNeeded = 5;
 const overdueMs = 3_000;
 /** Between two samples while they keep saying the same. Long if no copy would be withheld anyway. */
 const pauseMs = { contested: 2_000, other: 60_000 };
-/** After our start, a site has this long to connect before its samples count. */
+/** After our start, a site has this long to connect before it can count as dark. */
 const connectMs = 10_000;
 
 export interface Sample extends Candidate {
@@ -98,7 +98,7 @@ export class DarkWatch {
   /** Returns the verdict, which stays as it is until more is known. */
   judge(
     peer: PeerState,
-    hasAnnouncedStop: boolean,
+    { hasAnnouncedStop, isEdge }: Record<'hasAnnouncedStop' | 'isEdge', boolean>,
     { dark, hasAnswered }: Findings,
   ): Findings['dark'] {
     const { streamState, silentForMs, heardHere, listeningForMs } = peer;
@@ -108,7 +108,9 @@ export class DarkWatch {
     if (streamState === 'connected' || this.isLit || (!isProbed && hasAnnouncedStop))
       return undefined;
     const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
-    const mayBeConnecting = !heardHere && listeningForMs < (isProbed ? connectMs : startGraceMs);
+    // We cannot dial an edge, which pauses between its attempts.
+    const waitMs = isEdge && !isProbed ? startGraceMs : connectMs;
+    const mayBeConnecting = !heardHere && listeningForMs < waitMs;
     if (!isSilent || mayBeConnecting || (isSampled && this.#failed < failuresNeeded)) return dark;
     return isProbed ? 'probed' : 'silent';
   }

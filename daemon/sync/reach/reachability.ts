@@ -9,6 +9,7 @@ import { hostPort } from '../../support/address.ts';
 import type { Timer } from '../../support/clock.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { ProbeResult } from '../peers/prober.ts';
+import { lookMs } from '../plan/absence-watch.ts';
 import type { AddressedCopy, ProbedCopy } from '../plan/desired.ts';
 import type { AddressFacts } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
@@ -27,8 +28,6 @@ import { targetsOf } from './probed-copies.ts';
 
 /** Between two probes. */
 const pauseMs = 200;
-/** How often `look` is called. */
-const lookMs = 1_000;
 /** Each looks at all copies of its site, and hundreds of sites may fall silent together. */
 const maxNewWatches = 20;
 /** Dead copies are found one after the other, and shared together. */
@@ -223,9 +222,9 @@ export class Reachability {
   #judge(peer: PeerState): void {
     const { cluster: site } = peer;
     const before = this.#findings.get(site)?.dark;
-    const dark = this.#watches
-      .get(site)
-      ?.judge(peer, this.#options.hasAnnouncedStop(peer), this.#of(site));
+    const { hasAnnouncedStop, placeOf } = this.#options;
+    const facts = { hasAnnouncedStop: hasAnnouncedStop(peer), isEdge: placeOf(site) === 'edge' };
+    const dark = this.#watches.get(site)?.judge(peer, facts, this.#of(site));
     if (dark === before) return;
     this.#of(site).dark = dark;
     this.#unshared.add(site);

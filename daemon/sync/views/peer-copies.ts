@@ -23,9 +23,14 @@ export function countCopies({ peers, view }: SyncState, { cluster, isClosed }: P
     .reduce((sum, name) => sum + view.copiesOf(name) - (isClosed ? 0 : view.aliasesOf(name)), 0);
 }
 
-export function servicesWithCopiesOf({ peers, view }: SyncState, site: string): LocalService[] {
-  const keys = new Set(peers.namesOf(site).flatMap((name) => [...view.keysWithCopiesOf(name)]));
-  return [...keys].flatMap((keyText) => view.byKey(keyText) ?? []);
+/** Parked copies count too. */
+export function servicesWithCopiesOf(state: SyncState, site: string): LocalService[] {
+  const names = state.peers.namesOf(site);
+  const keys = new Set(names.flatMap((name) => [...state.view.keysWithCopiesOf(name)]));
+  for (const { copy, local, withheld } of state.lost.all()) {
+    if (withheld !== undefined && names.includes(copy.stamp.originCluster)) keys.add(local.keyText);
+  }
+  return [...keys].flatMap((keyText) => state.withParked(keyText) ?? []);
 }
 
 export function planCountsOf(

@@ -194,7 +194,7 @@ function peerStatus(sources: StatusSources, peer: PeerState): PeerStatus {
     held: names.reduce((sum, name) => sum + sources.held.waitingOf(name), 0),
     heldThere:
       peer.streamState === 'connected' ? peer.health.held?.[sources.state.cluster] : undefined,
-    expiresAtMs: copies === 0 ? undefined : earliestExpiry(sources, peer),
+    expiresAtMs: copies + withheld === 0 ? undefined : earliestExpiry(sources, peer),
     awayUntilMs: peer.awayUntilMs,
     paused: pause !== undefined,
     exportPaused: sources.log.isPausedFor(cluster) || undefined,
@@ -244,7 +244,9 @@ function countMarked(state: SyncState, peer: PeerState): number {
   let marked = 0;
   for (const { service, copies } of copiesByService(state, peer)) {
     if (!isInQuarantine(state, copies[0], service)) continue;
-    marked += copies.filter(({ instance }) => instance.status !== 'UP').length;
+    // Parked copies are counted as withheld.
+    const registered = copies.flatMap(({ instance }) => state.view.copy(instance) ?? []);
+    marked += registered.filter(({ instance }) => instance.status !== 'UP').length;
   }
   return marked;
 }
