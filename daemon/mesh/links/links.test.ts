@@ -58,6 +58,39 @@ it.each([
   expect(await south.ask('north')).toEqual(['north answers south in secret']);
 });
 
+it('closes a spare link only when its request has been answered', async () => {
+  const hub = await start('hub');
+  const lab = await start('lab', { code: hub.invite() });
+  const { promise: isDone, resolve: finish } = Promise.withResolvers<void>();
+  const answer = vi.fn(() => isDone.then(() => Buffer.from('done')));
+  lab.calls.answer('who', answer);
+  // As after a restart of lab, the workstation reaches it before the hub offers a route.
+  const { receive } = RouteTable.prototype;
+  const late: (() => void)[] = [];
+  const receiving = vi.spyOn(RouteTable.prototype, 'receive');
+  onTestFinished(() => receiving.mockRestore());
+  receiving.mockImplementation(function (this: RouteTable<Neighbour>, link, routes) {
+    const announced = routes.announced.filter(({ member }) => member?.site === link.peer.site);
+    if (this.self.site === 'ops') late.push(() => receive.call(this, link, routes));
+    receive.call(this, link, this.self.site === 'ops' ? { ...routes, announced } : routes);
+  });
+  const ops = await start('ops', { code: hub.invite(), isEdge: true });
+  const linksOfOps = () => ops.links.rejoin().then(() => ops.links.status().links);
+  await expect.poll(linksOfOps, patiently).toHaveLength(1);
+  ops.directory.reportReached({ site: 'lab', gossip: '127.0.0.1:1', rpc: lab.address });
+  await expect.poll(linksOfOps, patiently).toHaveLength(2);
+  const asked = ops.ask('lab');
+  await expect.poll(() => answer.mock.calls, patiently).toHaveLength(1);
+
+  receiving.mockRestore();
+  for (const deliver of late) deliver();
+  const relays = () => ops.links.rejoin().then(() => ops.links.status().sites.get('lab')?.relays);
+  await expect.poll(relays, patiently).toEqual(['hub']);
+  finish();
+  expect(await asked).toEqual(['done']);
+  await expect.poll(linksOfOps, patiently).toHaveLength(1);
+});
+
 it('tells the other edges of an expulsion, and keeps the new key from the expelled one', async () => {
   const { hub, north, south } = await startHubWithEdges();
   const oldKeys = south.closedPool.keys;

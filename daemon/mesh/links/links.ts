@@ -242,7 +242,7 @@ export class Links {
       const { closedPool, clock } = this.#options;
       this.#checked = { atMs: clock.monotonicMs(), neighbours: closedPool.neighbours };
       this.#judge();
-      findSpareLink(this.#network)?.link.close('it is no longer needed');
+      this.#network.shed(findSpareLink(this.#network));
       this.#dialer.check();
       if (this.#dialer.hasTriedAll) this.#decide();
       this.#scope.blockOthers();

@@ -33,6 +33,7 @@ export interface MemberLink extends Neighbour, Omit<LinkFacts, 'peer'> {
   readonly since: Moment;
   /** Whether the other side has announced routes, which shows that it uses the link. */
   isInUse: boolean;
+  isSpare: boolean;
   /** Whether the side that was dialled can dial the other one. */
   isReachable: boolean;
 }
@@ -107,6 +108,7 @@ export class Network {
       }),
       since: new Moment(clock),
       isInUse: false,
+      isSpare: false,
       isReachable,
       get isOpen() {
         return link.state === 'open';
@@ -121,6 +123,17 @@ export class Network {
   openTunnel({ member, link }: MemberRoute, service: 'rpc' | 'ping' | 'dial'): TunnelStream {
     const open = { to: member.id, service, from: this.self.rpc, relays: [] };
     return new TunnelStream(link.tunnels.open(open));
+  }
+
+  /** Moves the routes away from `spare`, and closes it once our requests and calls on it have ended. To be repeated until then. */
+  shed(spare: MemberLink | undefined): void {
+    for (const link of this.#links) {
+      if (link.isSpare === (link === spare)) continue;
+      link.isSpare = link === spare;
+      this.routes.reconsider(link);
+    }
+    if (spare?.isOpen === true && spare.tunnels.hasOwn) return;
+    spare?.link.close('it is no longer needed');
   }
 
   close(reason: string): void {

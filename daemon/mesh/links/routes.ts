@@ -10,6 +10,8 @@ export interface Neighbour {
   readonly peer: Relay;
   /** False while the link is suspended. */
   readonly isOpen: boolean;
+  /** It is about to be closed, so its routes yield to all other open ones. */
+  readonly isSpare?: boolean;
   announce(routes: Routes): void;
 }
 
@@ -78,7 +80,7 @@ export class RouteTable<Link extends Neighbour> {
     this.#choose(ids);
   }
 
-  /** Chooses again, because a link was suspended or resumed. */
+  /** Chooses again, because a link was suspended or resumed, or has become spare. */
   reconsider(link: Link): void {
     this.#choose([...(this.#links.get(link)?.offered.keys() ?? [])]);
   }
@@ -127,7 +129,8 @@ export class RouteTable<Link extends Neighbour> {
 
   #costOf({ link, relays }: Route<Link>): number {
     const isWanted = relays.length === 0 || this.#options.pinned().includes(link.peer.site);
-    return (link.isOpen ? 0 : 100) + (isWanted ? 0 : 10) + relays.length;
+    const ofLink = link.isOpen ? (link.isSpare === true ? 50 : 0) : 100;
+    return ofLink + (isWanted ? 0 : 10) + relays.length;
   }
 
   #announce(link: Link, ids: readonly string[]): void {

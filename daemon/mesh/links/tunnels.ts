@@ -40,6 +40,11 @@ export class Tunnels {
     this.#nextId = options.isDialer ? 1 : 2;
   }
 
+  /** Whether a tunnel that we have opened is still open. */
+  get hasOwn(): boolean {
+    return this.#open.keys().some((id) => id % 2 === this.#nextId % 2);
+  }
+
   open(open: Open): Segment {
     const id = this.#nextId;
     this.#nextId += 2;
