@@ -93,6 +93,10 @@ export class ConfigFile {
     return sealedText(plain, keys, sealing);
   }
 
+  isSealed(text: string | undefined): boolean {
+    return this.#input.sealing !== undefined && text !== undefined && this.sealed(text) === text;
+  }
+
   /** Throws `settings.unwritable`. */
   write(text: string, previous: string): void {
     makeDirectory(dirname(this.path));

@@ -1,4 +1,4 @@
-// What a change of the configuration would do. Nothing is written here: access.ts commits the plan.
+// What a change of the configuration would do. Nothing is written here: write.ts commits the plan.
 
 import { isManager } from '../../model/person.ts';
 import type { LoadedConfig } from '../load.ts';
