@@ -119,15 +119,16 @@ describe('two protocols under one name', () => {
     },
   );
 
-  it.for([
-    ['eureka', {}],
-    ['consul', {}],
-    ['nacos', { pay: [1] }],
-  ] as const)('an application of Dubbo by itself is at %s %j', async ([kind, expected]) => {
-    const { offer, found } = await site(kind);
-    await offer('nacos', [{ ...speaking(1, 'dubbo', 20_880), metadata: dubbo }]);
-    expect(found()).toEqual(expected);
-  });
+  it.for(['eureka', 'consul', 'nacos'])(
+    'leave it to Dubbo at %s until HTTP comes',
+    async (kind) => {
+      const { offer, found } = await site(kind);
+      await offer('nacos', [{ ...speaking(1, 'dubbo', 20_880), metadata: dubbo }]);
+      expect(found()).toEqual({ pay: [1] });
+      await offer('zookeeper', [{ at: 2 }]);
+      expect(found()).toEqual({ pay: [2] });
+    },
+  );
 
   it('do not leave it to a copy that cannot work', async () => {
     const { offer, found } = await site();

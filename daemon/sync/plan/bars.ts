@@ -36,8 +36,6 @@ const lingerMs = 300_000;
 
 /** The other kinds change the names that would break a gateway. */
 const kindsWithGateways = new Set(['eureka', 'consul', 'nacos', 'zookeeper']);
-/** Whoever asks for a name here gets a bare port, and takes it for HTTP. */
-const kindsWithoutDubbo = new Set(['eureka', 'consul']);
 
 export interface BarsOptions {
   readonly cluster: string;
@@ -231,13 +229,12 @@ export class Bars {
     // A service may change its own protocol.
     const rival = isOwn ? found : this.#linger(lingering, protocols.join(), found);
     if (lingering.size > 0) this.#rivals.set(contribution, lingering);
-    const isForeign = isApplication && kindsWithoutDubbo.has(kind) && own.home.kind !== kind;
-    if (rival === undefined && !isForeign) return undefined;
+    if (rival === undefined) return undefined;
     const isWhole = [...this.#speakersOf(own)].every((each) => each.protocols[0] === all[0]);
     const barred = { protocol: protocols[0] ?? '', original: originalOf(source), isWhole };
     return {
       reason: barredByProtocol(own, barred, rival, this.#contributions.rules.source, isTaken),
-      ports: rival === undefined || isApplication ? new Set() : rival.ports,
+      ports: isApplication ? new Set() : rival.ports,
     };
   }
 

@@ -13,7 +13,7 @@ import { matchedName } from '../rules/rules.ts';
 import { narrowed, ruleLine } from '../rules/sharing.ts';
 import { allScopes, partsApart } from './lookup-names.ts';
 import { byClaim, titleOf, type Member } from './members.ts';
-import { dubbo, http } from './protocols.ts';
+import { dubbo } from './protocols.ts';
 
 /** Whether another service here has a name already. */
 type IsTaken = (name: string) => boolean;
@@ -48,11 +48,11 @@ export function barredByName(own: Member, rules: Rules, isTaken: IsTaken): Reaso
   return because('barred-name', { name, ...ruleValues(own, rule, rules) });
 }
 
-/** `isWhole`: all instances of its service speak this protocol. Without a `rival`, no framework here speaks it. */
+/** `isWhole`: all instances of its service speak this protocol. */
 export function barredByProtocol(
   own: Member,
   barred: { readonly protocol: string; readonly original: Instance; readonly isWhole: boolean },
-  rival: { readonly member: Member; readonly protocol: string } | undefined,
+  rival: { readonly member: Member; readonly protocol: string },
   rules: Rules,
   isTaken: IsTaken,
 ): Reason {
@@ -66,9 +66,9 @@ export function barredByProtocol(
     isWhole && !isUseless
       ? renaming(own, { cluster, app }, `${name}-${protocol}`, rules, isTaken)
       : { match: { cluster, app, service, ...matchOf(original) }, action: 'exclude' };
-  const holder = { ...holderValues(rival?.member ?? own), theirs: rival?.protocol ?? http };
+  const holder = { ...holderValues(rival.member), theirs: rival.protocol };
   const values = { name, protocol, ...holder, ...ruleValues(own, rule, rules) };
-  return because(rival === undefined ? 'barred-dubbo' : 'barred-protocol', values);
+  return because('barred-protocol', values);
 }
 
 /** Returns what tells an instance from those of its service that speak another protocol. */

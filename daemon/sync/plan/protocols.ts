@@ -53,7 +53,7 @@ export function tellingPortOf({ endpoints }: Pick<Instance, 'endpoints'>): numbe
   return /^(80|443|8\d{3})$/.test(String(port)) ? undefined : port;
 }
 
-/** Among copies, HTTP keeps the name, because callers assume it. */
+/** Among copies, HTTP keeps the name, because callers assume it: also at a ServiceCenter (`ignoresSchemes` in model/frameworks.ts). */
 export function byPreference(one: string, other: string): number {
   return Number(other === http) - Number(one === http) || one.localeCompare(other, 'en');
 }
