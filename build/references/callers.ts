@@ -38,10 +38,6 @@ const contract = both(
 );
 
 const causes: Readonly<Record<Cause, readonly [meaning: Localized, remedy: Localized]>> = {
-  'cached-address': [
-    both('it keeps the first address of each instance id', '框架一直使用每个实例 ID 最初的地址'),
-    both('restart the caller', '重启调用方'),
-  ],
   'no-contract': [both('it needs a contract', '框架需要契约'), contract],
   'contract-from-instance': [
     both(

@@ -206,6 +206,7 @@ function createLifecycle(
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
       state.lost.load(saved);
+      for (const { copy } of state.lost.all()) state.view.addresses.removed(copy.instance);
       parts.moveMemory.load(saved);
       parts.downWatch.load(saved);
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));

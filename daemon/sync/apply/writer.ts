@@ -6,6 +6,7 @@ import type { Reason } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { stampKeys } from '../../model/stamp.ts';
+import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
 import { failedRemoval } from '../../registry/write-failure.ts';
 import type { Clock } from '../../support/clock.ts';
@@ -20,7 +21,7 @@ import { awaitsReplacement } from '../plan/make-before-break.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { Router } from '../routes/router.ts';
-import { copyHash, copyIdOf } from '../rules/copy.ts';
+import { copyHash, copyIdOf, firstIdOf } from '../rules/copy.ts';
 import { outOfServiceAt } from '../rules/copy-status.ts';
 import { isRouted } from '../rules/routed-copy.ts';
 import { isReplaced } from './replaced.ts';
@@ -253,6 +254,8 @@ export class Writer {
     if (!ensured.ok) return ensured;
     const serviceId = ensured.value;
     const copy = state.desired.build({ ...planned, source: current }, role.epoch, serviceId);
+    // Another address may need another id, which the next plan knows.
+    if (current !== planned.source && !hasSameEndpoints(copy, planned)) return undefined;
     // The planned hash is still right, unless the peer has changed the instance since.
     const hash = current === planned.source ? planned.hash : copyHash(copy);
     const { domain, project } = contribution.service;
@@ -261,14 +264,15 @@ export class Writer {
     const isRepeat =
       current.wasWritten ||
       (isInherited && (await readBack.isThere(peer.cluster, ref, hash, signal)));
-    const before = state.view.copy(ref)?.instance;
+    const copies = state.view.byId(serviceId)?.copies;
+    const before = state.view.addresses.present(firstIdOf(copy.instanceId), copies);
     const result = await verifier.put(contribution.service, copy, signal);
     if (!result.ok) {
       this.#noteFailure(result.failure, serviceId, keyText);
       return result;
     }
     state.view.putInstance(copy, hash);
-    if (before !== undefined) state.view.noteReplaced(before, copy);
+    if (before?.instanceId === copy.instanceId) state.view.noteReplaced(before, copy);
     current.wasWritten = true;
     this.#events.emit({
       type: 'put',
@@ -277,7 +281,8 @@ export class Writer {
       hash,
       planned,
       source: current,
-      isNew,
+      // A copy with a new id for its new address is the same copy for people.
+      isNew: isNew && (before === undefined || before.instanceId === copy.instanceId),
       before,
       isRepeat,
     });
@@ -339,8 +344,9 @@ export class Writer {
     if (!result.ok) return failedRemoval(result.failure);
     // Not earlier: a job may begin before the plan that made it is stored.
     const plan = this.#options.plans.of(local.keyText)?.plan;
-    const wasDuplicate = hasDuplicate(local, copy, cause);
     view.removeInstance(instance.serviceId, instance.instanceId);
+    const successor = view.addresses.present(firstIdOf(instance.instanceId), local.copies);
+    const wasDuplicate = successor !== undefined || hasDuplicate(local, copy, cause);
     this.#events.emit({
       type: 'removed',
       ref,

@@ -19,6 +19,7 @@ import { hasSameContent, hasSameEndpoints } from '../../registry/codec/instance-
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash } from '../rules/copy.ts';
 import { roughName } from '../rules/dubbo-names.ts';
+import { CopyAddresses } from './copy-addresses.ts';
 import { KeysByName } from './keys-by-name.ts';
 
 /** An instance in the local registry that a syncer wrote. */
@@ -62,7 +63,7 @@ export interface LocalService {
   readonly copies: ReadonlyMap<string, LocalCopy>;
   /** Grows with each change of the service or its instances. */
   readonly revision: number;
-  /** The ids of copies that we have given other endpoints. Some callers keep using the former ones. */
+  /** The copies that we have given other endpoints under the same id. Some callers keep using the former ones. */
   readonly readdressed?: ReadonlySet<string>;
 }
 
@@ -82,6 +83,7 @@ export class LocalView {
   onRemoved:
     | ((local: LocalService, instance: Instance, copy: LocalCopy | undefined) => void)
     | undefined;
+  readonly addresses = new CopyAddresses();
   readonly #byId = new Map<string, Entry>();
   readonly #byKey = new Map<string, Entry>();
   /** `withoutVersion` → the service in each of its versions. */
@@ -249,6 +251,7 @@ export class LocalView {
       const copy = new StampedCopy(instance, hash ?? copyHash(instance));
       entry.copies.set(instance.instanceId, copy);
       this.#noteAdopted(copy);
+      this.addresses.put(instance);
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
       this.#count(stamp.originCluster, entry.keyText, 1);
       if (isAlias(instance)) this.#countAlias(stamp.originCluster, 1);
@@ -315,6 +318,7 @@ export class LocalView {
     const copy = entry.copies.get(instanceId);
     const instance = copy?.instance ?? entry.natives.get(instanceId);
     if (!this.#drop(entry, instanceId)) return false;
+    if (copy !== undefined) this.addresses.removed(copy.instance);
     if (instance !== undefined) this.onRemoved?.(entry, instance, copy);
     return true;
   }
@@ -341,6 +345,7 @@ export class LocalView {
     const copy = entry.copies.get(instanceId);
     if (copy === undefined) return false;
     entry.copies.delete(instanceId);
+    this.addresses.drop(copy.instance);
     const { originCluster, originInstance } = copy.stamp;
     const adoptedId = copy.instance.properties[stampKeys.adopted];
     const adopted = this.adopted(originCluster, originInstance)?.instance;

@@ -10,7 +10,15 @@ import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import { leaseSecondsFor } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
-import { asAdopted, buildCopy, copyHash, copyInstanceId, type CopyOptions } from '../rules/copy.ts';
+import {
+  asAdopted,
+  buildCopy,
+  copyHash,
+  copyInstanceId,
+  firstIdOf,
+  idAtAddress,
+  type CopyOptions,
+} from '../rules/copy.ts';
 import { copiedStatus, outOfServiceAt } from '../rules/copy-status.ts';
 import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
@@ -44,7 +52,7 @@ export interface DerivedOptions {
   readonly normalise: (instance: Instance) => Instance;
   /** Copies get at least this lease, even if their policy is shorter. */
   readonly minLeaseSeconds: number;
-  readonly view: Pick<LocalView, 'adopted' | 'byKey'>;
+  readonly view: Pick<LocalView, 'addresses' | 'adopted' | 'byKey'>;
 }
 
 export class DerivedCopies {
@@ -67,19 +75,45 @@ export class DerivedCopies {
     this.#view = view;
   }
 
+  /** Returns the id under which the registry has or had the copy. A new address changes it later, in `readdressed`. */
   copyId(contribution: Contribution, source: PeerInstance): string {
     const { cluster } = contribution.peer;
     const { serviceId } = contribution.source;
     if (contribution.aliasOf !== undefined) {
       const instanceId = `${source.instanceId}\n${contribution.service.name}`;
-      return copyInstanceId({ cluster, serviceId, instanceId });
+      return this.#latestId(contribution, copyInstanceId({ cluster, serviceId, instanceId }));
     }
     return (
       this.#adoptedOf(contribution, source)?.instanceId ??
       (this.#keepsId(contribution, source)
         ? source.instanceId
-        : copyInstanceId({ cluster, serviceId, instanceId: source.instanceId }))
+        : this.#latestId(
+            contribution,
+            copyInstanceId({ cluster, serviceId, instanceId: source.instanceId }),
+          ))
     );
+  }
+
+  /** Returns `wanted` with a new id, if callers know its present one with another address (local/copy-addresses.ts). */
+  readdressed(wanted: DesiredInstance): DesiredInstance {
+    const { contribution, source, adopted, quarantined, route, endpoints } = wanted;
+    if (adopted !== undefined || wanted.copyId === source.instanceId) return wanted;
+    // It has no new address before it has its ports.
+    if (route?.isReady === false) return wanted;
+    const latest = this.#latest(contribution, wanted.copyId);
+    if (latest === undefined || hasSameEndpoints(latest, wanted)) return wanted;
+    const copyId = idAtAddress(wanted.copyId, endpoints);
+    const { hash } = this.read(contribution, source, quarantined, route, copyId);
+    return { ...wanted, copyId, hash };
+  }
+
+  #latestId(contribution: Contribution, copyId: string): string {
+    return this.#latest(contribution, copyId)?.instanceId ?? firstIdOf(copyId);
+  }
+
+  #latest({ keyText }: Contribution, copyId: string) {
+    if (this.#kind !== serviceCenterKind) return undefined;
+    return this.#view.addresses.latest(firstIdOf(copyId), this.#view.byKey(keyText)?.copies);
   }
 
   #keepsId(contribution: Contribution, source: PeerInstance): boolean {
@@ -95,7 +129,10 @@ export class DerivedCopies {
 
   /** Returns `copyId` without hashing, if the copy was derived before. */
   knownId(contribution: Contribution, source: PeerInstance): string {
-    return this.#known(contribution, source)?.copyId ?? this.copyId(contribution, source);
+    const known = this.#known(contribution, source)?.copyId;
+    return known === undefined
+      ? this.copyId(contribution, source)
+      : this.#latestId(contribution, known);
   }
 
   /** Returns the copy with whichever status and route it was last derived. */
@@ -122,6 +159,7 @@ export class DerivedCopies {
       known.quarantined === quarantined &&
       known.route?.contentKey === route?.contentKey &&
       known.originKind === contribution.peer.registryKind &&
+      known.copyId === this.#latestId(contribution, known.copyId) &&
       known.adopted === this.#adoptedOf(contribution, source) &&
       (known.adopted !== undefined ||
         (known.copyId === source.instanceId) === this.#keepsId(contribution, source));
@@ -140,9 +178,9 @@ export class DerivedCopies {
     source: PeerInstance,
     quarantined: boolean,
     route?: Route,
+    copyId = this.copyId(contribution, source),
   ): Derived {
     const adopted = this.#adoptedOf(contribution, source);
-    const copyId = this.copyId(contribution, source);
     const options = { quarantined, epoch: 0, localServiceId: '', copyId, route };
     const { original, problem } = importable(contribution, source);
     const copy = original && this.#copy(contribution, original, options, adopted);

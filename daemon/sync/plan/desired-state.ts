@@ -52,7 +52,7 @@ export class DesiredState extends Contributions {
   readonly #addressFacts: DesiredOptions['addressFacts'];
   readonly #alternatives: DesiredOptions['alternatives'];
   readonly #heedsStatus: boolean;
-  readonly #routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
+  readonly routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
   readonly keepsAccessLists: () => boolean;
@@ -65,7 +65,7 @@ export class DesiredState extends Contributions {
     this.#addressFacts = options.addressFacts;
     this.#alternatives = options.alternatives;
     this.#heedsStatus = heedsStatus(options.kind);
-    this.#routeOf = (contribution, source) => {
+    this.routeOf = (contribution, source) => {
       const copies = options.view.byKey(contribution.keyText)?.copies;
       return options.routeOf(
         contribution,
@@ -108,7 +108,8 @@ export class DesiredState extends Contributions {
       instances.length > 0 && hasRivals
         ? without(instances, conflictsIn(instances, local, this.#moves), 'conflict', leftOut)
         : instances;
-    return { instances: without(winners, this.#yielding(winners), 'fallback', leftOut), leftOut };
+    const written = without(winners, this.#yielding(winners), 'fallback', leftOut);
+    return { instances: written.map((each) => this.#copies.readdressed(each)), leftOut };
   }
 
   /** Returns, by copy id, why fallbacks yield to a better instance. */
@@ -160,7 +161,7 @@ export class DesiredState extends Contributions {
           ? because('coordinator')
           : because('reserve', { natives: enough, rule: verdict.ruleName });
     for (const instance of source.instances.values()) {
-      const route = verdict.via && this.#routeOf(contribution, instance);
+      const route = verdict.via && this.routeOf(contribution, instance);
       const derived = this.#copies.cached(contribution, instance, quarantined, route);
       const { copyId, problem, endpoints, isHostLocal, status } = derived;
       const out = (code: LeftOut['code'], reason: Reason): void => {

@@ -4,9 +4,9 @@ import { hasPublicKey } from '../../model/frameworks.ts';
 import { because } from '../../model/reason.ts';
 import { instanceRecordKey } from '../../model/records.ts';
 import { serviceTitle, addressText } from '../../model/service.ts';
-import { isAlias } from '../../model/stamp.ts';
+import { isAlias, stampKeys } from '../../model/stamp.ts';
 import { absencePhase, startGraceMs } from '../rules/absence.ts';
-import { copyIdOf, endpointKeys } from '../rules/copy.ts';
+import { copyIdOf, endpointKeys, firstIdOf } from '../rules/copy.ts';
 import { policyOf } from './copy-policy.ts';
 import { isConfirmed, type Contribution, type DesiredService, type LeftOut } from './desired.ts';
 import type { DesiredState } from './desired-state.ts';
@@ -52,7 +52,8 @@ export function findRemovalCause(
     return renamedCause(copy, local, contribution, { state, desired, desiredState });
   }
   const excluded = leftOut ?? excludedBy(contribution);
-  if (live && contribution && excluded === undefined && isAlias(copy.instance)) {
+  const successor = live ? atNewAddress(copy, local, desired) : undefined;
+  if (live && contribution && excluded === undefined && !successor && isAlias(copy.instance)) {
     return aliasCause(copy, local, contribution, { state, desiredState });
   }
   const policy = policyOf(copy, local.service, peer, desiredState);
@@ -64,7 +65,8 @@ export function findRemovalCause(
     cluster: originCluster,
     leftOut: excluded,
     replacement:
-      live && contribution ? replacementOf(copy, contribution, state, desiredState) : undefined,
+      successor ??
+      (live && contribution ? replacementOf(copy, contribution, state, desiredState) : undefined),
     // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
     takenOver: wasHeard && isSilent ? takenOverBy(copy, local, desired) : undefined,
     live,
@@ -102,6 +104,25 @@ function renamedCause(
         reason: because('renamed', { from: stamp.originCluster, to: peer.cluster }),
       }
     : awaiting({ keyText, where: serviceTitle(service), present: false });
+}
+
+/** For each plan, the wanted ids by `firstIdOf`. */
+const wantedIds = new WeakMap<DesiredService, ReadonlyMap<string, string>>();
+
+/** Returns the copy that replaces this one in its own service, because its address has changed. */
+function atNewAddress(
+  { instance }: LocalCopy,
+  { keyText, service, copies }: LocalService,
+  desired: DesiredService,
+): Replacement | undefined {
+  const ids =
+    wantedIds.get(desired) ??
+    new Map(desired.instances.map(({ copyId }) => [firstIdOf(copyId), copyId]));
+  wantedIds.set(desired, ids);
+  const copyId = ids.get(firstIdOf(instance.instanceId));
+  if (copyId === undefined) return undefined;
+  const where = `${serviceTitle(service)}, instance ${copyId}`;
+  return { keyText, where, present: copies.has(copyId) };
 }
 
 /** For each plan, by `placeOf`: how many more copies are wanted than unwanted. */
@@ -149,7 +170,7 @@ function aliasCause(
     !replacement.present &&
     desiredState
       .desired(contribution.keyText, view)
-      .instances.some((each) => each.copyId === copyId);
+      .instances.some((each) => firstIdOf(each.copyId) === copyId);
   return isAwaited
     ? awaiting(replacement)
     : { kind: 'decision', reason: because('spelling-unused', { name: local.service.name }) };
@@ -163,8 +184,9 @@ function replacementOf(
   desiredState: DesiredState,
 ): Replacement {
   const { keyText, service, source } = contribution;
-  // The id of a copy with a public key depends on other sites (kept-ids.ts).
-  const original = hasPublicKey(instance) ? source.instances.get(stamp.originInstance) : undefined;
+  // The id depends on other sites (kept-ids.ts), and on the addresses that the copy has had.
+  const keepsId = stampKeys.adopted in instance.properties && !hasPublicKey(instance);
+  const original = keepsId ? undefined : source.instances.get(stamp.originInstance);
   const copyId =
     original === undefined
       ? copyIdOf(instance, stamp)

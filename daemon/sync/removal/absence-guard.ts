@@ -10,7 +10,7 @@ import type { DesiredService } from '../plan/desired.ts';
 import { judgeAbsences } from '../plan/guard.ts';
 import type { MissingCopy, ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
-import { copyIdOf } from '../rules/copy.ts';
+import { copyIdOf, firstIdOf } from '../rules/copy.ts';
 import type { HeldRemovals } from './held-removals.ts';
 import { MassLosses, type Certainty } from './mass-losses.ts';
 import type { RefusedEndpoints } from './refused-endpoints.ts';
@@ -107,14 +107,17 @@ export class AbsenceGuard {
     before: DesiredService | undefined,
     local: LocalService | undefined,
   ): void {
+    const { addresses } = this.#options.state.view;
     const gone = new Map<string, string>();
     for (const { copyId, contribution } of before ? [...before.instances, ...before.leftOut] : []) {
-      gone.set(copyId, contribution.peer.cluster);
+      gone.set(firstIdOf(copyId), contribution.peer.cluster);
     }
     for (const { copyId, contribution } of [...now.instances, ...now.leftOut]) {
-      if (gone.delete(copyId)) continue;
-      const hasCopy = local?.copies.has(copyId) === true;
-      this.#replacementsOf(contribution.peer.cluster).arrived({ keyText, copyId }, hasCopy);
+      // A new address is no new instance, which could replace a missing one.
+      const ref = { keyText, copyId: firstIdOf(copyId) };
+      if (gone.delete(ref.copyId)) continue;
+      const hasCopy = addresses.present(ref.copyId, local?.copies) !== undefined;
+      this.#replacementsOf(contribution.peer.cluster).arrived(ref, hasCopy);
     }
     for (const [copyId, site] of gone) this.#replacementsOf(site).left({ keyText, copyId });
   }
@@ -159,9 +162,10 @@ export class AbsenceGuard {
       else missingOfCluster.push(missingCopy);
     }
     // An alias is no loss of its own: it follows the copy that it repeats.
+    const repeated = new Set(aliases.length === 0 ? [] : Array.from(present, firstIdOf));
     for (const alias of aliases) {
       const { instance, stamp } = alias.unwanted.copy;
-      if (!present.has(copyIdOf(instance, stamp))) this.#allowRemoval(alias);
+      if (!repeated.has(copyIdOf(instance, stamp))) this.#allowRemoval(alias);
     }
     for (const site of this.#massSince.keys()) {
       if (!bySite.has(site)) this.#massSince.delete(site);
@@ -182,7 +186,7 @@ export class AbsenceGuard {
     });
     const absent = missingCopies.map(({ keyText, unwanted }) => {
       const counted = this.#movedTo.get(`${site}\n${keyText}`) ?? keyText;
-      return { keyText: counted, copyId: unwanted.copy.instance.instanceId };
+      return { keyText: counted, copyId: firstIdOf(unwanted.copy.instance.instanceId) };
     });
     const replacements = this.#replacementsOf(site);
     const unreplaced = replacements.unreplaced(absent);

@@ -146,9 +146,8 @@ export class PortKeeper {
     this.#requestKept(table);
     this.#save();
     for (const [keyText, { claims, signature }] of this.#services) {
-      const copies = state.view.byKey(keyText)?.copies;
-      const routes = claims.map(({ contribution, source, copyId }) =>
-        router.routeOf(contribution, source, copies?.get(copyId)),
+      const routes = claims.map(({ contribution, source }) =>
+        state.desired.routeOf(contribution, source),
       );
       if (this.#signatureOf(keyText, routes) !== signature) dirty.mark(keyText);
     }

@@ -38,6 +38,19 @@ export function copyInstanceId(origin: Origin): string {
   return ownText(hash('sha1', text, 'hex').slice(0, 32));
 }
 
+/** Returns the id of a copy whose address has changed. With a prefix, because a ServiceCenter finds ids by their beginning. */
+export function idAtAddress(copyId: string, endpoints: readonly string[]): string {
+  return ownText(`${hash('sha1', endpoints.join('\n'), 'hex').slice(0, 8)}-${firstIdOf(copyId)}`);
+}
+
+const laterId = /[\da-f]{8}-[\da-f]{32}$/;
+const laterIdLength = 41;
+
+/** Returns the id that a copy had before any `idAtAddress`. It is the same for all addresses of an instance. */
+export function firstIdOf(copyId: string): string {
+  return copyId.length === laterIdLength && laterId.test(copyId) ? copyId.slice(-32) : copyId;
+}
+
 /** Returns the id that this copy should have. */
 export function copyIdOf({ instanceId, properties }: Instance, stamp: InstanceStamp): string {
   // It has the id of its original (plan/kept-ids.ts), or is a driver's stand-in for such a copy.
@@ -47,14 +60,14 @@ export function copyIdOf({ instanceId, properties }: Instance, stamp: InstanceSt
     hasPublicKey({ properties })
   )
     return stamp.originInstance;
-  return (
+  const firstId =
     properties[stampKeys.adopted] ??
     copyInstanceId({
       cluster: stamp.originCluster,
       serviceId: stamp.originService,
       instanceId: stamp.originInstance,
-    })
-  );
+    });
+  return (instanceId.endsWith(firstId) ? laterId.exec(instanceId)?.[0] : undefined) ?? firstId;
 }
 
 export interface CopyOptions {

@@ -162,7 +162,7 @@ export interface FrameworkFacts {
     readonly offers: readonly {
       readonly site: string;
       readonly kind: string | undefined;
-      /** A rule here gives its copies other addresses, or one has had another. */
+      /** A copy that must keep its id has had another address, or gets one from a rule here. */
       readonly isReaddressed: boolean;
       readonly service: Service;
     }[];

@@ -2,6 +2,7 @@
 
 import { frameworkOf, hasPublicKey, serviceCenterKind } from '../../model/frameworks.ts';
 import { serviceKeyText, type Service, type ServiceKey } from '../../model/service.ts';
+import { isAdopted } from '../../model/stamp.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { FrameworkFacts } from '../types/rows.ts';
 
@@ -17,12 +18,14 @@ export function frameworkFacts(
     offers: Array.from(desired.withAliases(local.keyText), ({ peer, service, verdict }) => ({
       site: peer.cluster,
       kind: peer.registryKind,
-      isReaddressed:
-        verdict.via !== undefined ||
-        verdict.endpoints.length > 0 ||
-        [...(local.readdressed ?? [])].some(
-          (id) => local.copies.get(id)?.stamp.originCluster === peer.cluster,
-        ),
+      isReaddressed: [...local.copies.values()].some(
+        ({ instance, stamp }) =>
+          stamp.originCluster === peer.cluster &&
+          (isAdopted(instance) || instance.instanceId === stamp.originInstance) &&
+          (verdict.via !== undefined ||
+            verdict.endpoints.length > 0 ||
+            local.readdressed?.has(instance.instanceId) === true),
+      ),
       service,
     })),
     copyIds: new Set(local.copies.keys()),

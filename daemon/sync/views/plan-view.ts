@@ -4,7 +4,7 @@ import { RecordError } from '../../model/record-codec.ts';
 import { because, readReason, writeReason, type Reason } from '../../model/reason.ts';
 import type { Instance, ServiceKey } from '../../model/service.ts';
 import type { Steps } from '../../support/steps.ts';
-import { differingFields, endpointKeys } from '../rules/copy.ts';
+import { differingFields, endpointKeys, firstIdOf } from '../rules/copy.ts';
 import {
   formerName,
   markedReason,
@@ -43,15 +43,24 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
       const reason = missing(plan.create, 'service-missing');
       added.push(serviceItem('create-service', peer.cluster, service, reason));
     }
+    // For people, a copy that gets a new id for its new address is changed.
+    const former = new Map(
+      plan.unwanted.map(({ copy }) => [firstIdOf(copy.instance.instanceId), copy]),
+    );
+    const updates = [...plan.updates];
     for (const wanted of plan.adds) {
-      const reason = missing(wanted.contribution, 'instance-missing');
-      added.push(instanceItem('add', wanted, reason, []));
+      const actual = former.get(firstIdOf(wanted.copyId));
+      if (actual !== undefined) updates.push({ wanted, actual });
+      else
+        added.push(
+          instanceItem('add', wanted, missing(wanted.contribution, 'instance-missing'), []),
+        );
     }
     if (plan.update !== undefined) {
       const { service, peer } = plan.update;
       updated.push(serviceItem('update-service', peer.cluster, service, because('differs')));
     }
-    for (const { wanted, actual } of plan.updates) {
+    for (const { wanted, actual } of updates) {
       const changes = changesOf(options, wanted, actual);
       const reason = wanted.kept ?? markedReason(wanted) ?? because('differs');
       const endpointsBefore = endpointKeys(actual.instance);

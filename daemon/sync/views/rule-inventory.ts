@@ -15,7 +15,7 @@ import { computePlan, type ServicePlan } from '../plan/plan.ts';
 import { inAllSpellings } from '../plan/spellings.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
-import { endpointKeys } from '../rules/copy.ts';
+import { endpointKeys, firstIdOf } from '../rules/copy.ts';
 import { nameUnder } from '../rules/rules.ts';
 
 export function ruleInventory(state: SyncState, visibility: Visibility): RuleInventory {
@@ -117,14 +117,22 @@ function copiesAfter({ desired, unwanted }: ServicePlan): ReadonlyMap<string, Co
   for (const wanted of desired.instances) {
     const { copyId, contribution, quarantined } = wanted;
     const endpoints = endpointKeys(wanted);
-    copies.set(copyId, { origin: contribution.peer.cluster, endpoints, isMarked: quarantined });
+    copies.set(firstIdOf(copyId), {
+      origin: contribution.peer.cluster,
+      endpoints,
+      isMarked: quarantined,
+    });
   }
   for (const { copy, cause } of unwanted) {
     // A copy that moves to another service is unproven until its replacement exists.
     if (cause.kind !== 'unproven' || cause.awaitedKey !== undefined) continue;
     const { instance, stamp } = copy;
     const endpoints = endpointKeys(instance);
-    copies.set(instance.instanceId, { origin: stamp.originCluster, endpoints, isMarked: false });
+    copies.set(firstIdOf(instance.instanceId), {
+      origin: stamp.originCluster,
+      endpoints,
+      isMarked: false,
+    });
   }
   return copies;
 }

@@ -36,7 +36,7 @@ export async function judge(
 ): Promise<Failures> {
   const failures: Failures = {};
   // No registry shows whether these apply, so `why` only warns of them.
-  const warnings = situation.localBuild ? ['fixed-contract'] : ['instance-id', 'cached-address'];
+  const warnings = situation.localBuild ? ['fixed-contract'] : ['instance-id'];
   const look = async (cell: Cell): Promise<void> => {
     const mayFail = known === undefined || keyOf(cell) in known;
     let round = 0;

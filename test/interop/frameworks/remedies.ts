@@ -17,5 +17,4 @@ export const remedies: Readonly<Record<Cause, (world: World) => Promise<void>>> 
     await world.untilCopy('beside', false);
     await world.restartLocal();
   },
-  'cached-address': (world) => world.restartCallers(),
 };

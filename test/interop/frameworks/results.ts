@@ -11,7 +11,7 @@ export type Placement = (typeof placements)[number];
 export const ages = ['running', 'new'] as const;
 export type Age = (typeof ages)[number];
 
-export type Cause = 'no-contract' | 'contract-from-instance' | 'fixed-contract' | 'cached-address';
+export type Cause = 'no-contract' | 'contract-from-instance' | 'fixed-contract';
 
 /** The cause that `why` names, for each caller whose calls fail. Empty if all calls work. */
 export type Failures = Partial<Record<`${Placement}, ${Age}`, Cause>>;
