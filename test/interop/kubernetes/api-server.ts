@@ -23,7 +23,7 @@ export interface ApiServer {
 }
 
 export interface ApiServerOptions {
-  /** Also runs the real controllers for endpoints, slices, garbage, namespaces, quotas and Deployments. */
+  /** Also runs the real controllers for endpoints, slices, garbage, namespaces, quotas, budgets and Deployments. */
   readonly controllers?: boolean;
   /** Options of kube-apiserver, which override those of the script. */
   readonly flags?: readonly string[];

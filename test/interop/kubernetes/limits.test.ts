@@ -1,8 +1,9 @@
-// A cluster with few Service addresses, admission policies and Pod Security.
+// A cluster with few Service addresses, admission policies, Pod Security, quotas and disruption budgets.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { skipNote } from '../../support/missing.ts';
 import { startLimitMs } from './api-server.ts';
+import { applyService, startPod } from './applications.ts';
 import { patience, startImportingSite, type ImportingSite } from './importing-site.ts';
 import { clusterMissing } from './programs.ts';
 
@@ -186,6 +187,48 @@ describe.skipIf(skipped !== '')(
         spec: { cidrs: ['10.97.0.0/24'] },
       });
       await expect.poll(() => site.list('services', 'imported'), patience).toHaveLength(77);
+    });
+
+    it('counts copies in no disruption budget, and only a standby in a quota of applications', async () => {
+      const shop = { name: 'shop', namespace: 'default' };
+      const read = (object: string, fields: string) =>
+        expect.poll(() => site.kubectl(['get', object, '-o', `jsonpath=${fields}`]), patience);
+      const quota = 'services=2,pods=1,count/endpointslices.discovery.k8s.io=9';
+      const used =
+        '{.status.used.services} {.status.used.pods} {.status.used.count/endpointslices\\.discovery\\.k8s\\.io}';
+      const budget = '{.status.currentHealthy} {.status.expectedPods} {.status.disruptionsAllowed}';
+      await applyService(site, { ...shop, spec: { ports: [{ name: 'http', port: 80 }] } });
+      await site.server.call('POST', '/api/v1/nodes', { metadata: { name: 'node' } });
+      await startPod(site.server, shop, ['10.8.0.1']);
+      await expect.poll(() => site.behind('shop'), patience).toEqual(['10.8.0.1']);
+      await site.kubectl(['create', 'quota', 'own', `--hard=${quota}`]);
+      await site.kubectl(['create', 'pdb', 'shop', '--selector=app=shop', '--min-available=1']);
+      // The second Service is the cluster's own.
+      await read('quota/own', used).toBe('2 1 1');
+
+      // The manifest would not allow the standby.
+      await site.restartSyncer();
+      await site.provide('stock', '10.9.0.1:80');
+      await site.provide('shop', '10.9.0.1:80');
+      await arrives('stock');
+      await expect.poll(() => site.behind('shop'), patience).toEqual(['10.8.0.1', '10.9.0.1']);
+      await read('quota/own', used).toBe('2 1 2');
+      await read('pdb/shop', budget).toBe('1 1 0');
+      const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'shop-0' } };
+      await expect(
+        site.server.call('POST', '/api/v1/namespaces/default/pods/shop-0/eviction', eviction),
+      ).rejects.toThrow('disruption budget');
+      expect(
+        await site.kubectl([
+          'get',
+          'pods,nodes',
+          '-A',
+          '-l',
+          '!statefulset.kubernetes.io/pod-name',
+          '-o',
+          'name',
+        ]),
+      ).toBe('pod/shop-0\nnode/node\n');
     });
   },
   120_000,

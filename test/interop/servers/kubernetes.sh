@@ -34,7 +34,7 @@ shift
 controllers=
 if [ "${1:-}" = --controllers ]; then
   controllers=endpoint,endpointslice,endpointslicemirroring,garbagecollector,namespace,resourcequota,serviceaccount
-  controllers+=,deployment,replicaset,statefulset
+  controllers+=,deployment,replicaset,statefulset,disruption
   shift
 fi
 clients=http://127.0.0.1:$((port + 1))

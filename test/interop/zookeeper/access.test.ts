@@ -1,4 +1,5 @@
-// Access to a real ZooKeeper: TLS with a client certificate, a root folder, and nodes that belong to a user.
+// Access to a real ZooKeeper: TLS with a client certificate, a root folder, nodes that belong to a user, sessions
+// and quotas.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -14,13 +15,19 @@ import { stampInstance } from '../../../daemon/model/stamp.ts';
 import { systemClock } from '../../../daemon/support/clock.ts';
 import { silentLogger } from '../../../daemon/support/logger.ts';
 import { systemRandom } from '../../../daemon/support/random.ts';
-import { failureCode, sampleInstance, sampleService } from '../../contract/native-application.ts';
+import {
+  failureCode,
+  sampleInstance,
+  sampleService,
+  value,
+} from '../../contract/native-application.ts';
 import { observe } from '../../contract/observed-driver.ts';
 import { testAuthority } from '../../support/certificates.ts';
 import { freePort } from '../../support/free-port.ts';
 import { skipNote } from '../../support/missing.ts';
 import { zookeeperMissing } from '../servers/servers.ts';
-import { startZooKeeper } from './zookeeper-server.ts';
+import { zookeeperNative } from './zookeeper-native.ts';
+import { startZooKeeper, zkCli } from './zookeeper-server.ts';
 
 const skipped = skipNote(zookeeperMissing);
 const limitMs = 60_000;
@@ -168,5 +175,56 @@ describe.skipIf(skipped !== '')(`access to a ZooKeeper${skipped}`, () => {
     expect(failureCode(await driver.removeInstance(ref, 'south', soon()))).toBe('ok');
     const content = async (): Promise<string> => (await client.get(providers)).data.toString();
     await expect.poll(content, { timeout: limitMs }).toBe('syncer');
+  });
+});
+
+/** Starts a server with a driver, and a service that applications of java-chassis provide. */
+async function sharedService(flags: readonly string[] = []) {
+  const zookeeper = await startZooKeeper({ flags });
+  onTestFinished(() => zookeeper.close());
+  const native = zookeeperNative(zookeeper.address);
+  onTestFinished(() => native.close());
+  const service = sampleService();
+  const ref = await native.registerService(service);
+  const observed = driverAt({ addresses: [`http://${zookeeper.address}`] });
+  await observed.until(() => observed.service(ref), limitMs);
+  return {
+    address: zookeeper.address,
+    observed,
+    ids: async () => (await native.instanceIds(ref)).toSorted(),
+    putCopy: (instanceId: string) =>
+      observed.driver.putInstance(service, copyFor(ref.serviceId, { instanceId }), soon()),
+    /** Nobody renews its session. */
+    register(instanceId: string, interval = 150) {
+      const healthCheck = { mode: 'push', port: 0, interval, times: 2, url: '' } as const;
+      return native.registerInstance(ref, sampleInstance({ instanceId, healthCheck }));
+    },
+  };
+}
+
+describe.skipIf(skipped !== '')(`applications beside copies at a ZooKeeper${skipped}`, () => {
+  it('keep their nodes exactly as long as their own session lasts', async () => {
+    const { observed, ids, putCopy, register } = await sharedService();
+    await register('lasting');
+    value(await putCopy('copy'));
+    await register('expiring', 1);
+    await expect.poll(ids, { timeout: limitMs }).toEqual(['copy', 'lasting']);
+    await observed.stop();
+    expect(await ids()).toEqual(['copy', 'lasting']);
+  });
+
+  it('share a hard quota with them, and lose no node when it is full', async () => {
+    const { address, ids, putCopy, register } = await sharedService([
+      '-Dzookeeper.enforceQuota=true',
+    ]);
+    await register('first');
+    const counted = await zkCli(address, ['getAllChildrenNumber /servicecomb']);
+    // The quota counts the folder itself too. It leaves room for one more node.
+    const limit = Number(/^\d+$/m.exec(counted)?.[0]) + 2;
+    await zkCli(address, [`setquota -N ${limit} /servicecomb`]);
+    value(await putCopy('copy'));
+    expect(failureCode(await putCopy('surplus'))).toBe('quota');
+    await expect(register('second')).rejects.toThrow('quota exceeded');
+    expect(await ids()).toEqual(['copy', 'first']);
   });
 });
