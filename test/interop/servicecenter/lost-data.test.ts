@@ -45,7 +45,10 @@ describe.skipIf(missing !== undefined)(`no instance is removed${skipNote(missing
   it.each([
     ['/cse-sr/', 20, 0],
     ['/cse-sr/', 2, 0],
+    ['/cse-sr/', 20, 1],
     ['/cse-sr/inst/', 20, 1],
+    ['/cse-sr/inst/', 1, 1],
+    ['/cse-sr/inst/files/default/', 20, 1],
   ])('if %s is deleted with %i instances, and self_register = %i', async (prefix, count, self) => {
     const server = await startServer(self);
     const expectNoRemoval = await watched(server.address, count);
