@@ -182,6 +182,32 @@ describe.skipIf(missing !== '')(`a real Consul's surprises${missing}`, () => {
     expect(removal.proof).toBe('tombstone');
   });
 
+  it('an agent restores and reaps its own services beside copies, and leaves the copies alone', async () => {
+    const consul = await server();
+    const observed = driverAt(consul.url);
+    await observed.untilCondition('answering', limitMs);
+    const { ref, service } = await withCopies(observed, 2);
+    const down = copyUnder(ref.serviceId, { status: 'DOWN' });
+    value(await observed.driver.putInstance(service, down, never));
+    const copies = () => jsonAt<unknown>(consul.url, '/catalog/node-services/syncer-north');
+    const before = await copies();
+    expect(await entriesOf(consul.url)).toHaveLength(3);
+
+    const put = async (path: string, body?: object): Promise<void> =>
+      expect((await call(consul.url, 'PUT', path, body)).status).toBe(200);
+    const Node = `server-${consul.port}`;
+    const isListed = async () => (await entriesOf(consul.url, Node)).includes('own');
+    const Check = { TTL: '10m', Status: 'passing', DeregisterCriticalServiceAfter: '1m' };
+    await put('/agent/service/register', { ID: 'own', Name: service.name, Port: 80, Check });
+    await put('/catalog/deregister', { Node, ServiceID: 'own' });
+    // The agent compares everything with the catalog every one to two minutes.
+    await expect.poll(isListed, { timeout: 3 * limitMs }).toBe(true);
+
+    await put('/agent/check/fail/service:own');
+    await expect.poll(isListed, { timeout: 3 * limitMs }).toBe(false);
+    expect(await copies()).toEqual(before);
+  }, 420_000);
+
   it('instances change their address together with their node', async () => {
     const consul = await server();
     const at = (Address: string) =>
