@@ -42,7 +42,7 @@ export class Tunnels {
 
   /** Whether a tunnel that we have opened is still open. */
   get hasOwn(): boolean {
-    return this.#open.keys().some((id) => id % 2 === this.#nextId % 2);
+    return [...this.#open.keys()].some((id) => id % 2 === this.#nextId % 2);
   }
 
   open(open: Open): Segment {
