@@ -1,8 +1,8 @@
-// Tells a later run whether a backup may have been restored. Each server registers itself when it starts. And one whose
+// Tells this run and a later one whether a backup may have been restored. Each server registers itself when it starts. And one whose
 // etcd was restored under it goes on listing the lost instances from its cache, because no event has removed them.
 
 import type { Clock } from '../../../support/clock.ts';
-import type { InformerContext, ServerHistory } from '../../assemble.ts';
+import type { Cached, InformerContext, ServerHistory } from '../../assemble.ts';
 import type { RegistryMemory } from '../../driver.ts';
 import { eachLimited } from '../../each-limited.ts';
 import { KnownServers } from '../../servers/known-servers.ts';
@@ -18,6 +18,9 @@ const cacheRebuildMs = 120_000;
 const concurrency = 8;
 /** An instance id that a server has made: a UUID of version 1, whose second half is chosen at its start. */
 const generatedId = /\/[\da-f]{12}1[\da-f]{3}([89ab][\da-f]{15})$/;
+
+const instancesPath = (serviceId: string): string =>
+  `/registry/microservices/${encodeURIComponent(serviceId)}/instances`;
 
 interface ServerRunOptions {
   readonly api: Pick<ServiceCenterApi, 'raw' | 'metrics' | 'address'>;
@@ -38,6 +41,7 @@ export class ServerRun {
   #run: string | undefined;
   #isRestored = false;
   #dueMs = -Infinity;
+  #staleUntilMs = -Infinity;
 
   constructor(options: ServerRunOptions, tenants: readonly Tenant[]) {
     this.#options = options;
@@ -52,6 +56,21 @@ export class ServerRun {
   get history(): ServerHistory | undefined {
     const run = this.#run ?? this.#makerOfNewestId();
     return run === undefined ? undefined : { run, unbrokenSince: this.#isRestored ? Infinity : 0 };
+  }
+
+  /** Whether the server's cache may list what its etcd has lost. Such a read would pass for proof that the data was kept. */
+  get doubtsCache(): boolean {
+    const { informer, clock } = this.#options;
+    return (informer.synced && informer.afterGap) || clock.monotonicMs() < this.#staleUntilMs;
+  }
+
+  /** Takes instances of one tenant that its etcd lacks after a gap. One service is enough to show a stale cache. */
+  async checkCache(absent: readonly Cached[]): Promise<void> {
+    const first = absent.find(({ deregistered }) => !deregistered);
+    if (first === undefined) return;
+    const cached = await this.#instancesAt(first.ref, instancesPath(first.serviceId));
+    if (cached?.some((each) => each?.instanceId === first.instanceId) === true)
+      this.#staleUntilMs = this.#options.clock.monotonicMs() + cacheRebuildMs;
   }
 
   /** Runs after each poll. */
@@ -103,8 +122,7 @@ export class ServerRun {
       const serviceIds = new Set(Array.from(missing, (key) => key.split('/', 1)[0] ?? ''));
       await eachLimited([...serviceIds], concurrency, async (id) => {
         if (mayHave) return;
-        const path = `/registry/microservices/${encodeURIComponent(id)}/instances`;
-        const cached = await this.#instancesAt(tenant, path);
+        const cached = await this.#instancesAt(tenant, instancesPath(id));
         mayHave ||=
           cached?.some((each) => missing.has(`${id}/${String(each?.instanceId)}`)) ?? true;
       });

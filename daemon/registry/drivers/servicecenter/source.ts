@@ -212,6 +212,7 @@ export class ServiceCenterSource implements Source {
     for (const { instanceId, deregistered } of absent) {
       if (!deregistered) defaults.lost(instanceId);
     }
+    if (!informer.settled) await this.#serverRun.checkCache(absent);
     // The server that was in use before a failover may have another database.
     const others = informer.settled
       ? []
@@ -378,7 +379,7 @@ export class ServiceCenterSource implements Source {
     const find = (wanted: (name: Name) => boolean): Promise<RegistryError | undefined> => {
       const isSkipped = ({ group, rev }: Name) => rev !== noRevision && read.throttled.has(group);
       const names = [...catalog.names.values()].filter((name) => wanted(name) && !isSkipped(name));
-      return finder.find(names, this.#noCache);
+      return finder.find(names, this.#noCache || this.#serverRun.doubtsCache);
     };
     const maxListMs = Math.max(1, catalog.names.size * maxCostMs.listedName);
     const [listError, findError, refreshError] = await Promise.all([
