@@ -81,8 +81,10 @@ export function describeError(
     name,
     inCommands.has(name) ? shellWord(String(value)) : value,
   ]);
+  const { atMachine: node } = parameters;
+  const text = translate(keys.text, parameters);
   return {
-    text: translate(keys.text, parameters),
+    text: node === undefined ? text : translate('remote.at-machine', { node, text }),
     remedy: translate(keys.remedy, Object.fromEntries(words) as MessageParameters),
   };
 }

@@ -1,6 +1,7 @@
 <!-- The application: side bar, page and notes. The address selects the page (lib/router.svelte.ts). -->
 <script lang="ts">
   import { onMount, tick, untrack } from 'svelte';
+  import MachineDialogs from './machines/MachineDialogs.svelte';
   import CallDialogs from './calls/CallDialogs.svelte';
   import Button from './components/Button.svelte';
   import Notice from './components/Notice.svelte';
@@ -136,6 +137,7 @@
       {/key}
     </main>
     <CallDialogs />
+    <MachineDialogs />
     {#if router.blocked !== undefined}<DiscardDialog address={router.blocked} />{/if}
     <Toasts />
   </div>

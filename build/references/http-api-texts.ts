@@ -131,6 +131,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Confirms that this machine takes over its site, another registry, or the new key of `peer`.',
     'zh-CN': '确认由本机接管站点、更换注册中心，或确认 `peer` 的新密钥。',
   },
+  withdraw: {
+    en: 'Plans or carries out the removal of all copies from this registry.',
+    'zh-CN': '预览或执行从本注册中心撤出全部同步实例。',
+  },
   undoWithdraw: { en: 'Brings withdrawn copies back.', 'zh-CN': '恢复已撤出的同步实例。' },
   dismissServices: {
     en: 'Stops reporting services that are intentionally down.',
@@ -157,6 +161,14 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
   renameSite: {
     en: 'Gives this member of a closed pool another name.',
     'zh-CN': '为封闭集群池中的本站点改名。',
+  },
+  signReplacement: {
+    en: 'Signs that `inviter` may admit a new machine in the place of `site`. The result is for `invite`.',
+    'zh-CN': '签名授权 `inviter` 接纳一台新机器来替换 `site`。结果用于 `invite`。',
+  },
+  dismissReplica: {
+    en: 'Takes one of three syncers out of its site, and stops it for good.',
+    'zh-CN': '将三个同步器中的一个移出站点，并使其永久停止。',
   },
   expel: { en: 'Permanently removes a site from the pool.', 'zh-CN': '将站点永久移出集群池。' },
   cluster: {

@@ -9,6 +9,7 @@ import type { Config } from '../config/schema.ts';
 import { createLogger, type LogSettings } from '../monitor/observability/logger.ts';
 import { LogRing, parseLogLine } from '../../proto/log/log-ring.ts';
 import { RotatingFile } from '../../proto/log/rotating-file.ts';
+import { refuseIfDismissed } from '../store/data-dir/dismissed.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import type { SyncerDependencies } from './start-context.ts';
 import { createSyncer, type Syncer, type SyncerAddresses } from './syncer.ts';
@@ -68,6 +69,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
   let isRestart = false;
   const ring = ringWithPreviousRun(config);
   while (!interrupt.aborted) {
+    refuseIfDismissed(config.dataDir);
     systemd?.enter('starting');
     try {
       if (await switchSiteIfDue(input, config.dataDir)) {

@@ -9,6 +9,8 @@ import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
 import { ChangeRecorder } from '../config/live/change-recorder.ts';
+import { portableSettings } from '../config/live/portable.ts';
+import { withRulesInForce } from '../ha/guide/site-settings.ts';
 import { memberChannels } from '../mesh/member-channels.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
@@ -59,7 +61,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
 }
 
 async function fleetOf(
-  { version, clock, random, loggerOf }: StartContext,
+  { version, configAccess, rules, clock, random, loggerOf }: StartContext,
   { site, transport, localStore: store }: ControlParts,
 ): Promise<Fleet | undefined> {
   const {
@@ -75,6 +77,9 @@ async function fleetOf(
     site: pool.site,
     node,
     version,
+    settings: () => ({
+      changes: portableSettings(withRulesInForce(configAccess.view().values, rules?.values)),
+    }),
     channels,
     auth,
     store,

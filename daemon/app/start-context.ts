@@ -30,7 +30,14 @@ export interface SyncerDependencies {
 }
 
 /** Why a syncer ends by itself. `refused`: a replica cannot continue. */
-export type ExitReason = 'shutdown' | 'restart' | 'leave' | 'upgrade' | 'evicted' | 'refused';
+export type ExitReason =
+  | 'shutdown'
+  | 'restart'
+  | 'leave'
+  | 'upgrade'
+  | 'evicted'
+  | 'refused'
+  | 'dismissed';
 
 export interface StartContext extends SyncerDependencies {
   readonly config: Config;

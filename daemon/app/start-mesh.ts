@@ -346,6 +346,7 @@ export function startGuide(
     closedPool: parts.site.security.pool,
     directory: parts.site.directory,
     syncers: () => parts.membership.view.replicas,
+    stop: () => context.requestExit('dismissed'),
     restart: () => context.requestExit('restart'),
     logger: context.loggerOf('cluster'),
   });

@@ -22,8 +22,10 @@ import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { rememberOwnCa } from '../mesh/stay-closed.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
 import { formerNames, markerLocations, markNames } from '../mesh/trust/closed-marker.ts';
+import type { ClosedPool } from '../mesh/trust/closed-pool.ts';
+import { withReplacedKeys } from '../mesh/trust/replacement.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
-import { maxPredecessors } from '../model/succession.ts';
+import { maxPredecessors, type SiteIdentities } from '../model/succession.ts';
 import { createDriver } from '../registry/catalog/drivers.ts';
 import { requireSameRegistry } from '../registry/same-registry.ts';
 import { handleRestore } from '../store/data-dir/restore.ts';
@@ -230,6 +232,7 @@ export function createSync(
     directory,
     gateway,
     isMirror,
+    auth,
     restored,
     goSyncer,
     reviewReason,
@@ -277,11 +280,21 @@ export function createSync(
   });
   const { successors } = directory;
   const update = (): void => {
-    engine.setSuccessions(successors.all, security.pool?.roster.identities);
+    engine.setSuccessions(successors.all, security.pool && identitiesFor(security.pool, auth));
     engine.setEnded(directory.endedSites);
   };
   update();
   successors.onChange(update);
   directory.onAdmissions(update);
   return { engine, dialScope, registryKind: driver.kind, sameRegistry };
+}
+
+/** Whoever could run `syncer accept` here can also accept a new machine in advance, by ordering the replacement. */
+function identitiesFor({ roster, site }: ClosedPool, { tokens }: Site['auth']): SiteIdentities {
+  const admins = tokens.grants.filter((one) => one.role === 'administrator' && tokens.counts(one));
+  return withReplacedKeys(
+    roster,
+    (root) =>
+      roster.siteOf(root) === site || admins.some(({ key }) => roster.lineageOf(root).has(key)),
+  );
 }

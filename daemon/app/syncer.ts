@@ -12,6 +12,7 @@ import { hostPort } from '../support/address.ts';
 import { systemRandom } from '../support/random.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { shareWithFirst } from '../move/shared-decisions.ts';
+import { followDismissal } from './dismissal.ts';
 import { runningSyncer } from './running-syncer.ts';
 import { Shutdown } from './shutdown.ts';
 import { startApi } from './start-api.ts';
@@ -119,10 +120,13 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     const replicas = startCoordinator(context, mesh);
     const admin = await startFirstPool(context, site, startPoolAdmin(context, mesh));
     const guide = startGuide(context, { ...stores, ...mesh, ...admin, cluster: replicas });
+    if (site.security.pool) followDismissal(context, site.security.pool, sync.engine, guide);
     const stopCalls = async (): Promise<void> => {
       // The other replicas may serve the same address. If they have their own, the next leader writes it.
       const isServed = config.calls.advertise !== undefined && !mesh.isLast();
-      if (exitReason !== 'restart' && !isServed) await sync.engine.stopCalls(drainMs);
+      // After a dismissal, the copies belong to another machine.
+      if (exitReason !== 'restart' && exitReason !== 'dismissed' && !isServed)
+        await sync.engine.stopCalls(drainMs);
     };
     const api = await startApi(context, {
       ...stores,

@@ -104,3 +104,8 @@ export function repeatedOption(options: OptionValues, name: string): string[] {
 export function listOption(options: OptionValues, name: string): string[] {
   return (textOption(options, name) ?? '').split(',').flatMap((word) => word.trim() || []);
 }
+
+/** As commander names its options. */
+export function camelCase(flag: string): string {
+  return flag.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}

@@ -29,7 +29,7 @@ export const commands: readonly CommandEntry[] = [
     ),
   ]),
   ...group('cli.help.group-inspect', [
-    entry('sites', '[options]', async () => (await import('./fleet/sites.ts')).sitesCommand),
+    entry('sites', '', async () => (await import('./fleet/sites.ts')).sitesCommand),
     entry(
       'services',
       '[options] [text]',

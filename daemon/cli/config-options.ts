@@ -10,7 +10,7 @@ import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/system/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
 import { thisMachine } from '../config/machine.ts';
-import type { OptionSpec, OptionValues } from './command.ts';
+import { camelCase, type OptionSpec, type OptionValues } from './command.ts';
 import type { CliIo } from './io.ts';
 import { readWithRights } from './read-file.ts';
 import { becomeUserOf, noteDataDir } from '../config/service-user.ts';
@@ -105,9 +105,4 @@ export function loadFrom(options: OptionValues, io: Pick<CliIo, 'environment'>):
   const dataDir = loaded.entries.find(({ key }) => key === 'dataDir')?.value;
   if (typeof dataDir === 'string') enterDataDir(dataDir);
   return loaded;
-}
-
-/** As commander names its options. */
-function camelCase(flag: string): string {
-  return flag.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }

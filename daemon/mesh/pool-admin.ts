@@ -11,6 +11,7 @@ import type {
   Pool,
   SecureRequest,
   SecureResponse,
+  SignReplacementRequest,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { maxUses } from '../../proto/text/invite-code.ts';
 import type { Config } from '../config/schema.ts';
@@ -52,6 +53,8 @@ export interface PoolAdmin {
     asReplica?: { readonly site: string; readonly adopt: AdoptSettings },
   ): Promise<JoinPoolResponse>;
   expel(request: ExpelRequest): Promise<ExpelResponse>;
+  /** Throws `pool.not-closed` or `request.not-found`. */
+  signReplacement(request: SignReplacementRequest): string;
   secure(request: SecureRequest): Promise<SecureResponse>;
 }
 
@@ -234,7 +237,12 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         if (one.kind !== 'expel' || !pool.roster.rights.mayExpel(one.by, one.root)) continue;
         const site = pool.siteOfExpelled(one);
         if (pool.roster.isFormerName(site)) continue;
-        logger.warn({ site, by: one.by }, `${site} was expelled from the pool`);
+        const { node = '' } = pool.roster.admissionOf(one.root) ?? {};
+        const who = pool.roster.has(site) && one.dismissal ? `${node} of ${site}` : site;
+        logger.warn({ site, by: one.by }, `${who} was expelled from the pool`);
+        // Gossip would keep trying its address, and version 0.5.0 would keep listing it.
+        if (one.by === pool.root && one.root !== pool.root && one.dismissal !== undefined)
+          void parts.calls.forceLeave(node, true).catch(() => undefined);
         if (one.removesCopies && pool.roster.expelledSites.includes(site)) {
           parts.closeSite(site, false);
         }
@@ -250,7 +258,15 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   return {
     view,
     invitations: serveInvitations(() => pool ?? begun, directory.node, parts.queries),
-    async invite({ forMs = defaultValidityMs, addresses, uses = 1, limited, ownSite }, kind) {
+    async invite(request, kind) {
+      const {
+        forMs = defaultValidityMs,
+        addresses,
+        uses = 1,
+        limited,
+        ownSite,
+        replacement,
+      } = request;
       // A replica has the rights of its site.
       if (ownSite === true && limited === true)
         throw new SyncerError('invite.mixed-options', { option: 'own-site', other: 'limited' });
@@ -270,6 +286,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         ...(ownSite === true && { isForOwnSite: true }),
         ...(uses > 1 && { uses }),
         ...(limited === true && { isLimited: true }),
+        ...(replacement && { replacement }),
       });
       return { ...invited, addresses: [...reachable], restarts: known === undefined };
     },
@@ -297,15 +314,20 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       restart();
       return { site, sites: [...sites], ...(asReplica && { replica: true }) };
     },
-    async expel({ site, removeCopies }) {
+    async expel({ site, removeCopies, dismiss }) {
       const known = current();
       if (known?.roster.isClosed !== true || exchange === undefined) {
         throw new SyncerError('pool.not-closed');
       }
-      const invited = known.expel(site, removeCopies);
+      const invited = known.expel(site, removeCopies, dismiss === true ? 'removed' : undefined);
       const told = await exchange.broadcast();
       known.confirm();
       return { invited: [...invited], ...told };
+    },
+    signReplacement(request) {
+      const known = current();
+      if (known?.roster.isClosed !== true) throw new SyncerError('pool.not-closed');
+      return known.signReplacement(request);
     },
     async secure({ finish }) {
       const reachable =
@@ -336,8 +358,15 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
   };
 }
 
-function renamesOf({ roster: { renames } }: ClosedPool): Pick<Pool, 'renamed'> {
-  return renames.length === 0 ? {} : { renamed: { sites: [...renames] } };
+function renamesOf({ roster }: ClosedPool): Pick<Pool, 'renamed' | 'moving'> {
+  const { renames } = roster;
+  const moving = [...roster.successions()].flatMap(([present, [former = '']]) =>
+    roster.has(former) ? { former, present } : [],
+  );
+  return {
+    ...(renames.length > 0 && { renamed: { sites: [...renames] } }),
+    ...(moving.length > 0 && { moving: { sites: moving } }),
+  };
 }
 
 function limitsOf({ roster, root }: ClosedPool): Pick<Pool, 'limited'> {

@@ -30,6 +30,8 @@ export interface SiteIdentity {
   readonly firstKey: string;
   /** That of the first site with this name, if that was another one. */
   readonly earlierKey?: string;
+  /** That of the machine which it has replaced, if this site or one of its administrators has ordered that. */
+  readonly replacedKey?: string;
   readonly firstName: string;
   /** The nearest first, without those that another site has taken since. */
   readonly renamedFrom: readonly string[];

@@ -40,7 +40,7 @@ export class SiteKeys {
     const { rules, leads, moves, peers } = this.#state;
     if (!leads) return;
     const granted = grantedNames(rules.source);
-    for (const [site, { firstKey, earlierKey = firstKey }] of this.identities) {
+    for (const [site, { firstKey, earlierKey = firstKey, replacedKey }] of this.identities) {
       // The note may be lost that the rules mean an earlier key.
       const meant = peers.pauses.unconfirmed === undefined ? firstKey : earlierKey;
       for (const name of this.namesOf(site)) {
@@ -48,6 +48,7 @@ export class SiteKeys {
         // The two daemons of a move share these keys, but not all rules.
         const isDue = granted.has(name) ? !isKnown : isKnown && moves.active.length === 0;
         if (isDue) this.#put(name, meant);
+        if (replacedKey && this.#accepted.get(name) === replacedKey) this.#put(name, firstKey);
       }
     }
   }
@@ -57,9 +58,11 @@ export class SiteKeys {
     const { cluster, rules } = this.#state;
     const granted = grantedNames(rules.source);
     const all = new Map<string, Succession>(successions);
-    for (const [site, { firstKey, renamedFrom }] of this.identities) {
+    for (const [site, { firstKey, replacedKey, renamedFrom }] of this.identities) {
       const hasNewKey = this.namesOf(site).some(
-        (name) => granted.has(name) && (this.#accepted.get(name) ?? firstKey) !== firstKey,
+        (name) =>
+          granted.has(name) &&
+          ![firstKey, replacedKey].includes(this.#accepted.get(name) ?? firstKey),
       );
       const { predecessors = [], isProven = true } = all.get(site) ?? {};
       const unprovenName = (isProven ? [] : predecessors).find(

@@ -4,7 +4,7 @@ import { listOf } from '../control/held-facts.ts';
 import { SyncerError } from '../errors.ts';
 import { defineAction, type Site } from './action.ts';
 import { problemLines } from './settings-effects.ts';
-import { nodesOf, syncersOf } from './syncers.ts';
+import { isRemoved, nodesOf, syncersOf } from './syncers.ts';
 import { throughRestart, waitForDaemon } from './wait.ts';
 
 const changes = [{ key: 'mode', valueJson: '"single"' }];
@@ -32,11 +32,13 @@ export const backToOne = (stays: string) =>
       const [own, ...others] = await Promise.all(
         [{ daemon }, ...leaving].map(async (one) => (await one.daemon?.replicaSetup({}))?.place),
       );
+      const replicas = (await daemon.cluster({})).replicas.filter((one) => !isRemoved(one));
       const edges = new Set(others.flatMap((place) => place?.dialledBy ?? []));
       return {
         daemon,
         version: (await daemon.config({})).version,
         leaving: nodesOf(leaving),
+        away: replicas.filter(({ self, status }) => !self && status !== 'alive').length,
         original: own?.original ?? '',
         edges: [...edges].filter((edge) => own?.dialledBy.includes(edge) !== true),
         unasked: nodesOf(leaving.filter((_, at) => others[at] === undefined)),
@@ -57,7 +59,7 @@ export const backToOne = (stays: string) =>
       };
     },
     effects: ({ leaving, edges }) => [...leaving, ...edges].map((name) => [name, 1]),
-    async apply(site, { daemon, version, leaving }) {
+    async apply(site, { daemon, version, leaving, away }) {
       const { problems } = await daemon.applyConfig({ expectedVersion: version, changes });
       if (problems.length > 0) return { problems, left: leaving };
       site.onProgress?.((t) => t('cli.fleet.restarting', { node: stays }));
@@ -67,26 +69,27 @@ export const backToOne = (stays: string) =>
       site.onProgress?.((t) => t('action.back-to-one.dismissing', { leaving: listOf(leaving, t) }));
       const haveArrived = async () => {
         const { machines } = await daemon.replicaSetup({});
-        return (
-          machines.filter(({ state }) => state === 'arrived').length >= leaving.length || undefined
-        );
+        const arrived = machines.filter(({ state }) => state === 'arrived');
+        return arrived.length >= leaving.length - away || undefined;
       };
       await waitForDaemon(site, haveArrived, arrivalTimeoutMs);
-      const { dismissed } = await daemon.cancelReplicas({});
+      const { dismissed, areExpelled } = await daemon.cancelReplicas({ forGood: true });
       return {
         problems,
         isSingle: true,
+        areExpelled,
         left: leaving.filter((node) => !dismissed.includes(node)),
       };
     },
-    report({ problems, isSingle, left }, t) {
+    report({ problems, isSingle, areExpelled, left }, t) {
       if (problems.length > 0) return { lines: problemLines(problems, t), isIncomplete: true };
       if (!isSingle)
         return { lines: [t('action.restart.not-back', { node: stays })], isIncomplete: true };
-      const rest = left.length > 0 ? [t('ui.replicas.unreached', { nodes: listOf(left, t) })] : [];
+      const key = areExpelled === true ? 'action.back-to-one.away' : 'ui.replicas.unreached';
+      const rest = left.length > 0 ? [t(key, { nodes: listOf(left, t) })] : [];
       return {
         lines: [t('action.back-to-one.done', { stays }), ...rest],
-        isIncomplete: left.length > 0,
+        isIncomplete: left.length > 0 && areExpelled !== true,
       };
     },
   });

@@ -2,21 +2,27 @@
 
 import { listOf } from '../control/held-facts.ts';
 import { SyncerError } from '../errors.ts';
-import type { ServiceRow } from '../gen/syncer/control/v1/control.ts';
 import { mayExpel } from '../status/limited.ts';
 import { shellWord } from '../text/typed-text.ts';
-import { defineAction, describeCopies, typedName, type Site } from './action.ts';
+import { defineAction, typedName, type Site } from './action.ts';
+import {
+  copiesEverywhere,
+  describeEverywhere,
+  effectsOf,
+  membersOf,
+  survey,
+  type CopiesEverywhere,
+  type Fleet,
+} from './fleet.ts';
 
-/** The most that a page of services can have. */
-const page = { offset: 0, limit: 1_000, sortBy: 'foreign', descending: true };
+/** `own` is the site that expels. */
+type Plan = CopiesEverywhere & { readonly own: string };
 
-type Plan = readonly (Pick<ServiceRow, 'key'> & { readonly copies: number })[];
-
-export const expel = (name: string, removeCopies: boolean) =>
+export const expel = (name: string, removeCopies: boolean, fleet: Fleet) =>
   defineAction({
     method: 'expel',
     asks: true,
-    unplanned: [],
+    unplanned: { own: '', sites: [], unasked: [] },
     heading: (t) => ({
       title: t('ui.expel.title', { site: name }),
       verb: t('ui.expel.do'),
@@ -27,24 +33,23 @@ export const expel = (name: string, removeCopies: boolean) =>
       const own = identity?.cluster ?? '';
       if (pool?.standing !== 'closed') throw new SyncerError('pool.not-closed');
       if (name === own) throw new SyncerError('pool.expel-itself', { site: name });
-      if (![...pool.sites, ...(pool.workstations?.names ?? [])].includes(name))
+      if (!membersOf(pool).includes(name))
         throw new SyncerError('request.not-found', { kind: 'cluster', name });
       if (!mayExpel({ pool, identity }, name)) throw new SyncerError('pool.limited', { site: own });
-      const { rows } = await daemon.services({ page, text: '', cluster: name });
-      return rows.map(({ key, foreignInstances }) => ({
-        key,
-        copies: foreignInstances[name] ?? 0,
-      }));
+      // A workstation has no copies anywhere.
+      if (!pool.sites.includes(name)) return { own, sites: [], unasked: [] };
+      return { own, ...(await copiesEverywhere(await survey(fleet), [name])) };
     },
-    describe(services, t) {
+    describe(plan, t) {
+      const copies = describeEverywhere(plan, removeCopies ? 'removed' : 'kept', t);
+      const fate = removeCopies ? [] : [t('action.expel-copies')];
       return {
-        notes: [t('ui.expel.about', { site: name }), t('action.expel-copies', { removeCopies })],
-        ...describeCopies(services, t),
+        ...copies,
+        notes: [t('ui.expel.about', { site: name }), ...fate, ...copies.notes],
         typed: typedName(name, t),
       };
     },
-    effects: (services) =>
-      removeCopies ? services.map(({ key, copies }) => [JSON.stringify(key), copies]) : [],
+    effects: (plan) => (removeCopies ? effectsOf(plan) : []),
     apply: ({ daemon }) => daemon.expel({ site: name, removeCopies }),
     report: ({ told, present, invited }, t) => ({
       lines: [

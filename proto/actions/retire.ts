@@ -10,6 +10,8 @@ import { waitForDaemon } from './wait.ts';
 const timeoutMs = 30_000;
 
 const whose = (name: string, t: Translate): string => name || t('cli.say.closing-all');
+const close = ({ daemon }: Site, cluster: string, action: 'plan' | 'close') =>
+  cluster === '' ? daemon.withdraw({ action }) : daemon.retire({ cluster, action });
 const figures = ({ copies, services }: CloseSiteResponse) => ({
   copies,
   services: services.length,
@@ -25,7 +27,7 @@ export const retire = (name: string) =>
       verb: t('ui.site.retire.do'),
       isDangerous: true,
     }),
-    plan: ({ daemon }: Site) => daemon.retire({ cluster: name, action: 'plan' }),
+    plan: (site: Site) => close(site, name, 'plan'),
     describe(plan, t) {
       const { copies, services } = plan;
       const [what, typed] = [whose(name, t), typedName(name, t)];
@@ -44,7 +46,7 @@ export const retire = (name: string) =>
     },
     effects: ({ services }) => services.map(({ key, copies }) => [JSON.stringify(key), copies]),
     async apply(site) {
-      const ask = (action: 'plan' | 'close') => site.daemon.retire({ cluster: name, action });
+      const ask = (action: 'plan' | 'close') => close(site, name, action);
       let left = await ask('close');
       while (left.services.length > 0) {
         const before = figures(left);

@@ -89,6 +89,7 @@ export const invitation = z.strictObject({
 export const siteInvitation = invitation.extend({
   uses: z.int().min(1).max(maxUses).optional(),
   limited: z.boolean().optional(),
+  replacement: z.string().max(2_000).optional(),
 });
 
 export function withAddresses<Given extends z.output<typeof invitation>>(given: Given) {

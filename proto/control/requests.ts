@@ -223,8 +223,12 @@ export const requests = {
   closeSite: {
     ...managed('administrator'),
     routes: {
-      // An empty name would withdraw all copies, which only the command line offers.
+      // A name that is empty by mistake must not withdraw all copies.
       retire: body({ cluster: name.min(1), action: z.enum(['plan', 'close', 'reopen']) }),
+      withdraw: mapped(z.object({ action: z.enum(['plan', 'close']) }), ({ action }) => ({
+        cluster: '',
+        action,
+      })),
       undoWithdraw: mapped(empty.schema, () => ({ cluster: '', action: 'reopen' })),
     },
   },
@@ -312,7 +316,11 @@ export const requests = {
   },
   expel: {
     ...managed('administrator'),
-    routes: { expel: body({ site: name, removeCopies: z.boolean() }) },
+    routes: { expel: body({ site: name, removeCopies: z.boolean(), dismiss: flag }) },
+  },
+  signReplacement: {
+    ...local('administrator'),
+    routes: { signReplacement: body({ site: name, inviter: name }) },
   },
   renameSite: {
     ...managed('administrator'),
@@ -328,14 +336,26 @@ export const requests = {
     ...managed('operator'),
     routes: { transferLeader: body({ to: name.optional() }) },
   },
-  removeReplica: { ...managed('administrator') },
+  removeReplica: {
+    ...managed('administrator'),
+    routes: {
+      dismissReplica: mapped(z.object({ node: name }), ({ node }) => ({
+        node,
+        rejoin: false,
+        dismiss: true,
+      })),
+    },
+  },
   getReplicaSetup: { ...managed('viewer'), routes: { replicaSetup: empty } },
   inviteReplicas: {
     ...managed('administrator'),
     routes: { inviteReplicas: mapped(invitation, withAddresses) },
   },
   switchToCluster: { ...managed('administrator'), routes: { switchToCluster: empty } },
-  cancelReplicas: { ...managed('administrator'), routes: { cancelReplicas: empty } },
+  cancelReplicas: {
+    ...managed('administrator'),
+    routes: { cancelReplicas: body({ forGood: flag }) },
+  },
 
   listActivity: {
     ...managed('viewer'),

@@ -3,6 +3,7 @@
 import type { Site } from '../actions/action.ts';
 import { wrongArgument } from '../errors.ts';
 import type { InviteResponse } from '../gen/syncer/control/v1/control.ts';
+import type { InviteReplicasResponse } from '../gen/syncer/control/v1/replicas.ts';
 import type { Program } from '../program/manifest.ts';
 import { sendFiles } from '../program/send.ts';
 import { codeWord, plainCode } from '../text/invite-code.ts';
@@ -17,6 +18,8 @@ export interface SetupAnswers {
   readonly upgradeKey?: string;
   /** Without a password, because the line ends up in histories. */
   readonly proxy?: string;
+  /** Of the machine that it replaces, as `KEY=JSON`. */
+  readonly settings?: readonly string[];
 }
 
 /** Where a new machine gets the server file. Only the addresses come from the site that serves it. */
@@ -78,6 +81,11 @@ export function installLine(download: Download, { proxy = '', ...answers }: Setu
   return `${prefix}sh -ec '${script}' sh ${flagsOf(answers)}`;
 }
 
+/** Returns the codes for the other syncers of a site as single invitations. */
+export function invitationsOf({ codes, ids, ...terms }: InviteReplicasResponse): InviteResponse[] {
+  return codes.map((code, at) => ({ ...terms, code, id: ids[at] }));
+}
+
 /** Lets the site that has made an invitation serve a server file while that is open. */
 export async function offerInstaller(
   site: Pick<Site, 'daemon' | 'interrupt' | 'clock'>,
@@ -110,7 +118,7 @@ function flagsOf({ code, name, ...answers }: SetupAnswers): string {
     '--upgrade-key': answers.upgradeKey,
     '--proxy': answers.proxy,
   };
-  return Object.entries(flags)
+  return [...Object.entries(flags), ...(answers.settings ?? []).map((one) => ['--set', one])]
     .flatMap(([flag, value = '']) =>
       value === '' ? [] : `${flag}${value.startsWith('-') ? '=' : ' '}${shellWord(value)}`,
     )

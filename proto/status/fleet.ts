@@ -126,6 +126,8 @@ export function fleetSites(
         cause: worstAffecting.get(name),
       };
       const { standing, tone, text } = report ? judgeReport(report, facts) : judgeSilence(facts);
+      const awaitsRestart =
+        report?.awaitsRestart === true && ['well', 'affected'].includes(standing);
       const version = versionOf(name);
       return {
         name,
@@ -134,7 +136,7 @@ export function fleetSites(
         standing,
         needsYou: standing === 'troubled' || standing === 'missed',
         tone,
-        text,
+        text: awaitsRestart ? textOf('fleet.awaits-restart', { text }) : text,
         failures: [...facts.own, ...(atSite.get('') ?? [])],
         problems,
         version,

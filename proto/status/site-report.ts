@@ -41,6 +41,7 @@ export function siteReport(state: State): SiteReport {
     dialsOut: identity?.dialsOut === true,
     ...(identity?.startsAtBoot !== undefined && { startsAtBoot: identity.startsAtBoot }),
     ...(conditions.some(({ code }) => code === 'upgrade-trial') && { onTrial: true }),
+    ...(conditions.some(({ code }) => code === 'config-restart') && { awaitsRestart: true }),
     peers: sites.map(({ name, kind, relay = '', sinceMs, outward }) => ({
       site: name,
       state: kind,

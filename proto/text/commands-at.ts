@@ -6,7 +6,7 @@ import { shellWord } from './typed-text.ts';
 
 const command = /“syncer ([a-z][a-z-]*)[^”]*”/g;
 const withoutAt =
-  /^“syncer (?:config convert|daemon|demo|driver|import|invite(?! --list| --revoke)|join|keys|notify|secure|setup|system-service|token|ui)\b| --(?:at|config|data-dir|url)\b/;
+  /^“syncer (?:config convert|daemon|demo|driver|import|invite(?! --list| --revoke)|join|keys|notify|secure|setup|sites re\w+|system-service|token|ui)\b| --(?:at|config|data-dir|url)\b/;
 /** A sentence that says itself where to run its commands. */
 const namesPlace = /\bthere\b|\b(?:at|on) (?!once)/i;
 

@@ -31,6 +31,10 @@
     /** A field is empty, so there is no plan yet. */
     isIncomplete?: boolean;
     blocked?: boolean;
+    /** The action reaches other sites by itself, so the dialog names no site. */
+    ofSeveralSites?: boolean;
+    /** Stays open with the report. */
+    showsResult?: boolean;
     /** Takes the place of the note about a result at one site. If it returns true, the dialog shows that result. */
     ondone?: (result: Result, plan: Plan) => unknown;
     onclose: () => void;
@@ -107,7 +111,10 @@
     }
     if (end?.state !== 'applied') return;
     const { lines, isIncomplete = false } = end.report;
-    const staysOpen = ondone?.(end.result, end.plan) === true || isIncomplete;
+    const staysOpen =
+      ondone?.(end.result, end.plan) === true ||
+      isIncomplete ||
+      (props.showsResult === true && !isClosed);
     if (isIncomplete && isClosed) toasts.failed(lines.join(' '), '');
     if (staysOpen) return;
     if (ondone === undefined) toasts.done(lines.join(' '));
@@ -117,7 +124,7 @@
 
 <!-- With many sites, it stays open while requests are under way, because only here are their results shown. -->
 <Dialog
-  ofSeveralSites={sites !== undefined}
+  ofSeveralSites={sites !== undefined || props.ofSeveralSites === true}
   title={result ?? heading.title}
   {...run.phase === 'over' ? {} : { verb }}
   danger={heading.isDangerous === true || typed !== undefined || isRisky}

@@ -1,6 +1,7 @@
 // The sites at which the window runs an action.
 
 import type { Action, Effects, Site } from '../../proto/actions/action.ts';
+import type { Fleet } from '../../proto/actions/fleet.ts';
 import { applyAt, exceeds, ownRank, rankOf } from '../../proto/actions/run.ts';
 import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
@@ -17,6 +18,8 @@ import { ownSite, shownSite } from '../manage/names.ts';
 import type { Candidate } from './run.svelte.ts';
 
 const { t } = language;
+
+export const wholeFleet: Fleet = { daemonAt, managed: async () => managedSites.sites };
 
 function replicasOf(site: string): Site['replicas'] {
   const trusted = managedSites.get(site)?.trustedSyncers ?? [];

@@ -19,7 +19,7 @@
   import { openConditions } from '../overview/open-incidents.ts';
   import { incidentColumns } from './entries.ts';
   import { countRecent, groupIncidents } from './incident-groups.ts';
-  import { isOpen } from './incident-words.ts';
+  import { isOpen } from '../../proto/status/open-incident.ts';
   import IncidentEntry from './IncidentEntry.svelte';
   import LogView from './LogView.svelte';
   import MissingReplicas from './MissingReplicas.svelte';

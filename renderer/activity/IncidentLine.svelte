@@ -6,7 +6,7 @@
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { describeGroup } from './incident-groups.ts';
-  import { isOpen } from './incident-words.ts';
+  import { isOpen } from '../../proto/status/open-incident.ts';
 
   const { group }: { group: Group<Incident> } = $props();
   const { tone, title, detail, when } = $derived(describeGroup(group, language.t, clock.todayMs));

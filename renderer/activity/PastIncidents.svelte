@@ -7,7 +7,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { countRecent, groupIncidents } from './incident-groups.ts';
-  import { isOpen } from './incident-words.ts';
+  import { isOpen } from '../../proto/status/open-incident.ts';
   import IncidentLine from './IncidentLine.svelte';
 
   interface Props {

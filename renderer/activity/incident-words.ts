@@ -1,6 +1,7 @@
 // An incident as a row of a list: a sign, what happened, and what came of it. The daemon's sentence has all the facts.
 
 import type { Incident, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import { isOpen } from '../../proto/status/open-incident.ts';
 import {
   formatDuration,
   laterParameters,
@@ -36,11 +37,6 @@ export interface IncidentWords {
   /** May be empty. */
   readonly detail: string;
   readonly when: string;
-}
-
-/** A site that was retired may never return, and needs nobody's attention. */
-export function isOpen({ toMs, kind, cluster }: Incident): boolean {
-  return toMs === undefined && !(kind === 'closed' && cluster !== '');
 }
 
 /** Whether its site was expelled or renamed, and not stopped. */

@@ -1,9 +1,13 @@
 <!-- The line for a new machine: one that also installs the program, once the inviting site serves that, or the short one. -->
+<script lang="ts" module>
+  /** Several lines take turns, so that their site gets the file once. */
+  let lastOffer: Promise<unknown> = Promise.resolve();
+</script>
+
 <script lang="ts">
   import Copy from '@lucide/svelte/icons/copy';
-  import { untrack } from 'svelte';
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { DaemonClient } from '../../proto/ipc/contract.ts';
+  import type { Daemon } from '../../proto/actions/action.ts';
   import {
     installLine,
     offerInstaller,
@@ -25,15 +29,25 @@
   interface Props {
     answers: Omit<SetupAnswers, 'code'>;
     invitation: InviteResponse;
-    inviter: DaemonClient;
+    inviter: Daemon;
     /** The name of the inviting site. */
     site: string;
     installs: boolean;
+    /** Shared by several lines, of which only the first shows the choices. */
+    program: OpenedProgram | undefined;
+    isFirst?: boolean;
   }
-  let { answers, invitation, inviter, site, installs = $bindable() }: Props = $props();
+  let {
+    answers,
+    invitation,
+    inviter,
+    site,
+    installs = $bindable(),
+    program = $bindable(),
+    isFirst = true,
+  }: Props = $props();
   const { t } = language;
   const { shell } = getHost();
-  let program = $state.raw<OpenedProgram>();
   let sending = $state.raw<{ percent?: number; download?: Download; error?: unknown }>({});
 
   const line = $derived.by(() => {
@@ -41,29 +55,30 @@
     return installs ? sending.download && installLine(sending.download, all) : setupLine(all);
   });
 
+  /** Changes only with the invitation itself. */
+  const offered = $derived(invitation);
   $effect(() => {
     sending = {};
     if (program === undefined || !installs) return undefined;
-    const [chosen, leaving] = [program, new AbortController()];
+    const [chosen, meant, leaving] = [program, offered, new AbortController()];
     const show = (next: typeof sending): void => {
       if (!leaving.signal.aborted) sending = next;
     };
-    untrack(() =>
-      offerInstaller(
-        { daemon: inviter, interrupt: leaving.signal },
-        invitation,
-        chosen,
-        (percent) => show({ percent }),
-      ),
-    ).then(
-      (download) => show({ download }),
-      (error: unknown) => show({ error }),
-    );
+    lastOffer = lastOffer
+      .then(() =>
+        offerInstaller({ daemon: inviter, interrupt: leaving.signal }, meant, chosen, (percent) =>
+          show({ percent }),
+        ),
+      )
+      .then(
+        (download) => show({ download }),
+        (error: unknown) => show({ error }),
+      );
     return () => leaving.abort();
   });
 </script>
 
-{#if shell !== undefined}
+{#if shell !== undefined && isFirst}
   <div class="tools">
     <Segmented
       label={t('ui.add.line')}
@@ -76,7 +91,7 @@
     />
   </div>
 {/if}
-<p class="second">
+<p class="second" hidden={!isFirst}>
   {t('ui.add.paste', {
     how: shell === undefined ? 'browser' : installs ? 'install' : 'short',
     site,
@@ -95,4 +110,6 @@
 {:else if program !== undefined}
   <Loading text={t('ui.add.sending', { site, percent: sending.percent ?? 0 })} brief />
 {/if}
-{#if shell !== undefined}<div hidden={!installs}><ProgramChoice {shell} bind:program /></div>{/if}
+{#if shell !== undefined && isFirst}<div hidden={!installs}>
+    <ProgramChoice {shell} bind:program />
+  </div>{/if}

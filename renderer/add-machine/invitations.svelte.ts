@@ -2,7 +2,7 @@
 
 import { onMount } from 'svelte';
 import type { ListInvitationsResponse } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import type { Daemon } from '../../proto/actions/action.ts';
 import { Resource } from '../lib/resource.svelte.ts';
 import { repeatWhileVisible } from '../lib/visibility.ts';
 
@@ -10,7 +10,7 @@ import { repeatWhileVisible } from '../lib/visibility.ts';
 const intervalMs = 3_000;
 
 /** Call it while a component is created. */
-export function followInvitations(daemon: () => DaemonClient): Resource<ListInvitationsResponse> {
+export function followInvitations(daemon: () => Daemon): Resource<ListInvitationsResponse> {
   const list = new Resource(() => daemon().invitations({}));
   onMount(() => repeatWhileVisible(intervalMs, () => list.refresh()));
   return list;

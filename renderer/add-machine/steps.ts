@@ -34,6 +34,8 @@ export interface ArrivalFacts {
   readonly name: string;
   /** Empty if it grants nothing, and so sends no report. */
   readonly manager: string;
+  /** False while only a former machine has its name. */
+  readonly hasJoined?: boolean;
   readonly state: State;
   readonly isOutdated: boolean;
   /** All sites that this machine manages. */
@@ -72,16 +74,21 @@ export function arrivalSteps(facts: ArrivalFacts, t: Translate): readonly Step[]
 }
 
 /** A machine that joins without the whole file has got the program in another way. */
-function downloadOf({ name, state, download }: ArrivalFacts, t: Translate): Finding | undefined {
+function downloadOf(facts: ArrivalFacts, t: Translate): Finding | undefined {
+  const { download } = facts;
   if (download === undefined) return undefined;
   const percent = Math.floor((100 * download.sentBytes) / download.size);
-  if (percent < 100 && state.pool?.sites.includes(name) === true) return undefined;
+  if (percent < 100 && isMember(facts)) return undefined;
   return { tone: percent < 100 ? 'busy' : 'good', text: t('ui.add.tick.download', { percent }) };
 }
 
-function membership({ name, state }: ArrivalFacts, t: Translate): Finding {
-  if (state.pool?.sites.includes(name) !== true)
-    return { tone: 'busy', text: t('ui.add.tick.waiting') };
+function isMember({ name, state, hasJoined }: ArrivalFacts): boolean {
+  return hasJoined !== false && state.pool?.sites.includes(name) === true;
+}
+
+function membership(facts: ArrivalFacts, t: Translate): Finding {
+  const { name, state } = facts;
+  if (!isMember(facts)) return { tone: 'busy', text: t('ui.add.tick.waiting') };
   const isConnected = state.members?.members.some(
     ({ cluster, status }) => cluster === name && status === 'alive',
   );

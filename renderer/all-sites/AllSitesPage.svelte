@@ -2,7 +2,8 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { SvelteSet } from 'svelte/reactivity';
-  import { judgeFleet, type FleetSite } from '../../proto/status/fleet.ts';
+  import { restart } from '../../proto/actions/restart.ts';
+  import { judgeFleet, presentReport, type FleetSite } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
   import Button from '../components/Button.svelte';
@@ -18,6 +19,7 @@
   import { loadPart } from '../lib/load-part.ts';
   import { managedSites } from '../lib/managed-sites.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import { machineDialogs, machineMethods, machineVerbs } from '../machines/dialogs.svelte.ts';
   import Conditions from '../overview/Conditions.svelte';
   import VerdictSign from '../overview/VerdictSign.svelte';
   import { overallState } from '../shell/overall-state.ts';
@@ -39,6 +41,7 @@
   const isKnown = $derived(managedSites.isLoaded && daemonState.connection.state === 'connected');
   const verdict = $derived(isKnown ? judgeFleet(sites) : undefined);
   const behind = $derived(sites.filter(({ isBehind }) => isBehind).length);
+  const waiting = $derived(sites.filter(({ managed }) => presentReport(managed)?.awaitsRestart));
   /** A workstation has no row and no overview, and its problem may be why nobody reports. */
   const ownProblems = $derived(
     passingOf(daemonState.state?.summary?.conditions ?? []).filter(
@@ -99,6 +102,16 @@
         {verdict.detail.map((one) => renderText(one, t, clock.todayMs)).join(' ') ||
           t('ui.fleet.live')}
         {#if behind > 0}{t('ui.fleet.behind-count', { count: behind })}{/if}
+        {#if waiting.length > 0}
+          {t('ui.fleet.await-restart', { count: waiting.length })}
+          <Button
+            size="low"
+            does="restart"
+            onclick={() => propose({ action: restart(), sites: waiting })}
+          >
+            {t('desktop.tray.restart')} …
+          </Button>
+        {/if}
       {/if}
     </p>
   {/snippet}
@@ -107,6 +120,11 @@
       <Button does="invite" onclick={() => (isExplaining = true)}>
         {t('ui.fleet.add')}
       </Button>
+      {#each machineVerbs as verb (verb)}
+        <Button does={machineMethods[verb]} onclick={() => (machineDialogs.open = { verb })}>
+          {t(`action.${verb}.title`)} …
+        </Button>
+      {/each}
     {/if}
     <Button
       does="invite"

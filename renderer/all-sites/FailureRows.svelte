@@ -1,4 +1,4 @@
-<!-- The row of one failure, or of many of one kind. Retiring a site removes copies, so it is only in the menu. -->
+<!-- The row of one failure, or of many of one kind. Removing a site removes copies, so it is only in the menu. -->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -11,7 +11,7 @@
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import FailureButton from './FailureButton.svelte';
-  import { retireOffer, type Propose } from './offers.ts';
+  import { goneOffers, type Propose } from './offers.ts';
 
   const { group, propose }: { group: Group<Failure>; propose: Propose } = $props();
   const { t } = language;
@@ -44,7 +44,7 @@
         size="low"
         kind="quiet"
         label={t('ui.fleet.more', { site })}
-        items={[retireOffer(site, propose)]}
+        items={goneOffers(site, propose)}
       />
     {/if}
   </span>

@@ -12,18 +12,18 @@
 
   const { t } = language;
   const own = $derived(daemonState.state?.identity?.cluster ?? '');
-  const ungranted = $derived(
-    (daemonState.state?.pool?.sites ?? []).filter(
-      (site) => site !== own && managedSites.get(site) === undefined,
-    ),
-  );
-  const isJoined = $derived(ungranted.length > 0);
+  const others = $derived((daemonState.state?.pool?.sites ?? []).filter((site) => site !== own));
+  const ungranted = $derived(others.filter((site) => managedSites.get(site) === undefined));
+  const isJoined = $derived(others.length > 0);
   const command = $derived(`syncer managers allow ${shellWord(own)} --role admin`);
 </script>
 
+{#if isJoined && ungranted.length === 0}
+  <p class="note" data-tone="good" role="status">{t('ui.fleet.steps.all-granted')}</p>
+{/if}
 <ol>
   {#each ['pool', 'grant', 'see'] as const as step, index (step)}
-    {@const isDone = step === 'pool' && isJoined}
+    {@const isDone = isJoined && (step === 'pool' || ungranted.length === 0)}
     <li>
       <span class="number num medium" aria-hidden="true">
         {#if isDone}<Check size={14} />{:else}{index + 1}{/if}
@@ -32,7 +32,7 @@
         <div>
           <b>{t(`ui.fleet.steps.${step}`)}</b>
           <p class="second">
-            {isDone
+            {isDone && ungranted.length > 0
               ? t('ui.fleet.steps.pool-done', {
                   count: ungranted.length,
                   names: listOf(ungranted, t),

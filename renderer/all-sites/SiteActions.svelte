@@ -14,7 +14,7 @@
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import { loadPart } from '../lib/load-part.ts';
-  import { retireOffer, type Propose } from './offers.ts';
+  import type { Propose } from './offers.ts';
 
   const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
   const { t } = language;
@@ -25,10 +25,6 @@
   const peers = $derived(reports.flatMap((report) => report.peers));
   const hasPause = $derived(
     reports.some(({ paused }) => paused) || peers.some(({ state }) => state === 'paused'),
-  );
-  const goneStates: ReadonlySet<string> = new Set(['silent', 'stopped', 'left', 'expelled']);
-  const gone = $derived(
-    new Set(peers.flatMap(({ site, state }) => (goneStates.has(state) ? site : []))),
   );
 
   function begin(action: AnyAction): void {
@@ -57,7 +53,6 @@
       does: 'restart',
       onselect: () => begin(restart()),
     },
-    ...[...gone].map((site) => retireOffer(site, propose)),
   ]);
 </script>
 

@@ -11,7 +11,9 @@ import { isAbsence } from '../../proto/status/conditions.ts';
 import type { FleetSite } from '../../proto/status/fleet.ts';
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MenuItem } from '../components/menu.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { language } from '../lib/language.svelte.ts';
+import { machineOffers } from '../machines/dialogs.svelte.ts';
 import { fleet } from './fleet.svelte.ts';
 
 export interface Proposal {
@@ -60,7 +62,7 @@ export function heldOffers(
   }));
 }
 
-export function retireOffer(site: string, propose: Propose): MenuItem {
+function retireOffer(site: string, propose: Propose): MenuItem {
   return {
     text: t('ui.many.retire', { site }),
     does: 'closeSite',
@@ -69,13 +71,20 @@ export function retireOffer(site: string, propose: Propose): MenuItem {
   };
 }
 
+/** A member that is only retired would still be missed. */
+export function goneOffers(site: string, propose: Propose): readonly MenuItem[] {
+  const { sites = [], expelled = [] } = daemonState.state?.pool ?? {};
+  return [...sites, ...expelled].includes(site)
+    ? machineOffers(site)
+    : [retireOffer(site, propose)];
+}
+
 /** Returns what can be decided about a condition, wherever it is reported. */
 export function offersFor(condition: Condition, propose: Propose): readonly MenuItem[] {
   const { code, subject } = condition;
   if (code === 'held-removals')
     return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));
-  // Its subject is no member of the pool.
-  if (isAbsence(condition) || code === 'unknown-copies') return [retireOffer(subject, propose)];
+  if (isAbsence(condition) || code === 'unknown-copies') return goneOffers(subject, propose);
   if (code === 'upgrade-undone') {
     const sites = () => sitesWhere(({ problems }) => problems.some((one) => one.code === code));
     const onselect = () => propose({ action: dismissUpgrade(), sites: sites() });

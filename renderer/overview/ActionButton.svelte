@@ -105,8 +105,7 @@
     {#if action.do === 'retire'}
       <ActionDialog action={retire(site)} {onclose} />
     {:else if action.do === 'expel'}
-      {@const peer = daemonState.state?.peers?.peers.find(({ cluster }) => cluster === site)}
-      <ExpelDialog {site} copies={peer?.copies ?? 0} {onclose} />
+      <ExpelDialog {site} {onclose} />
     {:else if action.do === 'stop-waiting'}
       <StopWaitingDialog {onclose} />
     {:else if action.do === 'accept'}

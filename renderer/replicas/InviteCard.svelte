@@ -7,10 +7,10 @@
 </script>
 
 <script lang="ts">
-  import Copy from '@lucide/svelte/icons/copy';
   import type { ReplicaSetup } from '../../proto/gen/syncer/control/v1/replicas.ts';
-  import { setupLine } from '../../proto/setup/setup-line.ts';
-  import SetupLine from '../add-machine/SetupLine.svelte';
+  import { invitationsOf } from '../../proto/setup/setup-line.ts';
+  import LineToPaste from '../add-machine/LineToPaste.svelte';
+  import UpgradeWish from '../add-machine/UpgradeWish.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import StateBadge from '../components/StateBadge.svelte';
@@ -20,6 +20,8 @@
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
+  import { shownSite } from '../manage/names.ts';
+  import type { OpenedProgram } from '../program/opened-program.ts';
   import { siteSize } from './view.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
 
@@ -30,18 +32,20 @@
   }
   const { title, setup, onchange }: Props = $props();
   const { t } = language;
-  const { daemon } = getHost();
+  const { daemon, shell } = getHost();
 
   let isBusy = $state(false);
+  let installs = $state(shell !== undefined);
+  let program = $state.raw<OpenedProgram>();
+  let upgradeKey = $state<string>();
   /** The answer from before the codes were made. It stays while the daemon restarts to open its ports. */
   let madeWith = $state.raw<ReplicaSetup | undefined>();
   const missing = $derived(siteSize - 1 - setup.machines.length);
   const open = $derived(madeWith === setup ? (made?.ids ?? []) : setup.openInvitations);
-  const codes = $derived(
-    (made?.codes ?? []).flatMap((code, at) =>
-      open.includes(made?.ids[at] ?? '') ? [{ code, number: at + 1 }] : [],
-    ),
+  const all = $derived(
+    (made ? invitationsOf(made) : []).map((invitation, at) => ({ invitation, number: at + 1 })),
   );
+  const codes = $derived(all.filter(({ invitation }) => open.includes(invitation.id ?? '')));
 
   $effect(() => {
     // New codes would end those that are on their way to a machine.
@@ -80,14 +84,23 @@
       {/if}
     {:else}
       <p class="second">{t('ui.replicas.invite-about')}</p>
-      {#each codes as { code, number } (code)}
-        <div class="code note" role="group" aria-label={t('ui.replicas.code', { number })}>
-          <SetupLine line={setupLine({ code })} />
+      {#if codes.length > 0}<UpgradeWish bind:upgradeKey />{/if}
+      <!-- By position, because the first line has the choice of the program. -->
+      {#each codes as { invitation, number }, at (at)}
+        <div class="code" role="group" aria-label={t('ui.replicas.code', { number })}>
+          {#if upgradeKey !== undefined}
+            <LineToPaste
+              answers={{ upgradeKey }}
+              {invitation}
+              inviter={daemon}
+              site={shownSite()}
+              isFirst={at === 0}
+              bind:installs
+              bind:program
+            />
+          {/if}
           <div class="tools">
-            <Button size="low" icon={Copy} onclick={() => void copyText(setupLine({ code }), t)}>
-              {t('ui.do.copy')}
-            </Button>
-            <Button size="low" kind="quiet" onclick={() => void copyText(code, t)}>
+            <Button size="low" kind="quiet" onclick={() => void copyText(invitation.code, t)}>
               {t('ui.replicas.copy-code')}
             </Button>
           </div>

@@ -3,17 +3,16 @@
   import { expel } from '../../proto/actions/expel.ts';
   import type { ExpelResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import ActionDialog from '../actions/ActionDialog.svelte';
+  import { wholeFleet } from '../actions/sites.ts';
   import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
 
   interface Props {
     site: string;
-    /** Copies of its instances here. */
-    copies: number;
     onclose: () => void;
   }
-  const { site, copies, onclose }: Props = $props();
+  const { site, onclose }: Props = $props();
   const { t } = language;
   let fate = $state<'stay' | 'go'>('go');
 
@@ -24,14 +23,12 @@
   }
 </script>
 
-<ActionDialog action={expel(site, fate === 'go')} {ondone} {onclose}>
-  {#if copies > 0}
-    <Choice
-      label={t('ui.expel.copies', { count: copies })}
-      value={fate}
-      options={(['go', 'stay'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
-      onchange={(value: typeof fate) => (fate = value)}
-      shown
-    />
-  {/if}
+<ActionDialog action={expel(site, fate === 'go', wholeFleet)} {ondone} {onclose}>
+  <Choice
+    label={t('ui.expel.copies')}
+    value={fate}
+    options={(['go', 'stay'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
+    onchange={(value: typeof fate) => (fate = value)}
+    shown
+  />
 </ActionDialog>

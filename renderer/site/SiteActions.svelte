@@ -12,6 +12,8 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
+  import { machineOffers } from '../machines/dialogs.svelte.ts';
+  import { ownSite } from '../manage/names.ts';
   import ExpelDialog from './ExpelDialog.svelte';
   import LeaveDialog from './LeaveDialog.svelte';
   import PauseMenu from './PauseMenu.svelte';
@@ -69,6 +71,7 @@
         does: 'changeCalls',
         onselect: () => (callDialogs.change = { action, site: name }),
       })),
+      ...(isClosed && name !== ownSite() ? machineOffers(name) : []),
       {
         ...opening('expel', t('ui.expel.do')),
         hint: mayExpel(current, name)
@@ -100,7 +103,7 @@
 <Menu compact label={t('ui.site.actions', { site: name })} {items} />
 
 {#if dialog === 'expel'}
-  <ExpelDialog site={name} copies={peer?.copies ?? 0} {onclose} />
+  <ExpelDialog site={name} {onclose} />
 {:else if dialog === 'retire'}
   <ActionDialog action={retire(name)} ondone={retired} {onclose} />
 {:else if dialog === 'rename'}

@@ -104,7 +104,11 @@
     {:else if isKnown}
       <SiteFacts {name} {site} {current} />
     {:else}
-      <p>{t('ui.site.unknown')}</p>
+      <p>
+        {t(current.pool?.expelled.includes(name) ? 'ui.site.expelled' : 'ui.site.unknown', {
+          name,
+        })}
+      </p>
     {/if}
   {/snippet}
   {#snippet actions()}

@@ -15,6 +15,7 @@ import { language } from '../lib/language.svelte.ts';
 import { pause, resume } from '../actions/pause.ts';
 import { preferences, themes } from '../lib/preferences.svelte.ts';
 import { router, type Page, type Route } from '../lib/router.svelte.ts';
+import { machineDialogs, machineMethods, machineVerbs } from '../machines/dialogs.svelte.ts';
 import { english } from '../settings/search.ts';
 import type { Result } from './ranking.ts';
 import { target } from '../lib/target.ts';
@@ -46,6 +47,7 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     shell && action('help', language.t('desktop.menu.help'), () => void shell.openHelp({}));
   return [
     ...opening,
+    ...machines(state),
     action('topology', language.t('ui.search.do.topology'), () => {
       location.hash = `#/${topologyRoute(target === undefined && hasAllSites())}`;
     }),
@@ -53,6 +55,17 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     ...appearance(),
     ...(isOffered('services') ? [...pauses(host, state), ...calls(state)] : []),
   ];
+}
+
+function machines(state: State | undefined): readonly Result[] {
+  if (state?.pool?.standing !== 'closed') return [];
+  return machineVerbs
+    .filter((verb) => isPossible(machineMethods[verb]))
+    .map((verb) =>
+      action(`${verb}-machine`, `${language.t(`action.${verb}.title`)} …`, () => {
+        machineDialogs.open = { verb };
+      }),
+    );
 }
 
 function appearance(): readonly Result[] {

@@ -1,6 +1,6 @@
-// What a person does in the window to add a machine and to upgrade it.
+// What a person does in the window to add, upgrade, replace and remove a machine.
 
-import type { Page } from 'playwright';
+import type { Locator, Page } from 'playwright';
 import { passphrase } from '../support/upgrades.ts';
 import { button } from '../ui/flows/managing.ts';
 import { timeoutMs } from './shell.ts';
@@ -40,4 +40,34 @@ export async function upgradeAll(page: Page, verb: RegExp, result: string): Prom
   const text = await dialog.innerText();
   await button(dialog, 'Close').click();
   return text;
+}
+
+async function chooseMachine(page: Page, verb: string, name: string): Promise<Locator> {
+  const dialog = page.getByRole('dialog');
+  await button(page, `${verb} a machine …`).click();
+  await dialog.getByRole('combobox', { name: /^Machine/ }).selectOption({ label: name });
+  return dialog;
+}
+
+/** Returns the plan and the report, and closes the dialog. */
+export async function removeMachine(page: Page, name: string): Promise<string> {
+  const dialog = await chooseMachine(page, 'Remove', name);
+  await dialog.getByLabel(`Type ${name} to confirm`).fill(name);
+  const plan = await dialog.innerText();
+  await button(dialog, /^Remove$/).click();
+  await dialog.getByText('was removed from the pool').waitFor({ timeout: longMs });
+  const report = await dialog.innerText();
+  await button(dialog, 'Close').click();
+  return `${plan}\n${report}`;
+}
+
+/** The dialog stays open, and gets the heading “NAME is set up”. `address` is the public one of the inviting site. */
+export async function lineToReplace(page: Page, name: string, address = ''): Promise<string> {
+  const dialog = await chooseMachine(page, 'Replace', name);
+  if (address !== '') {
+    await dialog.getByText('Registry and network').click();
+    await dialog.getByLabel('Public address of that site').fill(address);
+  }
+  await button(dialog, 'Show the command').click();
+  return dialog.locator('code', { hasText: '--invitation' }).innerText({ timeout: timeoutMs });
 }

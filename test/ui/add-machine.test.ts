@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { lineToReplace, removeMachine } from '../desktop/machine-flows.ts';
 import { cleanEnvironment } from '../support/clean-environment.ts';
 import { startDaemon, type DaemonOptions } from '../support/daemon.ts';
 import { ask } from '../support/encrypted-site.ts';
@@ -42,7 +43,8 @@ async function paste(line: string, variables: NodeJS.ProcessEnv = {}): Promise<s
   const folder = mkdtempSync(join(tmpdir(), 'syncer-'));
   const dataDir = join(folder, 'data');
   onTestFinished(async () => {
-    await syncer(dataDir, 'stop');
+    // One that was removed or replaced has stopped by itself.
+    await askSyncer(dataDir, ['stop']);
     rmSync(folder, { recursive: true });
   });
   const ports = `--bind-addr 127.0.0.1:${await freePort()} --rpc-addr 127.0.0.1:${await freePort()}`;
@@ -183,5 +185,56 @@ it(
     await dialog.getByRole('link', { name: 'Open lab' }).click();
     await page.getByText(said).first().waitFor();
     expect(await page.getByText('is away').count()).toBe(0);
+  },
+);
+
+it(
+  'follows a machine that joins under another name, replaces it, and removes it',
+  { tags: 'posix', timeout: 300_000 },
+  async ({ skip }) => {
+    skip(browserMissing() !== undefined, browserMissing());
+    ensurePage();
+    const ops = await start({
+      cluster: 'ops',
+      registries: [await registry()],
+      flags: ['--profile', 'local', '--ui-addr', '127.0.0.1:0'],
+    });
+    await ask(ops, 'invite');
+    const browser = await launchBrowser(shortVisitFlags);
+    onTestFinished(() => browser.close());
+    const page = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+    page.setDefaultTimeout(flowPatienceMs);
+    const dialog = page.getByRole('dialog');
+    const close = () => dialog.getByRole('button', { name: 'Close' }).click();
+    await page.goto(await syncer(ops, 'ui'));
+    await page.getByRole('link', { name: 'Peers', exact: true }).first().click();
+    await page.getByRole('button', { name: 'Add a machine' }).last().click();
+    await dialog.getByLabel('Name of the new site').fill('lab');
+    await dialog.getByLabel('Address of its registry').fill(await registry());
+    await dialog.getByRole('button', { name: 'Show the command' }).click();
+    const line = await dialog.locator('code', { hasText: 'sudo' }).innerText();
+    const first = await paste(line.replace('--cluster-name lab', '--cluster-name lab-2'));
+    await dialog.getByText('has joined as lab-2, and not as lab').waitFor();
+    await close();
+
+    await page.getByRole('link', { name: 'All sites' }).first().click();
+    await syncer(first, 'config', 'set', '--yes', 'registry.pollMinMs=600');
+    await page.getByText('Changed settings wait for a restart at 1 site').waitFor();
+    const next = await lineToReplace(page, 'lab-2');
+    expect(next).toContain(`--set 'registry.pollMinMs=600'`);
+    expect(await dialog.locator('[data-tick][data-tone=good]').count()).toBe(0);
+    await paste(next);
+    await dialog.getByRole('heading', { name: 'lab-2 runs, but will not start at boot' }).waitFor();
+    await close();
+
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('decommission');
+    await page.getByRole('option', { name: 'Remove a machine …' }).click();
+    await dialog.getByRole('combobox', { name: /^Machine/ }).waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+    expect(await removeMachine(page, 'lab-2')).toContain('its syncer stops for good');
+    await page.evaluate(`location.hash = '#/site?name=lab-2'`);
+    await page.getByText('lab-2 is no longer in the pool').waitFor();
   },
 );

@@ -94,7 +94,7 @@ it('expels a site after showing what becomes of its copies', async ({ open }) =>
   expect(await page.getByRole('menuitem', { name: /^Retire …/ }).isDisabled()).toBe(true);
   await page.getByRole('menuitem', { name: /^Expel …/ }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByText('Its 214 copies here').waitFor();
+  await dialog.getByText(/^Its 214 copies are removed: 214 at beijing/).waitFor();
   await dialog.getByRole('row', { name: /^orders 1\S* \d+$/ }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await dialog.getByLabel('Type shanghai to confirm').fill('shanghai');

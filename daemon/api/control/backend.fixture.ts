@@ -100,6 +100,8 @@ export function fixtureBackend(
       join: (request) => backend.poolAdmin.join(request),
       switchMode: async () => order('switch'),
       cancel: async () => ({ dismissed: [], unreached: [], restarts: false }),
+      dismiss: async (node) => order(`dismiss ${node}`),
+      leaveSite: async () => order('leave site'),
     },
     poolAdmin: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
@@ -109,6 +111,7 @@ export function fixtureBackend(
         order(`join ${code}`);
         return { site: 'shanghai', sites: ['shanghai', 'beijing'] };
       },
+      signReplacement: ({ site }) => `replace ${site}`,
       expel: async ({ site, removeCopies }) => {
         order(`expel ${site}${removeCopies ? ' and its copies' : ''}`);
         return { invited: [], told: 1, present: 1 };

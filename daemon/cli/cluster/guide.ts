@@ -12,9 +12,13 @@ import {
   machineRole,
 } from '../../../proto/status/replica-checks.ts';
 import { wordsOf } from '../../../proto/text/typed-text.ts';
+import { persist } from '../../../proto/program/send.ts';
+import { invitationsOf } from '../../../proto/setup/setup-line.ts';
+import { siteFor } from '../actions/run-action.ts';
 import { afterRestart } from '../after-restart.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
+import { lineMaker, lineOptions, wantsLine } from '../fleet/machine-line.ts';
 import type { Session } from '../session.ts';
 import { markOf } from '../style.ts';
 
@@ -27,28 +31,42 @@ const arrivalTimeoutMs = 90_000;
 export const inviteReplicasCommand: CommandSpec = {
   name: 'invite',
   about: 'cli.about.cluster-invite',
-  examples: ['syncer replicas invite', 'syncer replicas invite --for 2h --addr 10.0.0.11:30191'],
+  examples: [
+    'syncer replicas invite',
+    'syncer replicas invite --for 2h --addr 10.0.0.11:30191',
+    'syncer replicas invite --at hub --program NEW.run --upgrade-key PUBLIC_KEY',
+  ],
   options: [
     { flags: '--for <duration>', about: 'cli.option.invite-for' },
     { flags: '--addr <host:port>', about: 'cli.option.invite-addr' },
+    ...lineOptions,
   ],
   exits: ['failure', 'config'],
   async run(session, _args, options) {
     const { t, words } = session;
     const validity = textOption(options, 'for');
+    const lineOf = wantsLine(options) ? await lineMaker(session, options) : undefined;
     const client = await session.connect();
     const { restarts, ...invitations } = await client.call('inviteReplicas', {
       forMs: validity === undefined ? undefined : durationFrom('--for', validity),
       addresses: [...wordsOf(textOption(options, 'addr') ?? '')],
     });
     if (restarts) (await afterRestart(session, client))?.close();
+    const lines: string[] = [];
+    if (lineOf !== undefined) {
+      const site = await persist(session.io, () => siteFor(session, []));
+      for (const one of invitationsOf({ ...invitations, restarts }))
+        lines.push(await lineOf(site, one, {}));
+    }
     if (session.json) {
-      session.printJson(invitations);
+      session.printJson({ ...invitations, ...(lineOf && { lines }) });
       return;
     }
-    session.paragraph(t('cli.say.cluster-invited', { until: words.time(invitations.expiresMs) }));
+    const until = words.time(invitations.expiresMs);
+    session.paragraph(t('cli.say.cluster-invited', { until, hasLines: lineOf !== undefined }));
     session.line();
-    for (const code of invitations.codes) session.line(`  syncer join ${code}`);
+    for (const [at, code] of invitations.codes.entries())
+      session.line(`  ${lines[at] ?? `syncer join ${code}`}`);
     session.line();
     session.paragraph(t('cli.say.cluster-invited-next'));
     const { withheld: keys } = invitations;

@@ -1,5 +1,6 @@
 // `syncer activity`: the audit log, newest first.
 
+import { isOpen } from '../../../proto/status/open-incident.ts';
 import { shownAction } from '../../../proto/text/shown-action.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -92,7 +93,7 @@ async function showIncidents(session: Session, options: OptionValues): Promise<v
   if (incidents.length === 0) await printEmpty(session, 'cli.empty.incidents', options);
   // What is still going on is marked like a problem.
   for (const incident of incidents) {
-    const mark = incident.toMs === undefined ? '● ' : '  ';
+    const mark = isOpen(incident) ? '● ' : '  ';
     session.paragraph(renderText(incident), '  ', mark);
   }
 }

@@ -1,6 +1,7 @@
 // `syncer join`, `rename`, `expel` and `secure`: who belongs to the pool (docs/concepts/security.md).
 
 import { expel } from '../../../proto/actions/expel.ts';
+import type { Copies } from '../../../proto/actions/fleet.ts';
 import { rename } from '../../../proto/actions/rename.ts';
 import { waitForDaemon } from '../../../proto/actions/wait.ts';
 import type { ControlClient } from '../../../proto/control/client.ts';
@@ -16,7 +17,8 @@ import { afterRestart } from '../after-restart.ts';
 import { actionCommand } from '../actions/action-command.ts';
 import { atOneSite } from '../actions/run-action.ts';
 import { dryRunOption, yesOption, type CommandSpec } from '../command.ts';
-import { printLosses } from '../losses.ts';
+import { copiesJson } from '../fleet/machines.ts';
+import { fleetOf } from '../fleet/targets.ts';
 import { readGiven } from '../read-file.ts';
 import type { Session } from '../session.ts';
 import { joinedAsReplica } from '../cluster/guide.ts';
@@ -139,22 +141,21 @@ export const expelCommand: CommandSpec = {
   exits: ['notFound', 'permission'],
   ...atOneSite((session, [site = ''], options) => {
     const removeCopies = options.keepCopies !== true;
-    const action = expel(site, removeCopies);
-    const lossesOf = (services: NonNullable<typeof action.unplanned>) =>
+    const lossesOf = (services: Copies = []) =>
       (removeCopies ? services : []).map(({ key, copies: count }) => ({
         service: key === undefined ? '' : serviceTitle(key),
         cluster: site,
         count,
       }));
     return actionCommand({
-      action,
+      action: expel(site, removeCopies, fleetOf(session)),
       planJson: (plan, dryRun) => ({
         site,
         ...(dryRun ? { dryRun } : { done: false }),
-        losses: lossesOf(plan),
+        losses: lossesOf(plan.sites.find((one) => one.site === plan.own)?.services),
+        ...copiesJson(plan),
       }),
       resultJson: (outcome) => ({ site, ...outcome }),
-      printPlan: (plan) => printLosses(session, lossesOf(plan)),
       question: { text: session.t('cli.say.expel-ask', { site }) },
     });
   }),

@@ -2,16 +2,15 @@
 
 import { renderUnicodeCompact } from 'uqr';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import type { InviteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { Program } from '../../../proto/program/manifest.ts';
 import { persist } from '../../../proto/program/send.ts';
-import { ServerFile } from '../../../proto/program/server-file.ts';
 import { codeWord, maxUses } from '../../../proto/text/invite-code.ts';
 import { wordsOf } from '../../../proto/text/typed-text.ts';
 import { afterRestart } from '../after-restart.ts';
-import { textOption, type CommandSpec, type OptionValues } from '../command.ts';
+import { siteFor } from '../actions/run-action.ts';
+import { camelCase, textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import type { Session } from '../session.ts';
+import { lineMaker, lineOptions, wantsLine } from './machine-line.ts';
 
 export const inviteCommand: CommandSpec = {
   name: 'invite',
@@ -30,7 +29,7 @@ export const inviteCommand: CommandSpec = {
     { flags: '--uses <number>', about: 'cli.option.invite-uses' },
     { flags: '--limited', about: 'cli.option.invite-limited' },
     { flags: '--own-site', about: 'cli.option.invite-own-site' },
-    { flags: '--program <file>', about: 'cli.option.invite-program' },
+    ...lineOptions,
     { flags: '--qr', about: 'cli.option.invite-qr' },
     { flags: '--list', about: 'cli.option.invite-list' },
     { flags: '--revoke <id>', about: 'cli.option.invite-revoke' },
@@ -46,8 +45,9 @@ export const inviteCommand: CommandSpec = {
       'limited',
       'own-site',
       'program',
+      'upgrade-key',
       'qr',
-    ].filter((name) => options[name === 'own-site' ? 'ownSite' : name] !== undefined);
+    ].filter((name) => options[camelCase(name)] !== undefined);
     if (option !== 'list' && option !== 'revoke') return invite(session, options);
     if (other !== undefined) throw new SyncerError('invite.mixed-options', { option, other });
     return option === 'list' ? list(session) : revoke(session, textOption(options, 'revoke') ?? '');
@@ -59,8 +59,7 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   const uses = usesFrom(textOption(options, 'uses') ?? '1');
   const limited = options.limited === true;
   const ownSite = options.ownSite === true;
-  const file = textOption(options, 'program');
-  const program = file === undefined ? undefined : await ServerFile.open(file);
+  const lineOf = wantsLine(options) ? await lineMaker(session, options) : undefined;
   const client = await session.connect();
   const invitation = await client.call('invite', {
     forMs: validity === undefined ? undefined : durationFrom('--for', validity),
@@ -72,7 +71,8 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   const { expiresMs, addresses, id, restarts } = invitation;
   const code = codeWord(invitation.code);
   if (restarts) (await afterRestart(session, client))?.close();
-  const line = program && (await lineThatInstalls(session, invitation, program, ownSite));
+  const site = lineOf && (await persist(session.io, () => siteFor(session, [])));
+  const line = site && (await lineOf(site, invitation, {}));
   if (session.json) {
     session.printJson({ code, expiresMs, addresses, id, uses, limited, line });
     return;
@@ -85,7 +85,7 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   session.line(`  syncer join ${code}`);
   session.line();
   if (line !== undefined) {
-    session.paragraph(t('cli.say.invited-bare'));
+    session.paragraph(t('cli.say.invited-bare', { installs: options.program !== undefined }));
     session.line();
     session.line(`  ${line}`);
     session.line();
@@ -99,21 +99,6 @@ async function invite(session: Session, options: OptionValues): Promise<void> {
   session.paragraph(t('cli.say.invited-at', { addresses: addresses.join(', ') }));
   if (limited) session.paragraph(t('invitations.limited-about'));
   if (uses > 1) session.paragraph(t('invitations.revoke-hint', { id: id ?? '' }));
-}
-
-async function lineThatInstalls(
-  session: Session,
-  invitation: InviteResponse,
-  program: Program,
-  ownSite: boolean,
-): Promise<string> {
-  const { endProgress, siteFor } = await import('../actions/run-action.ts');
-  const { installLine, offerInstaller } = await import('../../../proto/setup/setup-line.ts');
-  const site = await persist(session.io, () => siteFor(session, []));
-  const download = await offerInstaller(site, invitation, program, (percent) =>
-    site.onProgress?.((t) => t('ui.add.sending', { site: site.name, percent })),
-  ).finally(() => endProgress(session));
-  return installLine(download, { code: invitation.code, ...(!ownSite && { name: '' }) });
 }
 
 function usesFrom(text: string): number {

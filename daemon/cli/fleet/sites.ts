@@ -18,11 +18,12 @@ import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
 import { printCondition, siteCell } from '../status-view.ts';
 import { markOf } from '../style.ts';
+import { removeCommand, replaceCommand } from './machines.ts';
 import { fetchManagedSites } from './targets.ts';
 
-export const sitesCommand: CommandSpec = {
-  name: 'sites',
-  about: 'cli.about.sites',
+const listCommand: CommandSpec = {
+  name: 'list',
+  about: 'cli.about.sites-list',
   examples: ['syncer sites', 'syncer sites --json'],
   list: true,
   async run(session) {
@@ -69,6 +70,14 @@ export const sitesCommand: CommandSpec = {
       },
     ]);
   },
+};
+
+export const sitesCommand: CommandSpec = {
+  name: 'sites',
+  about: 'cli.about.sites',
+  examples: [],
+  subcommands: [listCommand, removeCommand, replaceCommand],
+  defaultSubcommand: 'list',
 };
 
 /** A managed site stays listed after the pool has forgotten its syncers. */

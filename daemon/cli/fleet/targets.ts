@@ -1,5 +1,7 @@
 // Which sites `--at` means.
 
+import type { Fleet } from '../../../proto/actions/fleet.ts';
+import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import type { Target } from '../../../proto/control/transport.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -30,6 +32,14 @@ export async function fetchManagedSites(session: Session): Promise<readonly Mana
     return sites;
   }
   return [];
+}
+
+/** All sites as this machine reaches them, whichever one `--at` names. */
+export function fleetOf(session: Session): Fleet {
+  return {
+    daemonAt: (target) => contractHandlers(session.at(target).link, session.version),
+    managed: () => fetchManagedSites(session.at(undefined)),
+  };
 }
 
 /** Returns the site at which a session runs its command. A managed site is not asked for its name. */

@@ -15,8 +15,9 @@ import { readEnvironment, readFlags } from '../../config/layers.ts';
 import { configErrorOf, errorOf } from '../../config/live/errors.ts';
 import type { ConfigEdit } from '../../config/live/types.ts';
 import { withOptionDefaults } from '../../config/option-defaults.ts';
+import { isPortable } from '../../config/live/portable.ts';
 import { readCode } from '../../mesh/trust/code.ts';
-import { textOption, type OptionValues } from '../command.ts';
+import { repeatedOption, textOption, type OptionValues } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import { readGiven } from '../read-file.ts';
 import { homeDirectory } from '../../../proto/system/home-directory.ts';
@@ -68,7 +69,7 @@ export function readSettings(options: OptionValues, environment: Environment): S
     sealing: undefined,
   };
   const problems = [...flags.problems, ...variables.problems];
-  const settings: Settings = new Map();
+  const settings = inheritedSettings(repeatedOption(options, 'set'));
   for (const key of configKeys) {
     const { path } = key;
     const raw = flags.values.get(path) ?? variables.values.get(path);
@@ -88,6 +89,23 @@ export function readSettings(options: OptionValues, environment: Environment): S
     }
   }
   if (problems[0] !== undefined) throw errorOf(configErrorOf(problems[0]));
+  return settings;
+}
+
+/** Reads `--set`, with which the line for a replacement passes on the settings of the former machine. */
+function inheritedSettings(assignments: readonly string[]): Settings {
+  const refuse = (typed: string) => wrongArgument('--set', typed, 'guard.count=80');
+  const settings: Settings = new Map();
+  for (const assignment of assignments) {
+    const [key = '', json = ''] = assignment.split(/=(.*)/s);
+    try {
+      settings.set(key, JSON.parse(json));
+    } catch {
+      throw refuse(key);
+    }
+  }
+  for (const key of settings.keys())
+    if (!isPortable(key, settings.get('registry.kind'))) throw refuse(key);
   return settings;
 }
 

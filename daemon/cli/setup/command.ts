@@ -7,6 +7,11 @@ import { installedService } from '../../../proto/service/service.ts';
 import { connectedNames } from '../../../proto/status/workstation.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { withShellProxy } from '../../mesh/trust/find-inviter.ts';
+import {
+  clearDismissed,
+  readDismissed,
+  refuseIfDismissed,
+} from '../../store/data-dir/dismissed.ts';
 import { keysFile } from '../../upgrade/installation.ts';
 import { repeatedOption, textOption, type CommandSpec, type OptionValues } from '../command.ts';
 import { configOptions } from '../config-options.ts';
@@ -47,6 +52,7 @@ export const setupCommand: CommandSpec = {
     { flags: '--managed-by <member>', about: 'cli.setup.option.managed-by' },
     { flags: '--role <role>', about: 'cli.setup.option.role', choices: [...roles, 'admin'] },
     { flags: '--upgrade-key <public-key>', about: 'cli.setup.option.upgrade-key', repeats: true },
+    { flags: '--set <key=json>', about: 'cli.setup.option.set', repeats: true },
     { flags: '--proxy <url>', about: 'cli.setup.option.proxy' },
     { flags: '--wait <duration>', about: 'cli.setup.option.wait' },
     ...configOptions,
@@ -123,6 +129,9 @@ async function setUp(
   };
 
   if (service === undefined) makeDataDir(dataDir);
+  const dismissed = readDismissed(dataDir);
+  if (plan.code === undefined) refuseIfDismissed(dataDir);
+  else if (dismissed !== undefined) clearDismissed(dataDir);
   if (plan.edits.length > 0) {
     // A service that is still starting has read the former settings.
     if (!wasRunning) await service?.stop();
@@ -144,6 +153,8 @@ async function setUp(
   }
   const inviter = await joinAsPlanned(dialogue, daemon, target, plan);
   if (inviter !== undefined) done('joined', inviter);
+  if (dismissed?.why === 'removed')
+    await daemon.call('closeSite', { cluster: '', action: 'reopen' });
   const { manager, role } = enrolment;
   if (manager !== undefined && (await grant(daemon, manager, role))) done('granted', manager);
   await requireTrust(daemon, upgradeKeys(options));

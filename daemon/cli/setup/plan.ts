@@ -50,6 +50,8 @@ interface Invitation {
   /** Of the inviter, if it was asked. */
   readonly site?: string | undefined;
   readonly isForReplica: boolean;
+  /** The site whose machine this one replaces. */
+  readonly replaces?: string | undefined;
 }
 
 export async function planSetup(situation: Situation): Promise<Plan> {
@@ -77,10 +79,15 @@ export async function planSetup(situation: Situation): Promise<Plan> {
   let ofSite: readonly ConfigEdit[];
   if (invitation?.isForReplica === true) ofSite = replicaEdits(situation, known, invitation);
   else {
-    if (lacksName) await askName(situation);
+    const { replaces } = invitation ?? {};
+    if (lacksName && replaces !== undefined) settings.set('clusterName', replaces);
+    else if (lacksName) await askName(situation);
     const site = asText(settings.get('clusterName') ?? known.name);
     if (site === enrolment.manager) throw new SyncerError('manage.own-site', { site });
-    if (site === invitation?.site && !file.wasInPool && settings.get('mode') !== 'cluster')
+    if (replaces !== undefined && site !== replaces)
+      throw new SyncerError('invite.for-successor', { site: replaces });
+    const isNewName = replaces === undefined && !file.wasInPool;
+    if (site === invitation?.site && isNewName && settings.get('mode') !== 'cluster')
       throw new SyncerError('invite.own-name', { site });
     if (known.kind !== undefined) ofSite = await updateRegistry(situation, known.kind);
     else ofSite = await (lacksRegistry ? askRegistry(situation) : recogniseRegistry(situation));
@@ -101,7 +108,8 @@ async function tryInvitation(
   const code = codeOf(typed);
   const preview = async (): Promise<Invitation> => {
     const { found, detail } = await probeInvitation(code);
-    return { code, site: detail.site?.toString(), isForReplica: found === 'replica' };
+    const [site, replaces] = [detail.site?.toString(), detail.replaces?.toString()];
+    return { code, site, replaces, isForReplica: found === 'replica' };
   };
   if (hasJoined(target.dataDir, code)) {
     const isSingle = file.entries.some(({ key, value }) => key === 'mode' && value === 'single');

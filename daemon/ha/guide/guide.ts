@@ -1,6 +1,7 @@
 // The guided way from one syncer to three: invitations, arrivals, checks, and the switch last (docs/guides/high-availability.md).
 
 import { rmSync } from 'node:fs';
+import { waitForDaemon } from '../../../proto/actions/wait.ts';
 import { errorMessage } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
 import type {
@@ -8,6 +9,7 @@ import type {
   JoinPoolResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type {
+  CancelReplicasRequest,
   CancelReplicasResponse,
   InviteReplicasRequest,
   InviteReplicasResponse,
@@ -23,7 +25,7 @@ import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { newMachines, switchChecks } from './checks.ts';
-import { joinSite, standbyService } from './new-machine.ts';
+import { joinSite, leaveSite, standbyService } from './new-machine.ts';
 import { restartSoon, type GuideParts } from './parts.ts';
 import { callMachine, createProbe, findMachines } from './probe.ts';
 import {
@@ -42,12 +44,17 @@ export interface ReplicaGuide {
   join(request: JoinPoolRequest): Promise<JoinPoolResponse>;
   /** Restarts as a replica. Rejects with `replicas.not-ready`, `replicas.hand-over-failed` or `replicas.switched`. */
   switchMode(): Promise<void>;
-  cancel(): Promise<CancelReplicasResponse>;
+  cancel(request: CancelReplicasRequest): Promise<CancelReplicasResponse>;
+  /** Takes another replica out of the site for good, whether it runs or not. Rejects like `ClusterOperations.remove`. */
+  dismiss(node: string): Promise<void>;
+  /** Deletes this machine's key, and the credentials of its site. */
+  leaveSite(): Promise<void>;
 }
 
 const english = createTranslator('en');
 /** Short, because the next leader makes the remaining writes. */
 const drainMs = 500;
+const stopTimeoutMs = 30_000;
 
 /**
  * Answers the other machines from now on, and completes or undoes a switch that is under way. Call `stop` before this
@@ -142,10 +149,10 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
     );
   };
 
-  const dismiss = async (machine: NewMachine): Promise<boolean> => {
+  const dismiss = async (machine: NewMachine, forGood: boolean): Promise<boolean> => {
     try {
       if (closedPool === undefined || machine.state !== 'arrived') throw new Error(machine.state);
-      await callMachine(closedPool, machine, 'dismiss', {});
+      await callMachine(closedPool, machine, 'dismiss', { forGood });
       return true;
     } catch (error) {
       const { node } = machine;
@@ -234,7 +241,7 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       restartSoon(parts);
     },
 
-    async cancel() {
+    async cancel({ forGood = false }) {
       const machines = findMachines(parts);
       if (isSwitching) throw new SyncerError('replicas.switched');
       if (!isSingle) {
@@ -248,14 +255,38 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       }
       withdraw('all');
       modeSwitch.store(undefined);
-      const outcomes = await Promise.all(machines.map(dismiss));
+      const outcomes = await Promise.all(machines.map((one) => dismiss(one, forGood)));
       const named = (isDismissed: boolean): string[] =>
         machines.filter((_, at) => outcomes[at] === isDismissed).map(({ node }) => node);
-      return { dismissed: named(true), unreached: named(false), restarts: false };
+      const result = { dismissed: named(true), unreached: named(false), restarts: false };
+      if (!forGood || closedPool === undefined) return result;
+      closedPool.dismissReplicas(() => true);
+      closedPool.confirm();
+      return { ...result, areExpelled: true };
     },
+
+    async dismiss(node) {
+      const find = () => findMachines(parts).find((one) => one.node === node);
+      const machine = find();
+      if (machine?.state === 'arrived' && (await dismiss(machine, true))) {
+        const hasStopped = async () => find()?.state !== 'arrived' || undefined;
+        await waitForDaemon(parts, hasStopped, stopTimeoutMs);
+      }
+      if (config.cluster.etcd.length > 0) await gossip.forceLeave(node, true);
+      else await parts.cluster?.remove(node, false).catch(unlessGone);
+      closedPool?.dismissReplicas((name) => name === node);
+      closedPool?.confirm();
+    },
+
+    leaveSite: () => leaveSite(parts),
 
     stop: () => (stopped ??= stop()),
   };
+}
+
+/** An earlier attempt may have got that far. */
+function unlessGone(error: unknown): void {
+  if (!(error instanceof SyncerError) || error.code !== 'request.not-found') throw error;
 }
 
 function placeOf({ roster, site: own }: ClosedPool, { links = [], sites }: Routes): SyncerPlace {

@@ -11,13 +11,14 @@ import { snapshotName } from '../../mesh/loopback-only.ts';
 import { findMarkers, markerLocations } from '../../mesh/trust/closed-marker.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
+import { markDismissed } from '../../store/data-dir/dismissed.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import type { HeldRemoval } from '../../store/ports.ts';
 import { tcpProbe } from '../../support/tcp-probe.ts';
 import { memberSinceKey } from '../../sync/history/decision-log.ts';
 import { findEtcd } from '../etcd-member/binary.ts';
 import { isSingleSyncer } from '../replica-peers.ts';
-import { importedSites, restartSoon, type GuideParts } from './parts.ts';
+import { answerMs, importedSites, restartSoon, type GuideParts } from './parts.ts';
 import { whileListening } from './probe.ts';
 import {
   adoptSettings,
@@ -120,32 +121,45 @@ export function standbyService(parts: GuideParts): StandbyService {
       return {};
     },
 
-    async dismiss() {
+    async dismiss({ forGood }) {
+      if (forGood === true) {
+        logger.warn({}, 'this machine was taken out of its site: stopping for good');
+        const record = { why: 'replica', by: config.clusterName, atMs: parts.clock.nowMs() };
+        markDismissed(config.dataDir, record);
+        await leaveSite(parts).finally(() => parts.clock.after(answerMs, parts.stop));
+        return {};
+      }
       const { single } = waitingFor();
       logger.warn({ by: single.name }, `${single.name} has cancelled the switch: leaving the site`);
-      // It keeps the kind and address of the registry: with the defaults, it would read another one.
-      const removals = siteKeyRemovals(configAccess.view().values).filter(
-        ({ key }) => !isOfRules(key) && key !== 'registry.kind' && key !== 'registry.addresses',
-      );
-      await applyEdits(configAccess, [
-        ...identityEdits(config.clusterName, configAccess.view().values),
-        ...removals,
-      ]);
-      parts.closedPool?.end();
-      leavePool(config.dataDir);
-      const { file } = configAccess.view();
-      // The markers would say that the membership was lost. `pool.closed` keeps the machine closed without them.
-      const places = markerLocations(config.dataDir, file);
-      const markers = config.pool.closed ? findMarkers(places) : [];
-      const inside = [
-        dataPath(config.dataDir, siteFilesFolder),
-        dataPath(config.dataDir, snapshotName),
-      ];
-      for (const one of [`${file}.previous`, `${file}.authors`, ...inside, ...markers]) {
-        rmSync(one, { recursive: true, force: true });
-      }
+      await leaveSite(parts);
       restartSoon(parts);
       return {};
     },
   };
+}
+
+/** Deletes this machine's key, and the credentials of its site. */
+export async function leaveSite(parts: GuideParts): Promise<void> {
+  const { config, configAccess } = parts;
+  // It keeps the kind and address of the registry: with the defaults, it would read another one.
+  const removals = siteKeyRemovals(configAccess.view().values).filter(
+    ({ key }) => !isOfRules(key) && key !== 'registry.kind' && key !== 'registry.addresses',
+  );
+  await applyEdits(configAccess, [
+    ...identityEdits(config.clusterName, configAccess.view().values),
+    ...removals,
+  ]);
+  parts.closedPool?.end();
+  leavePool(config.dataDir);
+  const { file } = configAccess.view();
+  // The markers would say that the membership was lost. `pool.closed` keeps the machine closed without them.
+  const places = markerLocations(config.dataDir, file);
+  const markers = config.pool.closed ? findMarkers(places) : [];
+  const inside = [
+    dataPath(config.dataDir, siteFilesFolder),
+    dataPath(config.dataDir, snapshotName),
+  ];
+  for (const one of [`${file}.previous`, `${file}.authors`, ...inside, ...markers]) {
+    rmSync(one, { recursive: true, force: true });
+  }
 }

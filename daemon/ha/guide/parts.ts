@@ -37,13 +37,17 @@ export interface GuideParts {
   readonly cluster: ClusterOperations | undefined;
   readonly modeSwitch: Trial;
   readonly restart: () => void;
+  /** Ends the daemon of a machine that was dismissed. */
+  readonly stop: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Restarts after the answer to the present request has been sent. */
+/** The time for the answer to the present request. */
+export const answerMs = 200;
+
 export function restartSoon({ clock, restart }: Pick<GuideParts, 'clock' | 'restart'>): void {
-  clock.after(200, restart);
+  clock.after(answerMs, restart);
 }
 
 /** Returns the sites whose whole export this syncer has, and keeps receiving. */

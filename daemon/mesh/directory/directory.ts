@@ -10,6 +10,7 @@ import { expiringMap } from '../../support/expiring-map.ts';
 import type { Logger } from '../../support/logger.ts';
 import { runIdTag, type GossipPool, type PoolEvent, type PoolMember } from '../gossip/pool.ts';
 import type { ClosedPool } from '../trust/closed-pool.ts';
+import { dismissedNodes } from '../trust/dismissal.ts';
 import type { Neighbour } from '../trust/pool-file.ts';
 import { asPoolMember, eventOf, mergeMember, withInfo } from './members.ts';
 import type { LinkedMember, MemberEvent } from './members.ts';
@@ -68,6 +69,8 @@ export class Directory {
   readonly #events = new Emitter<[MemberEvent]>();
   readonly #admissionChanges = new Emitter();
   readonly onAdmissions = this.#admissionChanges.on;
+  /** The site of each node that has left for good. */
+  #dismissed: ReadonlyMap<string, string>;
   #gossiped: () => readonly PoolMember[] = () => [];
   #links: RoutingStatus | undefined;
   #lastDialled: readonly string[] = [];
@@ -86,10 +89,16 @@ export class Directory {
     this.#options = options;
     this.#started = new Moment(clock);
     this.#clockAheadMs = expiringMap<string, number>(clock, wrongClocks);
+    this.#dismissed = closedPool ? dismissedNodes(closedPool.roster) : new Map();
     closedPool?.onChange(({ added }) => {
       for (const one of added)
         if (one.kind === 'admit') this.#admitted.set(one.site, new Moment(clock));
       this.#workstations = undefined;
+      const before = this.#dismissed;
+      this.#dismissed = dismissedNodes(closedPool.roster);
+      for (const name of this.#dismissed.keys()) if (!before.has(name)) this.#announce(name);
+      // A machine that is set up again has its former name.
+      for (const name of before.keys()) if (!this.#dismissed.has(name)) this.#linked.delete(name);
       this.#admissionChanges.emit();
     });
   }
@@ -179,6 +188,11 @@ export class Directory {
   /** The sites that will never report another change. `onAdmissions` tells of changes. */
   get endedSites(): readonly string[] {
     return this.#options.closedPool?.roster.expelledSites ?? [...this.#abandoned];
+  }
+
+  /** Whether a syncer has left its site for good. It is no member any more, even while it runs. */
+  isDismissed(site: string, node: string): boolean {
+    return node !== this.node && this.#dismissed.get(node) === site;
   }
 
   /** Whether we may exchange instances with a site. */
@@ -309,8 +323,12 @@ export class Directory {
     const { node, site, closedPool } = this.#options;
     const self = { site: closedPool?.site ?? site, node, dialsOut: this.#links?.dialsOut === true };
     const member = mergeMember(gossiped, this.#linked.get(name), self);
-    if (member === undefined) this.#since.delete(name);
-    return member && this.#redated(member);
+    const isListed =
+      member &&
+      !(this.#dismissed.has(name) && this.isDismissed(readTags(member)?.cluster ?? '', name));
+    if (isListed) return this.#redated(member);
+    this.#since.delete(name);
+    return undefined;
   }
 
   #redated(member: PoolMember): PoolMember {

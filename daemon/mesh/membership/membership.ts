@@ -78,6 +78,9 @@ const problemShownMs = 300_000;
 /** Problems remembered at a time. More are a flood, which the pool's figures count. */
 const maxProblems = 256;
 
+/** A running site whose machine is replaced counts as away for this long, so that no absence policy applies meanwhile. */
+const successorMs = 120_000;
+
 /** How often a sample of our registry is taken. A higher value delays the warning about two sites with one name. */
 const sampleIntervalMs = 5_000;
 
@@ -89,6 +92,8 @@ export function createMembership(options: MembershipOptions): Membership {
   const changes = new Emitter();
   /** The sites that replication connects to, with the names of their syncers. */
   const connected = new Map<string, readonly string[]>();
+  /** Those of `connected` that had a running syncer at the last refresh. */
+  const live = new Set<string>();
   const problems = boundedMap<string, PoolProblem & { readonly last: Moment }>(maxProblems);
   const named = new Set<string>();
   const comparer = new RegistryComparer(clock);
@@ -138,10 +143,19 @@ export function createMembership(options: MembershipOptions): Membership {
         syncers.map(({ name }) => name),
       );
       const liveNodes = syncers.filter(({ status }) => status === 'alive').map(({ name }) => name);
+      if (presence === 'live') live.add(cluster);
+      else live.delete(cluster);
       connector.connect({ cluster, addresses, tls, registry, liveNodes });
     }
     for (const [site, syncers] of connected) {
       if (present.has(site)) continue;
+      const isReplaced =
+        directory.admits(site) && syncers.every((name) => directory.isDismissed(site, name));
+      if (isReplaced && live.delete(site)) {
+        connected.delete(site);
+        connector.disconnect(site, true, successorMs);
+        continue;
+      }
       const isRenamed = !sites.has(site) && syncers.some((name) => siteOf.has(name));
       // An expelled site is treated as if it had left: nobody waits for it.
       const isGone = isRenamed || !directory.admits(site);

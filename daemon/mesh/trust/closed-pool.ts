@@ -8,6 +8,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
+import { expellableReplicas, expulsions, type Dismissal } from './dismissal.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import {
@@ -22,6 +23,7 @@ import {
 } from './pool-file.ts';
 import { newestOf, rotated } from './pool-keys.ts';
 import { renameStatements } from './rename.ts';
+import { signReplacement } from './replacement.ts';
 import type { Roster } from './roster.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
@@ -99,7 +101,10 @@ export class ClosedPool {
         write: (changes) => this.#file?.write(this.#text(changes)),
         save: () => this.#save(),
         retryWrites: () => this.retryWrites(),
-        adopt: (statement) => this.#sign(statement),
+        adopt: (statements) => {
+          if (statements.some(({ kind }) => kind === 'expel')) this.#keys = rotated(this.#keys);
+          this.#sign(...statements);
+        },
       },
       clock,
     );
@@ -175,9 +180,11 @@ export class ClosedPool {
   }
 
   /** Who expelled this syncer, and when; `undefined` if it belongs to the pool. */
-  get expulsion(): { readonly by: string; readonly atMs: number } | undefined {
+  get expulsion(): Pick<Expulsion, 'by' | 'atMs' | 'dismissal'> | undefined {
     const found = this.roster.expelled.get(this.root);
-    return found === undefined ? undefined : { by: this.#nameOf(found.by), atMs: found.atMs };
+    if (found === undefined) return undefined;
+    const { by, atMs, dismissal } = found;
+    return { by: this.#nameOf(by), atMs, ...(dismissal && { dismissal }) };
   }
 
   /** The TLS settings for a connection with `site`, or with any member of the pool. */
@@ -219,7 +226,7 @@ export class ClosedPool {
    * Expels all syncers of a site, and changes the gossip key. That takes effect even if the disk refuses it: see
    * `confirm`. Returns the sites that it had invited. Throws `request.not-found`, `pool.expel-itself` or `pool.limited`.
    */
-  expel(site: string, removesCopies: boolean): readonly string[] {
+  expel(site: string, removesCopies: boolean, dismissal?: Dismissal): readonly string[] {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
     const { sites } = this.roster;
     const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
@@ -230,24 +237,30 @@ export class ClosedPool {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     if (!roots.every((root) => this.roster.rights.mayExpel(this.root, root)))
       throw new SyncerError('pool.limited', { site: this.site });
-    const atMs = this.#clock.nowMs();
-    const expulsions = roots.map((root) =>
-      signStatement<'expel'>(this.#key, {
-        kind: 'expel',
-        atMs,
-        root,
-        removesCopies,
-        known: [...this.roster.signedBy(root)],
-      }),
-    );
-    this.#keys = rotated(this.#keys);
-    this.#sign(...expulsions);
+    this.#expel(roots, { removesCopies, dismissal });
     const invited = sites
       .filter(({ name }) => name !== site && name !== this.site)
       .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
       .map(({ name }) => name);
     if (this.writeError !== undefined) this.#unreported.set(site, invited);
     return invited;
+  }
+
+  /** Expels other syncers of this site, as far as that is possible. */
+  dismissReplicas(isMeant: (node: string) => boolean): void {
+    const roots = expellableReplicas(this.roster, this.root, isMeant);
+    if (roots.length > 0) this.#expel(roots, { removesCopies: false, dismissal: 'replica' });
+  }
+
+  #expel(roots: readonly RootId[], terms: Pick<Expulsion, 'removesCopies' | 'dismissal'>): void {
+    const atMs = this.#clock.nowMs();
+    this.#keys = rotated(this.#keys);
+    this.#sign(...expulsions(this.#key, this.roster, roots, { ...terms, atMs }));
+  }
+
+  /** Throws `request.not-found`. */
+  signReplacement(names: { readonly site: string; readonly inviter: string }): string {
+    return signReplacement(this.#key, this.roster, names);
   }
 
   /**

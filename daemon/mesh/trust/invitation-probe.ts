@@ -5,6 +5,10 @@ import { previewInvitation } from './join.ts';
 
 /** Finds `site` or `replica`. An older inviter leaves out `site` and `validMs`. Rejects with `invite.…`. */
 export async function probeInvitation(code: string): Promise<ProbeResult> {
-  const { replica, ...detail } = await previewInvitation(code, Date.now());
-  return { ok: true, found: replica ? 'replica' : 'site', detail };
+  const { replica, replaces, ...detail } = await previewInvitation(code, Date.now());
+  return {
+    ok: true,
+    found: replica ? 'replica' : 'site',
+    detail: { ...detail, ...(replaces && { replaces }) },
+  };
 }

@@ -30,7 +30,13 @@ const clockToleranceMs = 600_000;
 
 export type InvitationKind = Pick<
   StoredInvitation,
-  'isForReplica' | 'isForOwnSite' | 'isForSuccessor' | 'isByManager' | 'isLimited' | 'uses'
+  | 'isForReplica'
+  | 'isForOwnSite'
+  | 'isForSuccessor'
+  | 'isByManager'
+  | 'isLimited'
+  | 'uses'
+  | 'replacement'
 >;
 
 export class Invitations {

@@ -14,8 +14,10 @@ import type {
 } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import { writeCode } from './code.ts';
+import { expulsions, rootIdsOf } from './dismissal.ts';
 import { hashOf, shortId, type InvitationKind, type Invitations } from './invitations.ts';
-import type { PoolContent } from './pool-file.ts';
+import type { PoolContent, StoredInvitation } from './pool-file.ts';
+import { readReplacement, requireOpenReplacement } from './replacement.ts';
 import type { Roster } from './roster.ts';
 import { clockToleranceMs, hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
@@ -53,8 +55,8 @@ export interface InvitingPool {
   /** Stores what is in effect already, now or as soon as the disk allows. */
   save(): void;
   retryWrites(): void;
-  /** Puts a statement of ours into effect. */
-  adopt(statement: Statement): void;
+  /** Puts statements of ours into effect. */
+  adopt(statements: readonly Statement[]): void;
 }
 
 export class Inviter {
@@ -83,9 +85,10 @@ export class Inviter {
   }
 
   /** Throws `invite.…`, `pool.limited` or `store.unwritable`. */
-  invite(addresses: readonly string[], forMs: number, kind: InvitationKind = {}): Invited {
+  invite(addresses: readonly string[], forMs: number, asked: InvitationKind = {}): Invited {
     if (addresses.length === 0) throw new SyncerError('invite.no-address');
-    this.#requirePossible(kind);
+    this.#requirePossible(asked);
+    const kind = { ...asked, ...this.#beginReplacement(asked) };
     const expiresMs = this.#clock.nowMs() + forMs;
     const { secret, kept } = this.#invitations.make(expiresMs, kind);
     this.#pool.write({ invitations: [...kept] });
@@ -93,6 +96,17 @@ export class Inviter {
     this.#pool.retryWrites();
     const code = writeCode({ addresses, root: this.#pool.key.id, secret });
     return { code, id: shortId(hashOf(secret, kind)), expiresMs };
+  }
+
+  /** Ends the earlier invitations for the same replacement. The new machine gets the limit of the former one. */
+  #beginReplacement({ replacement }: InvitationKind): InvitationKind {
+    if (replacement === undefined) return {};
+    const { site, key } = requireOpenReplacement(this.#roster, replacement, Infinity);
+    for (const one of this.#invitations.kept) {
+      if (readReplacement(this.#roster, one.replacement)?.site === site)
+        this.#invitations.revoke(shortId(one.hash), '');
+    }
+    return { isLimited: this.#roster.rights.isLimited(key), uses: 1 };
   }
 
   get installers(): ReturnType<Invitations['installers']> {
@@ -120,8 +134,19 @@ export class Inviter {
 
   /** Says whom the holder of a secret would join. Throws `invite.…`, and counts a wrong secret, as `admit` does. */
   preview(secret: Uint8Array, address: string): PreviewResponse {
-    const { endsMs, isForReplica = false } = this.#invitations.find(secret, '', address);
-    return { site: this.#site, validMs: endsMs - this.#clock.nowMs(), replica: isForReplica };
+    const { endsMs, madeMs, isForReplica, replacement } = this.#invitations.find(
+      secret,
+      '',
+      address,
+    );
+    return {
+      site: this.#site,
+      validMs: endsMs - this.#clock.nowMs(),
+      replica: isForReplica === true,
+      ...(replacement && {
+        replaces: requireOpenReplacement(this.#roster, replacement, madeMs).site,
+      }),
+    };
   }
 
   /** Who has joined with an invitation of this syncer, until that invitation would have expired. */
@@ -181,27 +206,43 @@ export class Inviter {
       // Version 0.5.0 invites no limited member while an absent site lacks this.
       ...(request.knowsLimits === true && { knowsLimits: true }),
       ...this.#relationTo(root, request, invitation),
+      ...(invitation.replacement && { replacement: invitation.replacement }),
     });
     if (this.#roster.siteOf(root.id) === undefined) {
-      // A replica would share the tokens of this site, and so escape its limit.
-      if (site === this.#site && isLimited) throw new SyncerError('invite.name-taken', { site });
-      if (site === this.#site && !replica) throw new SyncerError('invite.own-name', { site });
-      if (site !== this.#site && this.#roster.rootsOf(site).length > 0) {
-        throw new SyncerError('invite.name-taken', { site });
-      }
+      const added = [...this.#clearName(request, invitation, statement), statement];
       if (this.#unconfirmed.has(invitation.hash)) throw new SyncerError('invite.unconfirmed');
       this.#requirePossible(invitation);
       const invitations = [...this.#invitations.usedBy(invitation.hash, site, root.id)];
-      const statements = [...this.#roster.texts, statement.signed];
+      const statements = [...this.#roster.texts, ...added.map(({ signed }) => signed)];
       try {
         this.#pool.write({ invitations, statements });
       } catch (error) {
         // The caller is not authenticated, so it learns no path.
         throw new SyncerError('invite.not-stored', {}, error);
       }
-      this.#pool.adopt(statement);
+      this.#pool.adopt(added);
     }
     return { ...this.#pool.welcome(), siteSettings };
+  }
+
+  /** Throws unless the joiner may have its name. Returns the expulsions of the syncers that it replaces. */
+  #clearName(
+    { site, replica }: JoinRequest,
+    { replacement, madeMs, isLimited }: StoredInvitation,
+    admitted: Statement,
+  ): readonly Statement[] {
+    const holders = rootIdsOf(this.#roster, site);
+    if (replacement !== undefined) {
+      const meant = requireOpenReplacement(this.#roster, replacement, madeMs).site;
+      if (site !== meant) throw new SyncerError('invite.for-successor', { site: meant });
+      const terms = { atMs: admitted.atMs, removesCopies: false, dismissal: 'replaced' } as const;
+      return expulsions(this.#pool.key, this.#roster, holders, terms, [admitted]);
+    }
+    // A replica would share the tokens of this site, and so escape its limit.
+    if (site === this.#site ? isLimited === true : holders.length > 0)
+      throw new SyncerError('invite.name-taken', { site });
+    if (site === this.#site && !replica) throw new SyncerError('invite.own-name', { site });
+    return [];
   }
 
   get #isLimited(): boolean {

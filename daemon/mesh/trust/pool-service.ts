@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import {
   PoolServiceService,
+  type DismissRequest,
   type HandOverRequest,
   type JoinRequest,
   type JoinResponse,
@@ -148,7 +149,7 @@ function serveMembers(server: Server, { pool, transport, tokens }: PoolServiceOp
     handOver: withinSite((asked: HandOverRequest, root) =>
       standby().handOver(asked, isTrusted(root)),
     ),
-    dismiss: withinSite(() => standby().dismiss()),
+    dismiss: withinSite((asked: DismissRequest) => standby().dismiss(asked)),
   });
 }
 
@@ -159,7 +160,10 @@ function hostOf(address: string): string {
 function refusal({ roster }: ClosedPool, caller: Identity | undefined): ServiceError {
   const metadata = new Metadata();
   const proof = caller === undefined ? undefined : roster.expelled.get(caller.root);
-  if (proof !== undefined) {
+  // A removed machine would withdraw the copies of a new site that has its name, and so maybe its registry.
+  const isNameReused =
+    proof?.dismissal === 'removed' && roster.has(roster.admissionOf(proof.root)?.site ?? '');
+  if (proof !== undefined && !isNameReused) {
     metadata.set(expulsionTrailer, Buffer.from(JSON.stringify(proof.signed)));
   }
   const reason = caller?.refused ?? 'no certificate of this pool was shown';

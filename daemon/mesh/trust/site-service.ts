@@ -1,6 +1,7 @@
 // What a syncer answers only to the other syncers of its own site. `ha/guide` provides it.
 
 import type {
+  DismissRequest,
   DismissResponse,
   HandOverRequest,
   HandOverResponse,
@@ -13,7 +14,7 @@ import type {
 export interface StandbyService {
   reportReadiness(request: ReadinessRequest): Promise<Readiness>;
   handOver(request: HandOverRequest, isTrusted: boolean): Promise<HandOverResponse>;
-  dismiss(): Promise<DismissResponse>;
+  dismiss(request: DismissRequest): Promise<DismissResponse>;
 }
 
 export interface SiteService {

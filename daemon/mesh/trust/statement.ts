@@ -38,6 +38,8 @@ const payloadSchema = z.discriminatedUnion('kind', [
     replicaConsent: z.string().max(200).optional(),
     /** It has joined with a version that enforces limits. */
     knowsLimits: z.literal(true).optional(),
+    /** Who has ordered that it takes the place of the site's former machine (`replacement.ts`). */
+    replacement: z.string().max(2_000).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date
@@ -50,6 +52,8 @@ const payloadSchema = z.discriminatedUnion('kind', [
     known: z.array(rootId).max(1_000),
     /** Whether the copies of its instances are removed everywhere at once. */
     removesCopies: z.boolean(),
+    /** Why the machine stops for good once it learns of this (`dismissal.ts`). */
+    dismissal: z.enum(['removed', 'replaced', 'replica']).optional().catch(undefined),
   }),
   /** From now on everybody needs a certificate and the key. */
   z.object({ kind: z.literal('close'), ...common }),

@@ -95,6 +95,8 @@ export const schemas = {
   /** A file of its own, so that the verdict still holds if its content is damaged. */
   'duplicate.json': z.lazy(() => z.object({ cluster: z.string(), suffix: z.string() }).partial()),
 
+  'dismissed.json': z.lazy(() => z.object({ why: z.string(), by: z.string(), atMs: z.number() })),
+
   'pool.json': z.lazy(() => {
     const poolKey = z.object({ number: z.int().min(0), key: z.string() });
     const joiner = z.object({ site: z.string(), root: z.string() });
@@ -131,6 +133,8 @@ export const schemas = {
           isForOwnSite: z.boolean().optional(),
           /** It is for the new site of a move. */
           isForSuccessor: z.boolean().optional(),
+          /** It is for the new machine of the site that this order names. */
+          replacement: z.string().optional(),
           isLimited: z.boolean().optional(),
           /** With `isOver`, which is all that earlier versions read. */
           isRevoked: z.boolean().optional(),

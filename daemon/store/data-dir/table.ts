@@ -45,6 +45,7 @@ const table = {
   'go-syncer-data.json': { owner: 'site', ifDamaged: 'ignore' },
   'go-syncer-adopted.json': { owner: 'site', ifDamaged: 'ignore' },
 
+  'dismissed.json': { owner: 'machine', ifDamaged: 'fail' },
   'node.json': { owner: 'machine', ifDamaged: 'ignore' },
   // No valid token is better than a revoked one.
   'tokens.json': { owner: 'machine', ifDamaged: 'set-aside', grantsAccess: true },

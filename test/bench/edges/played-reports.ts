@@ -31,6 +31,7 @@ export function playReports(
     managers: { roles: () => new Map([[workstation, 'administrator']]) },
     channels: { ...memberChannels(pool, directory, transport), syncers: () => syncers },
     report: () => Promise.resolve(report),
+    settings: () => ({ changes: [] }),
     clock,
     random,
     logger,

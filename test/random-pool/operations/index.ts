@@ -8,6 +8,7 @@ import { calls } from './calls.ts';
 import { decisions } from './decisions.ts';
 import { faults } from './faults.ts';
 import { lockouts } from './lockouts.ts';
+import { machines } from './machines.ts';
 import { maintenance } from './maintenance.ts';
 import { management } from './management.ts';
 import { membership } from './membership.ts';
@@ -26,6 +27,7 @@ export const groups = [
   calls,
   membership,
   management,
+  machines,
   lockouts,
   maintenance,
   upgrades,

@@ -49,6 +49,7 @@ export function poolAdminOf(
       pool = { ...pool, expelled: [...pool.expelled, site] };
       return { invited: [], told: 1, present: 2 };
     },
+    signReplacement: ({ site }) => `replace ${site}`,
     async secure({ finish }) {
       const waiting = finish ? [] : [...others.map((name) => `${name}-1`), 'old-serf-agent'];
       pool = { ...pool, standing: finish ? 'closed' : 'closing', waiting };

@@ -109,6 +109,8 @@ export function replicasOf(
         if (others.failsToSwitch) failure = { atMs: clock.nowMs(), reason: 'etcd', detail: '' };
         else leader = nodes[1];
       },
+      dismiss: (node) => operations.remove(node, false),
+      leaveSite: async () => undefined,
       async cancel() {
         isInvited = false;
         return { dismissed: nodes.slice(1, 1 + others.arrived), unreached: [], restarts: false };

@@ -22,7 +22,10 @@ export interface Fleet {
   start(report: ReporterOptions['report']): () => void;
 }
 
-interface FleetOptions extends Pick<ReporterOptions, 'node' | 'clock' | 'random' | 'logger'> {
+interface FleetOptions extends Pick<
+  ReporterOptions,
+  'node' | 'settings' | 'clock' | 'random' | 'logger'
+> {
   readonly site: string;
   readonly version: string;
   readonly channels: MemberChannels;

@@ -2,13 +2,14 @@ import { Channel, credentials, Metadata, Server, ServerCredentials, status } fro
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { toServiceError } from '../../../../proto/control/error-transport.ts';
-import { SyncerError } from '../../../../proto/errors.ts';
+import { describeError, asSyncerError, SyncerError } from '../../../../proto/errors.ts';
 import { ControlServiceService } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { createTranslator } from '../../../../proto/text/translate.ts';
 import { systemClock } from '../../../support/clock.ts';
 import { Forwarder } from './forwarder.ts';
 
 /** Sends a request to a site of that version, which answers with `failure`. */
-async function sendTo(version: string, failure: object): Promise<unknown> {
+async function sendTo(version: string, failure: object, node = ''): Promise<unknown> {
   const server = new Server();
   server.addService(ControlServiceService, {
     whoAmI: (_call: unknown, answer: (error: object) => void) => answer(failure),
@@ -36,7 +37,7 @@ async function sendTo(version: string, failure: object): Promise<unknown> {
     forwarder.close();
     server.forceShutdown();
   });
-  const request = { site: 'lab', node: '', request: Buffer.alloc(0), timeoutMs: 0 };
+  const request = { site: 'lab', node, request: Buffer.alloc(0), timeoutMs: 0 };
   return Array.fromAsync(
     forwarder.send('whoAmI', request, { name: 'admin', via: 'local', role: 'viewer' }, signal),
   );
@@ -62,4 +63,13 @@ it.each([
   ['an error of the request', '0.4.0', ours('request.not-found'), 'request.not-found'],
 ])('explains %s', async (_name, version, failure, code) => {
   await expect(sendTo(version, failure)).rejects.toMatchObject({ code });
+});
+
+it('names the one of three syncers that refuses an upgrade', async () => {
+  const error = await sendTo('0.4.0', ours('upgrade.off'), 'one').catch(
+    (thrown: unknown) => thrown,
+  );
+  expect(describeError(asSyncerError(error), createTranslator('en')).text).toMatch(
+    /^At one: Upgrades from afar are off/,
+  );
 });

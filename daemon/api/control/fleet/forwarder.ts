@@ -156,6 +156,9 @@ export class Forwarder {
       return new SyncerError('manage.interrupted', { site });
     }
     const isOfDaemon = /^(?:access|control)\./.test(code) && code !== 'control.no-pool';
-    return isOfDaemon ? invalid() : new SyncerError(code, parameters);
+    if (isOfDaemon) return invalid();
+    // Each of three syncers has its own keys, disk and installation.
+    const isOfMachine = node !== '' && code.startsWith('upgrade.');
+    return new SyncerError(code, { ...parameters, ...(isOfMachine && { atMachine: node }) });
   }
 }

@@ -2,7 +2,11 @@
 // listed after a restart.
 
 import { isRole } from '../../../../proto/control/roles.ts';
-import { ManagedSite, type SiteReport } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import {
+  ManagedSite,
+  type PortableSettings,
+  type SiteReport,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
 import type { ReportRequest } from '../../../../proto/gen/syncer/manager/v1/manager.ts';
 import { Emitter } from '../../../../proto/system/emitter.ts';
 import type { StateStore } from '../../../store/ports.ts';
@@ -25,6 +29,7 @@ interface Heard {
   readonly node: string;
   readonly role: string;
   readonly report: SiteReport;
+  readonly settings?: PortableSettings | undefined;
   readonly seenMs: number;
 }
 
@@ -72,8 +77,8 @@ export class ManagedSites {
     this.#clockSteps = new ClockSteps(clock);
     for (const [key, value] of saved) {
       if (!key.startsWith(prefix)) continue;
-      const { name, role, seenMs, report } = ManagedSite.decode(Buffer.from(value, 'base64'));
-      if (report) this.#sites.set(name, { streams: new Map(), last: { role, seenMs, report } });
+      const { name, report, ...rest } = ManagedSite.decode(Buffer.from(value, 'base64'));
+      if (report) this.#sites.set(name, { streams: new Map(), last: { ...rest, report } });
     }
   }
 
@@ -133,9 +138,10 @@ export class ManagedSites {
         this.#followClock();
         const before = stream.heard;
         stream.heard = this.#read(message, before);
-        if (before === undefined) this.#remember(from.site, site, stream.heard);
+        const isNews = before === undefined || message.settings !== undefined;
+        if (isNews) this.#remember(from.site, site, stream.heard);
         const isFailing = typeof site.requests === 'object';
-        if (message.report !== undefined || message.role !== before?.role || isFailing)
+        if (isNews || message.report !== undefined || message.role !== before.role || isFailing)
           this.#changes.emit();
       }
     } finally {
@@ -169,13 +175,14 @@ export class ManagedSites {
         report.conditions.some(({ code }) => code === 'upgrade-undone'),
       ) ?? reporters[0];
     if (heard !== undefined) {
-      const { role, report } = heard;
+      const { role, report, settings } = heard;
       const trustedSyncers = this.#trustedAt(name);
       const seenMs = this.#clock.nowMs();
       return {
         name,
         role,
         report,
+        ...(settings && { settings }),
         connected: true,
         seenMs,
         trustedSyncers,
@@ -184,8 +191,9 @@ export class ManagedSites {
     }
     const last = this.#sites.get(name)?.last;
     if (last === undefined) return undefined;
-    const { role, seenMs, report } = last;
-    return asAway({ name, role, report, connected: true, seenMs, trustedSyncers: [] });
+    const { role, seenMs, report, settings } = last;
+    const known = { name, role, report, ...(settings && { settings }) };
+    return asAway({ ...known, connected: true, seenMs, trustedSyncers: [] });
   }
 
   #requestsAt(name: string): Pick<ManagedSite, 'answers' | 'requestFailure'> {
@@ -214,17 +222,18 @@ export class ManagedSites {
     );
   }
 
-  #read({ nowMs, node, role, report, samePeers }: ReportRequest, before?: Heard): Heard {
+  #read(message: ReportRequest, before?: Heard): Heard {
+    const { nowMs, node, role, report, samePeers, settings = before?.settings } = message;
     const seenMs = this.#clock.nowMs();
     if (!isRole(role)) throw new Error('a report names no role');
     if (report === undefined) {
       if (before === undefined) throw new Error('the first message has no report');
-      return { ...before, role, seenMs };
+      return { ...before, role, settings, seenMs };
     }
     const behindMs = Math.abs(seenMs - nowMs) > clockToleranceMs ? seenMs - nowMs : 0;
     const accepted = acceptReport(report, behindMs);
     const peers = samePeers ? (before?.report.peers ?? []) : accepted.peers;
-    return { node, role, seenMs, report: { ...accepted, peers } };
+    return { node, role, settings, seenMs, report: { ...accepted, peers } };
   }
 
   #followClock(): void {

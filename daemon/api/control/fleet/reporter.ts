@@ -3,7 +3,10 @@
 import { credentials } from '@grpc/grpc-js';
 import { isDeepStrictEqual } from 'node:util';
 import type { Role } from '../../../../proto/control/roles.ts';
-import type { SiteReport } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  PortableSettings,
+  SiteReport,
+} from '../../../../proto/gen/syncer/control/v1/control.ts';
 import {
   ManagerServiceClient,
   type ReportRequest,
@@ -28,6 +31,7 @@ export interface ReporterOptions {
   readonly managers: Pick<Managers, 'roles'>;
   readonly channels: Pick<MemberChannels, 'syncers' | 'connect'>;
   readonly report: () => Promise<SiteReport>;
+  readonly settings: () => PortableSettings;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -101,20 +105,31 @@ export class Reporter {
 
   async *#messages(manager: string, signal: AbortSignal): AsyncIterable<ReportRequest> {
     const { node, clock } = this.#options;
-    let sent: { report: SiteReport; urgent: string; atMs: number } | undefined;
+    let sent:
+      | { report: SiteReport; settings: PortableSettings; urgent: string; atMs: number }
+      | undefined;
     for (;;) {
       if (sent !== undefined) await sleep(clock, checkMs, signal);
       const report = await this.#options.report();
       signal.throwIfAborted();
       const role = this.#roles.get(manager) ?? '';
       const [urgent, atMs] = [role + urgentPart(report), clock.monotonicMs()];
-      if (urgent === sent?.urgent && atMs - sent.atMs < heartbeatMs) continue;
+      const settings = this.#options.settings();
+      const sameSettings = isDeepStrictEqual(settings, sent?.settings);
+      if (sameSettings && urgent === sent?.urgent && atMs - sent.atMs < heartbeatMs) continue;
       const samePeers = isDeepStrictEqual(report.peers, sent?.report.peers);
       const news = isDeepStrictEqual(report, sent?.report)
         ? undefined
         : { ...report, peers: samePeers ? [] : report.peers };
-      yield { nowMs: clock.nowMs(), node, role, report: news, samePeers };
-      sent = { report, urgent, atMs };
+      yield {
+        nowMs: clock.nowMs(),
+        node,
+        role,
+        report: news,
+        samePeers,
+        settings: sameSettings ? undefined : settings,
+      };
+      sent = { report, settings, urgent, atMs };
     }
   }
 }

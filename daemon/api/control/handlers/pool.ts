@@ -112,6 +112,9 @@ export function poolHandlers(
       if (request.removeCopies) await storage.confirmOverrides();
       return outcome;
     }),
+    signReplacement: serve.unary((request) => ({
+      replacement: backend.poolAdmin.signReplacement(request),
+    })),
     renameSite: serve.unary(async ({ name: to, dryRun }, _signal, by) => {
       requireText('name', to);
       const from = backend.identity.cluster;
@@ -132,9 +135,10 @@ export function poolHandlers(
         audit(backend, by, 'lead-moved', because('lead-moved', { node: moved.to }));
       return moved;
     }),
-    removeReplica: serve.unary(async ({ node, rejoin }, _signal, by) => {
+    removeReplica: serve.unary(async ({ node, rejoin, dismiss }, _signal, by) => {
       requireText('node', node);
-      await replicasOf(backend).remove(node, rejoin);
+      const replicas = replicasOf(backend);
+      await (dismiss === true ? backend.guide.dismiss(node) : replicas.remove(node, rejoin));
       audit(backend, by, 'member-removed', because('member-removed', { node }));
       return {};
     }),
@@ -152,8 +156,8 @@ export function poolHandlers(
       audit(backend, by, 'configured', because('switched-to-cluster'));
       return {};
     }),
-    cancelReplicas: serve.unary(async (_request, _signal, by) => {
-      const outcome = await backend.guide.cancel();
+    cancelReplicas: serve.unary(async (request, _signal, by) => {
+      const outcome = await backend.guide.cancel(request);
       audit(backend, by, 'configured', because('replicas-cancelled'));
       return outcome;
     }),

@@ -108,7 +108,22 @@ export interface InviteRequest {
     | boolean
     | undefined;
   /** It admits only replicas that have the settings of this site already. A limited member can make it too. */
-  ownSite?: boolean | undefined;
+  ownSite?:
+    | boolean
+    | undefined;
+  /** From `SignReplacement`. It admits only the new machine of that site, with the same limit, and expels the former one then. */
+  replacement?: string | undefined;
+}
+
+export interface SignReplacementRequest {
+  site: string;
+  /** The member that is to make the invitation. */
+  inviter: string;
+}
+
+export interface SignReplacementResponse {
+  /** The sites that the signer administers accept the key of the new machine by themselves. */
+  replacement: string;
 }
 
 export interface InviteResponse {
@@ -176,6 +191,8 @@ export interface ExpelRequest {
   site: string;
   /** Whether the copies of its instances are taken out everywhere at once. */
   removeCopies: boolean;
+  /** Its syncers withdraw their copies and stop for good, once they learn of it. */
+  dismiss?: boolean | undefined;
 }
 
 export interface ExpelResponse {
@@ -250,7 +267,11 @@ export interface Pool {
     | LimitedMembers
     | undefined;
   /** Former names of members, if there are any that no other member has taken. */
-  renamed?: RenamedSites | undefined;
+  renamed?:
+    | RenamedSites
+    | undefined;
+  /** The two names of each site that is moving to another registry, if there are any. */
+  moving?: RenamedSites | undefined;
 }
 
 export interface RenamedSites {
@@ -1844,7 +1865,17 @@ export interface ManagedSite {
     | boolean
     | undefined;
   /** Set while its reports arrive, but requests have not reached it for some seconds. */
-  requestFailure?: RequestFailure | undefined;
+  requestFailure?:
+    | RequestFailure
+    | undefined;
+  /** As last reported. Absent before 0.6.0. */
+  settings?: PortableSettings | undefined;
+}
+
+/** The settings of a site that differ from the defaults, for a machine that replaces it. */
+export interface PortableSettings {
+  /** Without a value: it is a secret, names a file, or is about the machine. */
+  changes: ConfigChange[];
 }
 
 export interface RequestFailure {
@@ -1881,7 +1912,11 @@ export interface SiteReport {
     | boolean
     | undefined;
   /** Set while `version` waits for its confirmation after an upgrade from afar. */
-  onTrial?: boolean | undefined;
+  onTrial?:
+    | boolean
+    | undefined;
+  /** Set while changed settings wait for a restart. */
+  awaitsRestart?: boolean | undefined;
 }
 
 /** Of proto/status/verdict.ts. */
@@ -2075,13 +2110,22 @@ export interface RemoveReplicaRequest {
   node: string;
   /** It comes back with an empty member; otherwise it must have stopped. */
   rejoin: boolean;
+  /** Without `rejoin`: it is told to stop for good, so it may still run. */
+  dismiss?: boolean | undefined;
 }
 
 export interface RemoveReplicaResponse {
 }
 
 function createBaseInviteRequest(): InviteRequest {
-  return { forMs: undefined, addresses: [], uses: undefined, limited: undefined, ownSite: undefined };
+  return {
+    forMs: undefined,
+    addresses: [],
+    uses: undefined,
+    limited: undefined,
+    ownSite: undefined,
+    replacement: undefined,
+  };
 }
 
 export const InviteRequest: MessageFns<InviteRequest> = {
@@ -2100,6 +2144,9 @@ export const InviteRequest: MessageFns<InviteRequest> = {
     }
     if (message.ownSite !== undefined) {
       writer.uint32(40).bool(message.ownSite);
+    }
+    if (message.replacement !== undefined) {
+      writer.uint32(82).string(message.replacement);
     }
     return writer;
   },
@@ -2157,6 +2204,14 @@ export const InviteRequest: MessageFns<InviteRequest> = {
             message.ownSite = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.replacement = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2179,6 +2234,129 @@ export const InviteRequest: MessageFns<InviteRequest> = {
     message.uses = object.uses ?? undefined;
     message.limited = object.limited ?? undefined;
     message.ownSite = object.ownSite ?? undefined;
+    message.replacement = object.replacement ?? undefined;
+    return message;
+  },
+};
+
+function createBaseSignReplacementRequest(): SignReplacementRequest {
+  return { site: "", inviter: "" };
+}
+
+export const SignReplacementRequest: MessageFns<SignReplacementRequest> = {
+  encode(message: SignReplacementRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.site !== "") {
+      writer.uint32(10).string(message.site);
+    }
+    if (message.inviter !== "") {
+      writer.uint32(18).string(message.inviter);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignReplacementRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignReplacementRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.inviter = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SignReplacementRequest>): SignReplacementRequest {
+    return SignReplacementRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignReplacementRequest>): SignReplacementRequest {
+    const message = createBaseSignReplacementRequest();
+    message.site = object.site ?? "";
+    message.inviter = object.inviter ?? "";
+    return message;
+  },
+};
+
+function createBaseSignReplacementResponse(): SignReplacementResponse {
+  return { replacement: "" };
+}
+
+export const SignReplacementResponse: MessageFns<SignReplacementResponse> = {
+  encode(message: SignReplacementResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.replacement !== "") {
+      writer.uint32(10).string(message.replacement);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignReplacementResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignReplacementResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.replacement = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SignReplacementResponse>): SignReplacementResponse {
+    return SignReplacementResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignReplacementResponse>): SignReplacementResponse {
+    const message = createBaseSignReplacementResponse();
+    message.replacement = object.replacement ?? "";
     return message;
   },
 };
@@ -2773,7 +2951,7 @@ export const JoinPoolResponse: MessageFns<JoinPoolResponse> = {
 };
 
 function createBaseExpelRequest(): ExpelRequest {
-  return { site: "", removeCopies: false };
+  return { site: "", removeCopies: false, dismiss: undefined };
 }
 
 export const ExpelRequest: MessageFns<ExpelRequest> = {
@@ -2783,6 +2961,9 @@ export const ExpelRequest: MessageFns<ExpelRequest> = {
     }
     if (message.removeCopies !== false) {
       writer.uint32(16).bool(message.removeCopies);
+    }
+    if (message.dismiss !== undefined) {
+      writer.uint32(80).bool(message.dismiss);
     }
     return writer;
   },
@@ -2816,6 +2997,14 @@ export const ExpelRequest: MessageFns<ExpelRequest> = {
             message.removeCopies = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.dismiss = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2835,6 +3024,7 @@ export const ExpelRequest: MessageFns<ExpelRequest> = {
     const message = createBaseExpelRequest();
     message.site = object.site ?? "";
     message.removeCopies = object.removeCopies ?? false;
+    message.dismiss = object.dismiss ?? undefined;
     return message;
   },
 };
@@ -3277,6 +3467,7 @@ function createBasePool(): Pool {
     workstations: undefined,
     limited: undefined,
     renamed: undefined,
+    moving: undefined,
   };
 }
 
@@ -3311,6 +3502,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.renamed !== undefined) {
       RenamedSites.encode(message.renamed, writer.uint32(426).fork()).join();
+    }
+    if (message.moving !== undefined) {
+      RenamedSites.encode(message.moving, writer.uint32(482).fork()).join();
     }
     return writer;
   },
@@ -3408,6 +3602,14 @@ export const Pool: MessageFns<Pool> = {
             message.renamed = RenamedSites.decode(reader, reader.uint32());
             continue;
           }
+          case 60: {
+            if (tag !== 482) {
+              break;
+            }
+
+            message.moving = RenamedSites.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3442,6 +3644,9 @@ export const Pool: MessageFns<Pool> = {
       : undefined;
     message.renamed = (object.renamed !== undefined && object.renamed !== null)
       ? RenamedSites.fromPartial(object.renamed)
+      : undefined;
+    message.moving = (object.moving !== undefined && object.moving !== null)
+      ? RenamedSites.fromPartial(object.moving)
       : undefined;
     return message;
   },
@@ -18247,6 +18452,7 @@ function createBaseManagedSite(): ManagedSite {
     trustedSyncers: [],
     answers: undefined,
     requestFailure: undefined,
+    settings: undefined,
   };
 }
 
@@ -18278,6 +18484,9 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     }
     if (message.requestFailure !== undefined) {
       RequestFailure.encode(message.requestFailure, writer.uint32(74).fork()).join();
+    }
+    if (message.settings !== undefined) {
+      PortableSettings.encode(message.settings, writer.uint32(162).fork()).join();
     }
     return writer;
   },
@@ -18367,6 +18576,14 @@ export const ManagedSite: MessageFns<ManagedSite> = {
             message.requestFailure = RequestFailure.decode(reader, reader.uint32());
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.settings = PortableSettings.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18399,6 +18616,64 @@ export const ManagedSite: MessageFns<ManagedSite> = {
     message.requestFailure = (object.requestFailure !== undefined && object.requestFailure !== null)
       ? RequestFailure.fromPartial(object.requestFailure)
       : undefined;
+    message.settings = (object.settings !== undefined && object.settings !== null)
+      ? PortableSettings.fromPartial(object.settings)
+      : undefined;
+    return message;
+  },
+};
+
+function createBasePortableSettings(): PortableSettings {
+  return { changes: [] };
+}
+
+export const PortableSettings: MessageFns<PortableSettings> = {
+  encode(message: PortableSettings, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.changes) {
+      ConfigChange.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PortableSettings {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePortableSettings();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.changes.push(ConfigChange.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<PortableSettings>): PortableSettings {
+    return PortableSettings.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PortableSettings>): PortableSettings {
+    const message = createBasePortableSettings();
+    message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
     return message;
   },
 };
@@ -18498,6 +18773,7 @@ function createBaseSiteReport(): SiteReport {
     peers: [],
     startsAtBoot: undefined,
     onTrial: undefined,
+    awaitsRestart: undefined,
   };
 }
 
@@ -18544,6 +18820,9 @@ export const SiteReport: MessageFns<SiteReport> = {
     }
     if (message.onTrial !== undefined) {
       writer.uint32(120).bool(message.onTrial);
+    }
+    if (message.awaitsRestart !== undefined) {
+      writer.uint32(160).bool(message.awaitsRestart);
     }
     return writer;
   },
@@ -18673,6 +18952,14 @@ export const SiteReport: MessageFns<SiteReport> = {
             message.onTrial = reader.bool();
             continue;
           }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.awaitsRestart = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18706,6 +18993,7 @@ export const SiteReport: MessageFns<SiteReport> = {
     message.peers = object.peers?.map((e) => ReportedPeer.fromPartial(e)) || [];
     message.startsAtBoot = object.startsAtBoot ?? undefined;
     message.onTrial = object.onTrial ?? undefined;
+    message.awaitsRestart = object.awaitsRestart ?? undefined;
     return message;
   },
 };
@@ -20355,7 +20643,7 @@ export const TransferLeaderResponse: MessageFns<TransferLeaderResponse> = {
 };
 
 function createBaseRemoveReplicaRequest(): RemoveReplicaRequest {
-  return { node: "", rejoin: false };
+  return { node: "", rejoin: false, dismiss: undefined };
 }
 
 export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
@@ -20365,6 +20653,9 @@ export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
     }
     if (message.rejoin !== false) {
       writer.uint32(16).bool(message.rejoin);
+    }
+    if (message.dismiss !== undefined) {
+      writer.uint32(24).bool(message.dismiss);
     }
     return writer;
   },
@@ -20398,6 +20689,14 @@ export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
             message.rejoin = reader.bool();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.dismiss = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20417,6 +20716,7 @@ export const RemoveReplicaRequest: MessageFns<RemoveReplicaRequest> = {
     const message = createBaseRemoveReplicaRequest();
     message.node = object.node ?? "";
     message.rejoin = object.rejoin ?? false;
+    message.dismiss = object.dismiss ?? undefined;
     return message;
   },
 };
@@ -20961,6 +21261,18 @@ export const ControlServiceService = {
     responseSerialize: (value: ExpelResponse): Buffer => Buffer.from(ExpelResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExpelResponse => ExpelResponse.decode(value),
   },
+  /** Signs that a member may admit a new machine in the place of a site. Changes nothing. */
+  signReplacement: {
+    path: "/syncer.control.v1.ControlService/SignReplacement" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SignReplacementRequest): Buffer =>
+      Buffer.from(SignReplacementRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SignReplacementRequest => SignReplacementRequest.decode(value),
+    responseSerialize: (value: SignReplacementResponse): Buffer =>
+      Buffer.from(SignReplacementResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SignReplacementResponse => SignReplacementResponse.decode(value),
+  },
   /** Gives this member of a closed pool another name, and restarts it. */
   renameSite: {
     path: "/syncer.control.v1.ControlService/RenameSite" as const,
@@ -21483,6 +21795,8 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   joinPool: handleUnaryCall<JoinPoolRequest, JoinPoolResponse>;
   /** Takes a site out of the pool for good. */
   expel: handleUnaryCall<ExpelRequest, ExpelResponse>;
+  /** Signs that a member may admit a new machine in the place of a site. Changes nothing. */
+  signReplacement: handleUnaryCall<SignReplacementRequest, SignReplacementResponse>;
   /** Gives this member of a closed pool another name, and restarts it. */
   renameSite: handleUnaryCall<RenameSiteRequest, RenameSiteResponse>;
   /** Begins to close the pool that this syncer is in. */
@@ -22313,6 +22627,22 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ExpelResponse) => void,
+  ): ClientUnaryCall;
+  /** Signs that a member may admit a new machine in the place of a site. Changes nothing. */
+  signReplacement(
+    request: SignReplacementRequest,
+    callback: (error: ServiceError | null, response: SignReplacementResponse) => void,
+  ): ClientUnaryCall;
+  signReplacement(
+    request: SignReplacementRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SignReplacementResponse) => void,
+  ): ClientUnaryCall;
+  signReplacement(
+    request: SignReplacementRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SignReplacementResponse) => void,
   ): ClientUnaryCall;
   /** Gives this member of a closed pool another name, and restarts it. */
   renameSite(

@@ -104,6 +104,8 @@ export interface SwitchToClusterResponse {
 }
 
 export interface CancelReplicasRequest {
+  /** The other machines stop for good, instead of waiting for another invitation. One that is away does so when it is back. */
+  forGood?: boolean | undefined;
 }
 
 export interface CancelReplicasResponse {
@@ -113,6 +115,8 @@ export interface CancelReplicasResponse {
   unreached: string[];
   /** The daemon restarts as a single syncer. */
   restarts: boolean;
+  /** The keys of the unreached machines are expelled. */
+  areExpelled?: boolean | undefined;
 }
 
 function createBaseReplicaSetupRequest(): ReplicaSetupRequest {
@@ -919,11 +923,14 @@ export const SwitchToClusterResponse: MessageFns<SwitchToClusterResponse> = {
 };
 
 function createBaseCancelReplicasRequest(): CancelReplicasRequest {
-  return {};
+  return { forGood: undefined };
 }
 
 export const CancelReplicasRequest: MessageFns<CancelReplicasRequest> = {
-  encode(_: CancelReplicasRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: CancelReplicasRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.forGood !== undefined) {
+      writer.uint32(8).bool(message.forGood);
+    }
     return writer;
   },
 
@@ -940,6 +947,14 @@ export const CancelReplicasRequest: MessageFns<CancelReplicasRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.forGood = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -955,14 +970,15 @@ export const CancelReplicasRequest: MessageFns<CancelReplicasRequest> = {
   create(base?: DeepPartial<CancelReplicasRequest>): CancelReplicasRequest {
     return CancelReplicasRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<CancelReplicasRequest>): CancelReplicasRequest {
+  fromPartial(object: DeepPartial<CancelReplicasRequest>): CancelReplicasRequest {
     const message = createBaseCancelReplicasRequest();
+    message.forGood = object.forGood ?? undefined;
     return message;
   },
 };
 
 function createBaseCancelReplicasResponse(): CancelReplicasResponse {
-  return { dismissed: [], unreached: [], restarts: false };
+  return { dismissed: [], unreached: [], restarts: false, areExpelled: undefined };
 }
 
 export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
@@ -975,6 +991,9 @@ export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
     }
     if (message.restarts !== false) {
       writer.uint32(24).bool(message.restarts);
+    }
+    if (message.areExpelled !== undefined) {
+      writer.uint32(32).bool(message.areExpelled);
     }
     return writer;
   },
@@ -1016,6 +1035,14 @@ export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
             message.restarts = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.areExpelled = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1036,6 +1063,7 @@ export const CancelReplicasResponse: MessageFns<CancelReplicasResponse> = {
     message.dismissed = object.dismissed?.map((e) => e) || [];
     message.unreached = object.unreached?.map((e) => e) || [];
     message.restarts = object.restarts ?? false;
+    message.areExpelled = object.areExpelled ?? undefined;
     return message;
   },
 };

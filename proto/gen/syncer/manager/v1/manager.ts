@@ -20,7 +20,7 @@ import {
   type ServiceError,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { SiteReport } from "../../control/v1/control.ts";
+import { PortableSettings, SiteReport } from "../../control/v1/control.ts";
 
 export const protobufPackage = "syncer.manager.v1";
 
@@ -38,6 +38,8 @@ export interface ReportRequest {
     | undefined;
   /** The report leaves out its `peers`, which are unchanged. */
   samePeers: boolean;
+  /** Absent: unchanged. */
+  settings: PortableSettings | undefined;
 }
 
 export interface ReportResponse {
@@ -59,7 +61,7 @@ export interface CallBackResponse {
 }
 
 function createBaseReportRequest(): ReportRequest {
-  return { nowMs: 0, node: "", role: "", report: undefined, samePeers: false };
+  return { nowMs: 0, node: "", role: "", report: undefined, samePeers: false, settings: undefined };
 }
 
 export const ReportRequest: MessageFns<ReportRequest> = {
@@ -78,6 +80,9 @@ export const ReportRequest: MessageFns<ReportRequest> = {
     }
     if (message.samePeers !== false) {
       writer.uint32(40).bool(message.samePeers);
+    }
+    if (message.settings !== undefined) {
+      PortableSettings.encode(message.settings, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -135,6 +140,14 @@ export const ReportRequest: MessageFns<ReportRequest> = {
             message.samePeers = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.settings = PortableSettings.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -159,6 +172,9 @@ export const ReportRequest: MessageFns<ReportRequest> = {
       ? SiteReport.fromPartial(object.report)
       : undefined;
     message.samePeers = object.samePeers ?? false;
+    message.settings = (object.settings !== undefined && object.settings !== null)
+      ? PortableSettings.fromPartial(object.settings)
+      : undefined;
     return message;
   },
 };

@@ -113,6 +113,8 @@ export interface HandOverResponse {
 }
 
 export interface DismissRequest {
+  /** It stops for good, instead of waiting for another invitation. Any syncer of the site may ask for that. */
+  forGood?: boolean | undefined;
 }
 
 export interface DismissResponse {
@@ -130,6 +132,8 @@ export interface PreviewResponse {
   validMs: number;
   /** The invitation is for another syncer of that site. */
   replica: boolean;
+  /** The invitation is for the new machine of this site. */
+  replaces?: string | undefined;
 }
 
 export interface QueryRequest {
@@ -940,11 +944,14 @@ export const HandOverResponse: MessageFns<HandOverResponse> = {
 };
 
 function createBaseDismissRequest(): DismissRequest {
-  return {};
+  return { forGood: undefined };
 }
 
 export const DismissRequest: MessageFns<DismissRequest> = {
-  encode(_: DismissRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DismissRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.forGood !== undefined) {
+      writer.uint32(8).bool(message.forGood);
+    }
     return writer;
   },
 
@@ -961,6 +968,14 @@ export const DismissRequest: MessageFns<DismissRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.forGood = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -976,8 +991,9 @@ export const DismissRequest: MessageFns<DismissRequest> = {
   create(base?: DeepPartial<DismissRequest>): DismissRequest {
     return DismissRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<DismissRequest>): DismissRequest {
+  fromPartial(object: DeepPartial<DismissRequest>): DismissRequest {
     const message = createBaseDismissRequest();
+    message.forGood = object.forGood ?? undefined;
     return message;
   },
 };
@@ -1081,7 +1097,7 @@ export const PreviewRequest: MessageFns<PreviewRequest> = {
 };
 
 function createBasePreviewResponse(): PreviewResponse {
-  return { site: "", validMs: 0, replica: false };
+  return { site: "", validMs: 0, replica: false, replaces: undefined };
 }
 
 export const PreviewResponse: MessageFns<PreviewResponse> = {
@@ -1094,6 +1110,9 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
     }
     if (message.replica !== false) {
       writer.uint32(24).bool(message.replica);
+    }
+    if (message.replaces !== undefined) {
+      writer.uint32(34).string(message.replaces);
     }
     return writer;
   },
@@ -1135,6 +1154,14 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
             message.replica = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.replaces = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1155,6 +1182,7 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
     message.site = object.site ?? "";
     message.validMs = object.validMs ?? 0;
     message.replica = object.replica ?? false;
+    message.replaces = object.replaces ?? undefined;
     return message;
   },
 };
