@@ -269,8 +269,8 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '保存所提供文件的片段（DEFLATE 压缩，Base64 编码）。',
   },
   startUpgrade: {
-    en: 'Checks a signed version, and restarts with it on trial.',
-    'zh-CN': '检查已签名的版本，并重启以试用。',
+    en: 'Checks a signed version, or on a signed order the former one, and restarts with it on trial.',
+    'zh-CN': '检查已签名的版本（或凭已签名的指令检查上一个版本），并重启以试用。',
   },
   confirmUpgrade: {
     en: 'Keeps the version on trial, if it is as healthy as its predecessor.',

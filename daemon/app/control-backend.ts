@@ -45,6 +45,7 @@ export function controlBackend(
     | 'upgrades'
     | 'installers'
     | 'stopForUpgrade'
+    | 'measureHealth'
   >,
 ): ControlBackend {
   const { config, clock, requestExit } = context;

@@ -189,8 +189,8 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     retired: run.loaded.retired,
     demo: run.demo,
   });
-  trials.runningSites = () => syncer.reach()?.running() ?? [];
-  const watch = watchTrial(trials.change, () => syncer.reach(), clock);
+  trials.runningSites = () => syncer.onTrial()?.reach?.running() ?? [];
+  const watch = watchTrial(trials.change, () => syncer.onTrial(), clock);
   void watch.failed.then(() => syncer.requestRestart());
   const starting = syncer.start();
   starting.catch(() => watch.stop());
@@ -225,6 +225,7 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
   const isRefused = reason === 'evicted' || reason === 'refused';
   const isUndone = isRefused && trials.change.failRefused();
   watch.stop();
+  await watch.noteHealth();
   if (reason === 'data-dir-gone') {
     logger.error({ directory: config.dataDir }, 'the data directory is gone: restart the daemon');
   }

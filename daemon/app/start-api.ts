@@ -4,6 +4,7 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { siteReport } from '../../proto/status/site-report.ts';
 import { createFleet, type Fleet } from '../api/control/fleet/fleet.ts';
+import { reachOf } from '../api/control/fleet/reach.ts';
 import { viewSiteState } from '../api/control/follower-state.ts';
 import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
@@ -11,10 +12,12 @@ import type { WebServer } from '../api/web/web-server.ts';
 import { ChangeRecorder } from '../config/live/change-recorder.ts';
 import { portableSettings } from '../config/live/portable.ts';
 import { withRulesInForce } from '../ha/guide/site-settings.ts';
+import { importedSites } from '../ha/guide/parts.ts';
 import { memberChannels } from '../mesh/member-channels.ts';
 import type { Notifier } from '../monitor/notify/notifier.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
 import { SiteHistory } from '../sync/measure/site-history.ts';
+import type { Examined } from '../upgrade/health.ts';
 import { controlBackend } from './control-backend.ts';
 import type { ControlParts } from './control-parts.ts';
 import { servePage, servePrometheus } from './listeners.ts';
@@ -29,11 +32,19 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   // These need the backend, which in turn asks them for links and failed deliveries.
   const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
-  const { watchTrial, ...upgrading } = createUpgrades(context, parts);
+  const fleet = await fleetOf(context, parts);
+  const own = { site: parts.site.cluster, node: parts.site.node };
+  const reach = fleet && reachOf(fleet, own, () => importedSites(parts));
+  const examined: Examined = {
+    state: () => viewSiteState(backend),
+    checkWrites: () => parts.engine.checkWrites(),
+    reachesManager: async () => (await reach?.manager()) === true,
+  };
+  const { watchTrial, ...upgrading } = createUpgrades(context, parts, examined);
   const backend = controlBackend(context, parts, {
     ...upgrading,
     history,
-    fleet: await fleetOf(context, parts),
+    fleet,
     uiLink(person) {
       if (started.web === undefined) throw new SyncerError('ui.not-served');
       return started.web.link(person);
@@ -56,8 +67,8 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     logger: loggerOf('notify'),
   });
   onStop('notifications', () => started.notifier?.stop());
-  watchTrial(backend);
-  return { control, web: started.web, metrics, fleet: backend.fleet };
+  watchTrial();
+  return { control, web: started.web, metrics, onTrial: { examined, reach } };
 }
 
 async function fleetOf(

@@ -254,6 +254,7 @@ export function createSync(
   const engine = createSyncEngine({
     cluster,
     driver,
+    unfencedDriver: sameRegistry.driver,
     coordinator,
     rules: rulesOf(config),
     limits: config.guard,

@@ -1,11 +1,9 @@
 // One syncer: starts its parts in order, and stops them in reverse.
 
 import { asSyncerError } from '../../proto/errors.ts';
-import { reachOf, type Reach } from '../api/control/fleet/reach.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
 import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
-import { importedSites } from '../ha/guide/parts.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
@@ -27,6 +25,7 @@ import {
   startReplication,
 } from './start-mesh.ts';
 import { createSync, openSite, openStores } from './start-site.ts';
+import type { OnTrial } from './watch-trial.ts';
 
 export interface Syncer {
   /**
@@ -45,8 +44,8 @@ export interface Syncer {
   knowsLosses(): boolean;
   /** Whether these are too many to go without approval. */
   isMassLoss(losses: readonly RuleLoss[], limits: GuardLimits): boolean;
-  /** `undefined` before the start, and outside a closed pool. */
-  reach(): Reach | undefined;
+  /** `undefined` before the start. */
+  onTrial(): OnTrial | undefined;
   /** Resolves `exitRequested`, as the request `restart` does. */
   requestRestart(): void;
   /** Resolves when the syncer is to end by itself. */
@@ -83,7 +82,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     },
   };
   let engine: ReplicaEngine | undefined;
-  let reach: Reach | undefined;
+  let onTrial: OnTrial | undefined;
 
   const start = async (signal: AbortSignal): Promise<SyncerAddresses> => {
     const startedMs = context.clock.nowMs();
@@ -142,8 +141,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     });
     signal.throwIfAborted();
     const { control, metrics, web } = api;
-    const own = { site: site.cluster, node: site.node };
-    reach = api.fleet && reachOf(api.fleet, own, () => importedSites(sync));
+    ({ onTrial } = api);
     const ports = [mesh.gossipAddress, mesh.rpc, metrics, web].map((each) => each?.port);
     sync.dialScope.started(runningSyncer(context, mesh, ports));
     context.onStop('calls', stopCalls);
@@ -167,7 +165,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
       }
     },
     stop: () => shutdown.stop(),
-    reach: () => reach,
+    onTrial: () => onTrial,
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setMove: (settings) => engine?.setMove(moveOf(settings)),

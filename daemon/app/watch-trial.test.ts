@@ -8,20 +8,28 @@ import { applyEdits, editedText } from '../config/live/edit.ts';
 import { editsOf, managedMachine, manager } from '../config/live/remote.fixture.ts';
 import { takeUndo } from '../config/live/trial-report.ts';
 import { dataPath } from '../store/data-dir/table.ts';
+import { examinedSite, type SiteFacts } from '../upgrade/health.fixture.ts';
 import { watchTrial } from './watch-trial.ts';
 
 const former = '# ours\nnotify:\n  secret: hunter22\n';
 const change = { 'gossip.profile': 'wan' };
 
+interface Before extends Partial<SiteFacts> {
+  readonly via?: string;
+  /** The sites that run. */
+  readonly sites?: string[];
+}
+
 /** A managed syncer that has restarted after a change. Like the daemon, it restarts when its trial asks for that. */
-async function restarted(values: object = change, sites: string[] = []) {
-  const machine = managedMachine(former);
+async function restarted(values: object = change, { via, sites = [], ...before }: Before = {}) {
+  // Until its first start, a site is named after its registry.
+  const environment = 'registry.addresses' in values ? { SYNCER_CLUSTER_NAME: 'own' } : undefined;
+  const machine = managedMachine(former, environment);
   machine.trials.runningSites = () => sites;
-  expect(await machine.set(values)).toEqual([]);
-  const reached = { pool: false, manager: false, sites: [] as string[] };
+  expect(await machine.set(values, via)).toEqual([]);
+  const { facts, examined } = examinedSite(before);
+  const reached = { sites: [] as string[] };
   const reach = {
-    pool: async () => reached.pool,
-    manager: async () => reached.manager,
     running: () => sites,
     missing: async (all: readonly string[]) => all.filter((one) => !reached.sites.includes(one)),
   };
@@ -29,6 +37,7 @@ async function restarted(values: object = change, sites: string[] = []) {
   const daemon = {
     ...machine,
     reached,
+    facts,
     undos: 0,
     /** A new process, which is also what follows `kill -9`. */
     restart() {
@@ -36,7 +45,7 @@ async function restarted(values: object = change, sites: string[] = []) {
       daemon.watch(Object.assign(daemon, machine.start()).trials.change);
     },
     watch(trial: typeof machine.trials.change) {
-      watch = watchTrial(trial, () => reach, machine.clock);
+      watch = watchTrial(trial, () => ({ examined, reach }), machine.clock);
       void watch.failed.then(() => ++daemon.undos && daemon.restart());
     },
     wait: (seconds: number) => machine.clock.advanceAsync(seconds * 1_000),
@@ -47,6 +56,8 @@ async function restarted(values: object = change, sites: string[] = []) {
       return undone && renderText(undone, createTranslator(locale), 0);
     },
   };
+  daemon.watch(machine.trials.change);
+  await watch?.noteHealth();
   daemon.restart();
   return daemon;
 }
@@ -115,7 +126,6 @@ describe.each(Object.entries(faults))(
   (_fault, suffer) => {
     const met = async (operate: (daemon: Daemon) => unknown): Promise<Daemon> => {
       const daemon = await restarted();
-      daemon.reached.pool = true;
       await daemon.wait(5);
       await operate(daemon);
       await suffer(daemon);
@@ -129,9 +139,9 @@ describe.each(Object.entries(faults))(
       expect(lockedOut.config).toMatchObject({ ...kept, notify: { secret: 'hunter22' } });
       expect(lockedOut.warning()).toContain('No manager reached the syncer');
 
-      reached.reached.manager = true;
+      reached.facts.hasManager = true;
       await reached.wait(125);
-      reached.reached.manager = false;
+      reached.facts.hasManager = false;
       reached.restart();
       await reached.wait(125);
       expect(reached.config).toMatchObject({ ...kept, gossip: { profile: 'wan' } });
@@ -164,7 +174,6 @@ it.each([
   [{ 'peers.relayCalls': true }, 0],
 ])('while the manager sleeps, %j is undone %i times', async (values, undos) => {
   const daemon = await restarted(values);
-  daemon.reached.pool = true;
   await daemon.wait(300);
   expect(daemon.undos).toBe(undos);
 });
@@ -186,18 +195,75 @@ it('undoes a change after two minutes, and reports its fields without secrets fo
   expect(daemon.warning()).toBeUndefined();
 });
 
-it('undoes another change if nobody is reached, and ends the warning when it is dismissed', async () => {
-  const daemon = await restarted({ 'log.file': false });
+const address = { 'registry.addresses': 'http://other.test' };
+const port = { 'rpc.bind': '0.0.0.0:31191' };
+const inPool = { hasManager: true, connected: ['a'], members: { a: 'alive', ops: 'alive' } };
+const [down, alone] = [{ registry: 'unreachable' }, { connected: [], members: {} }];
+
+describe.each(['manager', 'local'])('a change by a person who is %s', (via) => {
+  it.each<[object, Before, Before, string | undefined]>([
+    [address, {}, down, 'still does not read its registry'],
+    [address, {}, { writes: 'refused' }, 'still does not write to its registry'],
+    [address, {}, { errors: ['same-registry'] }, 'still reports the error same-registry'],
+    [address, {}, alone, undefined],
+    [address, down, {}, undefined],
+    [address, { writes: 'refused' }, {}, undefined],
+    [port, {}, { connected: [] }, 'still is not connected with a'],
+    [port, {}, { hasManager: false }, 'No manager reached the syncer'],
+    [port, {}, { connected: [], members: { a: 'failed', ops: 'alive' } }, undefined],
+    [port, {}, down, undefined],
+    [{ 'log.file': false }, {}, { ...down, ...alone, hasManager: false }, undefined],
+  ])('to %j, from %j to %j, is undone because: %s', async (values, before, after, why) => {
+    const daemon = await restarted(values, { ...inPool, ...before, via });
+    Object.assign(daemon.facts, after);
+    await daemon.wait(300);
+    expect(daemon.warning()).toEqual(why && expect.stringContaining(why));
+    expect(daemon.text() === former).toBe(why !== undefined);
+  });
+
+  it('is undone if a new process cannot start with it', async () => {
+    const { set, start, load, text } = managedMachine(former);
+    await set({ 'log.file': false }, via);
+    const { trials } = start();
+    const inUse = new SyncerError('listen.in-use', { address: '', key: '' });
+    expect(trials.failStart(inUse, load())).toBe(true);
+    trials.start(load());
+    expect(text()).toBe(former);
+  });
+});
+
+it('keeps a new key of the pool, which a person takes from machine to machine', async () => {
+  const key = { 'gossip.keys': [Buffer.alloc(16).toString('base64')], ...port };
+  const daemon = await restarted(key, { ...inPool, via: 'local' });
+  Object.assign(daemon.facts, alone, { hasManager: false });
+  await daemon.wait(300);
+  expect(daemon.undos).toBe(0);
+});
+
+it('lets no failure of a manager undo what only the machine may change', async () => {
+  const daemon = await restarted({ 'metrics.bind': '127.0.0.1:9464' }, { via: 'local' });
+  await daemon.set(port);
+  daemon.restart();
+  await daemon.wait(125);
+  expect([daemon.undos, daemon.config?.metrics.bind?.port]).toEqual([1, 9464]);
+});
+
+it('keeps the measure of the first change, and ends the warning when it is dismissed', async () => {
+  const daemon = await restarted(address);
+  Object.assign(daemon.facts, down);
+  await daemon.set({ 'registry.addresses': 'http://third.test' });
+  await daemon.wait(5);
+  daemon.restart();
   await daemon.wait(120);
-  expect(daemon.warning()).toContain('did not reach its pool');
+  expect([daemon.text(), daemon.warning()]).toEqual([former, expect.stringContaining('not read')]);
   daemon.access.dismissTrial();
   daemon.restart();
   expect(daemon.warning()).toBeUndefined();
 });
 
 it('names the sites that have not come back, until they have', async () => {
-  const daemon = await restarted(change, ['lab-1', 'lab-2']);
-  Object.assign(daemon.reached, { manager: true, sites: ['lab-1'] });
+  const daemon = await restarted(change, { sites: ['lab-1', 'lab-2'], hasManager: true });
+  daemon.reached.sites.push('lab-1');
   await daemon.wait(20);
   daemon.restart();
   expect(daemon.access.status().missing).toMatchObject({ by: 'alice@ops', sites: 'lab-2' });
@@ -218,7 +284,7 @@ it.each([
   'a refusal %i s after the start undoes a change that has passed: %s',
   async (seconds, isUndone) => {
     const daemon = await restarted();
-    daemon.reached.manager = true;
+    daemon.facts.hasManager = true;
     await daemon.wait(seconds);
     expect(daemon.trials.change.failRefused()).toBe(isUndone);
   },

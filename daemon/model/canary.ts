@@ -12,6 +12,9 @@ export const canaryKey = {
   version: '1.0.0',
 } as const;
 
+/** What became of the canary of a trial. `refused`: the registry works, and does not allow it. */
+export type WriteCheck = 'works' | 'refused' | 'fails';
+
 export function isCanary({ properties }: Pick<Instance, 'properties'>): boolean {
   return properties[stampKeys.canary] !== undefined && readInstanceStamp(properties) !== undefined;
 }

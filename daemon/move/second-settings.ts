@@ -1,7 +1,5 @@
 // The settings of the second daemon: its own name, registry and ports, and the pool and the rules of the first.
 
-import { createSocket } from 'node:dgram';
-import { createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigInput } from '../config/input.ts';
 import { editedText } from '../config/live/edit.ts';
@@ -14,7 +12,7 @@ import type { HostPort } from '../config/values.ts';
 import { maxPredecessors } from '../model/succession.ts';
 import { hostPort } from '../support/address.ts';
 import { isOwnAddress } from '../support/host-addresses.ts';
-import { listenOn } from '../support/listen.ts';
+import { tryListening } from '../support/listen.ts';
 import { configOf, loadChecked } from '../app/load-checked.ts';
 import { readMoveRecord, secondDirectory, secondSettingsFile, updateMoveRecord } from './record.ts';
 
@@ -140,18 +138,8 @@ async function freePorts(gossip: HostPort, rpc: HostPort): Promise<readonly [Hos
 /** For TCP and UDP. */
 async function isFree(at: HostPort): Promise<boolean> {
   if (at.port > 65_535) return false;
-  const server = createServer();
-  const socket = createSocket(at.host.includes(':') ? 'udp6' : 'udp4');
-  try {
-    await listenOn(server, at, '');
-    await new Promise<void>((resolve, reject) => {
-      socket.once('error', reject).bind(at.port, at.host, resolve);
-    });
-    return true;
-  } catch {
-    return false;
-  } finally {
-    server.close();
-    socket.close();
-  }
+  return tryListening(at, '', true).then(
+    () => true,
+    () => false,
+  );
 }

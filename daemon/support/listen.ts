@@ -1,6 +1,7 @@
 // Opens a TCP port of the daemon.
 
-import type { AddressInfo, Server } from 'node:net';
+import { createSocket } from 'node:dgram';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 import { hostPort } from './address.ts';
 import { listenError } from './listen-error.ts';
 
@@ -22,4 +23,25 @@ export function listenOn(
     const place = host === '::' ? { port } : { host, port };
     server.listen({ ...place, backlog }, () => resolve(server.address() as AddressInfo));
   });
+}
+
+/** Listens for a moment. Rejects like `listenOn`. */
+export async function tryListening(
+  at: { readonly host: string; readonly port: number },
+  key: string,
+  withUdp: boolean,
+): Promise<void> {
+  const server = createServer();
+  const socket = createSocket(at.host.includes(':') ? 'udp6' : 'udp4');
+  try {
+    await listenOn(server, at, key);
+    if (!withUdp) return;
+    await new Promise<void>((resolve, reject) => {
+      socket.once('error', (error) => reject(listenError(error, hostPort(at.host, at.port), key)));
+      socket.bind(at.port, at.host, resolve);
+    });
+  } finally {
+    server.close();
+    socket.close();
+  }
 }

@@ -6,6 +6,7 @@
 //   as fast as allowed  apply/writer.ts  writes; the view shows accepted writes at once
 
 import { Emitter } from '../../proto/system/emitter.ts';
+import type { WriteCheck } from '../model/canary.ts';
 import type { ImportSink } from '../model/records.ts';
 import { sampleOf } from '../model/registry-sample.ts';
 import type { UnconfirmedCause } from '../model/review.ts';
@@ -16,6 +17,7 @@ import { every } from '../support/clock.ts';
 import { createAgeing } from './ageing.ts';
 import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
+import { checkWrites } from './measure/write-check.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
 import type { HeldSources } from './removal/held-review.ts';
 import type { EngineCoordinator } from './role.ts';
@@ -48,6 +50,8 @@ export interface ReplicaEngine extends SyncEngine {
   readonly leads: boolean;
   /** As in `status()`, but cheaper. */
   readonly unconfirmed: UnconfirmedCause | undefined;
+  /** Writes a canary and removes it again, whatever the role and the settings. */
+  checkWrites(): Promise<WriteCheck>;
   /** `isRestored`: the store has just come from a backup. */
   start(isRestored?: boolean): Promise<void>;
   /** Takes the copies that are called through the pool out of service, before the gateway ends. */
@@ -97,6 +101,8 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     callRequests: () => parts.grants?.requests() ?? [],
     ruleInventory: () => ruleInventory(state, parts.visibility),
     stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),
+    checkWrites: () =>
+      checkWrites({ ...parts, driver: state.leads ? driver : (options.unfencedDriver ?? driver) }),
     withheldRules: () => withheldRules(state, log),
     peer(site) {
       const peer = state.peers.get(site);

@@ -65,6 +65,8 @@ export interface SyncEngineOptions extends ProbeOptions {
   /** This site's name. */
   readonly cluster: string;
   readonly driver: RegistryDriver;
+  /** `driver` without the fence of a replica. Only the canary of a follower on trial takes it. */
+  readonly unfencedDriver?: RegistryDriver;
   readonly coordinator: EngineCoordinator;
   readonly rules: Rules;
   readonly limits: GuardLimits;

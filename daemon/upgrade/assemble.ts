@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { constants } from 'node:fs';
 import { chmod, copyFile, mkdir, open, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { Manifest, ProgramFile } from '../../proto/program/manifest.ts';
 import { syncDirectory } from '../../proto/system/sync-directory.ts';
@@ -54,22 +55,20 @@ async function place(file: ProgramFile, from: string, to: string): Promise<void>
 }
 
 /** Lets the new version read this daemon's settings. That also fails on a disk that is mounted `noexec`. */
-export function checkProgram(program: string, daemonFlags: readonly string[]): Promise<void> {
+export async function checkProgram(program: string, daemonFlags: readonly string[]): Promise<void> {
   const [node, entry] = commandOf(program);
   // With a setting among its flags, the command does not leave the check to the running daemon.
   const args = [entry, 'config', 'check', ...daemonFlags, '--log-format', 'json'];
   const options = { timeout: checkTimeoutMs, killSignal: 'SIGKILL' } as const;
-  return writingTo(program, async () => {
-    const failure = await new Promise<string | undefined>((resolve) => {
-      execFile(node, args, options, (error, stdout, stderr) => {
-        const ending = error?.killed === true ? 'ETIMEDOUT' : (error?.code ?? error?.signal);
-        resolve(error === null ? undefined : lastLines(`${stdout}${stderr}`) || String(ending));
-      });
-    }).catch((error: unknown) => {
-      // Node throws for EPERM, and passes most other errors of a start to the callback.
-      requireAllowed(node, error);
-      throw error;
+  const failure = await new Promise<string | undefined>((resolve) => {
+    execFile(node, args, options, (error, stdout, stderr) => {
+      const ending = error?.killed === true ? 'ETIMEDOUT' : (error?.code ?? error?.signal);
+      resolve(error === null ? undefined : lastLines(`${stdout}${stderr}`) || String(ending));
     });
-    if (failure !== undefined) throw new SyncerError('upgrade.check-failed', { output: failure });
+  }).catch((error: unknown) => {
+    // Node throws for EPERM, and passes most other errors of a start to the callback.
+    requireAllowed(node, error);
+    return errorMessage(error);
   });
+  if (failure !== undefined) throw new SyncerError('upgrade.check-failed', { output: failure });
 }

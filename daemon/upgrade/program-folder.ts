@@ -1,6 +1,6 @@
 // The versions that came from afar, on top of one installed package. Starters are never upgraded, so this format is frozen:
 //
-//   programs/PACKAGE_VERSION/VERSION/      a program
+//   programs/PACKAGE_VERSION/VERSION/      a program, or a link to the package
 //                            next          a link to the one that the starter is to try
 //                            tried         that link, from the start of its trial until its confirmation
 //                            current       that link, after its confirmation
@@ -19,7 +19,7 @@ type Link = 'next' | 'tried' | 'current';
 
 /** What a version on trial sends to the starter every second. */
 export interface Heartbeat {
-  /** False while it does not read a registry that its predecessor did read. */
+  /** False while it does not read or write a registry as its predecessor did. */
   readonly isWorking: boolean;
   /** `Regressions` of upgrade.proto. */
   readonly regressions?: unknown;

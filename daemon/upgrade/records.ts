@@ -6,16 +6,28 @@ import type { UndoneUpgrade } from '../../proto/gen/syncer/control/v1/upgrade.ts
 import { parseJson } from '../../proto/program/files.ts';
 import { replaceFile } from '../../proto/system/replace-file.ts';
 import { syncDirectory } from '../../proto/system/sync-directory.ts';
-import { healthSchema, regressionsSchema } from './health.ts';
+import { healthSchema } from '../store/data-dir/health-schema.ts';
 import { lastLines } from './output.ts';
 import type { ProgramFolder } from './program-folder.ts';
 
 const switchSchema = z.object({
   from: z.string(),
+  /** Of `from`. Version 0.5.0 records neither this nor `earlier`. */
+  storeFormat: z.int().optional(),
+  /** The version before `from`, to which the machine can still go back if this switch is undone. */
+  earlier: z.object({ version: z.string(), storeFormat: z.int().optional() }).optional(),
   signers: z.array(z.string()).readonly(),
   health: healthSchema,
 });
 export type SwitchRecord = z.infer<typeof switchSchema>;
+
+const regressionsSchema = z.object({
+  registry: z.boolean(),
+  replicas: z.boolean(),
+  manager: z.boolean().default(false),
+  sites: z.array(z.string()),
+  errors: z.array(z.string()),
+});
 
 const undoneSchema = z
   .object({

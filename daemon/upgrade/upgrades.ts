@@ -4,28 +4,34 @@ import path from 'node:path';
 import { SyncerError } from '../../proto/errors.ts';
 import type {
   FilePiece,
+  FormerVersion,
   MissingFiles,
   SignedManifest,
+  SignedOrder,
+  StartUpgradeRequest,
   UndoneUpgrade,
   UpgradeTrial,
 } from '../../proto/gen/syncer/control/v1/upgrade.ts';
-import type { Manifest } from '../../proto/program/manifest.ts';
+import { isNewer, type Manifest } from '../../proto/program/manifest.ts';
 import { bytesOf } from '../../proto/program/send.ts';
+import { writesFail } from '../../proto/program/upgrade-text.ts';
 import type { Environment } from '../../proto/service/paths.ts';
+import type { Health } from '../store/data-dir/health-schema.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { storeFormat } from '../store/sqlite/migrations.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import { assemble, changedFiles, checkProgram } from './assemble.ts';
-import { regressionsOf, type Health } from './health.ts';
 import {
-  Inbox,
-  removeOthers,
-  requireSpace,
-  unwritable,
-  writingTo,
-  type Expected,
-} from './inbox.ts';
+  abandon,
+  abandonedFile,
+  abandonedVersion,
+  formerVersion,
+  linkPackage,
+  predecessorOf,
+} from './former.ts';
+import { compareWith, partsOfProgram, type Examined } from './health.ts';
+import { Inbox, removeOthers, requireSpace, unwritable, type Expected } from './inbox.ts';
 import {
   keysFile,
   pinnedKeys,
@@ -33,12 +39,15 @@ import {
   runningProgram,
   unsupported,
 } from './installation.ts';
-import type { Heartbeat, ProgramFolder } from './program-folder.ts';
+import { Orders } from './orders.ts';
+import { packageVariable, type Heartbeat, type ProgramFolder } from './program-folder.ts';
 import { forgetUndone, readSwitch, readUndone, requestTrial } from './records.ts';
-import { verifyManifest, type Verified } from './verify.ts';
+import { verifyManifest, type Keys, type Verified } from './verify.ts';
 
 export interface UpgradesOptions {
   readonly dataDir: string;
+  readonly site: string;
+  readonly node: string;
   readonly version: string;
   readonly environment: Environment;
   readonly revokedKeys: () => readonly string[];
@@ -48,10 +57,19 @@ export interface UpgradesOptions {
   readonly logger: Logger;
 }
 
+/** A change of the version that a trusted key has allowed. */
+interface Switch {
+  readonly version: string;
+  readonly signers: readonly string[];
+  /** Puts the program there, and checks it. */
+  readonly build: (target: string) => Promise<void>;
+}
+
 const heartbeatMs = 500;
-const notMeasured = { registry: true, replicas: false, sites: [], errors: [] };
+const notMeasured = { registry: true, replicas: false, manager: false, sites: [], errors: [] };
 
 export class Upgrades {
+  readonly orders: Orders;
   readonly #options: UpgradesOptions;
   readonly #folder: ProgramFolder | undefined;
   readonly #inbox: Inbox;
@@ -66,6 +84,7 @@ export class Upgrades {
     const folder = programFolderOf(dataDir, environment);
     this.#options = options;
     this.#folder = folder;
+    this.orders = new Orders(options.clock);
     this.#inbox = new Inbox(path.join(dataPath(dataDir, 'programs'), 'inbox'));
     if (folder?.versionAt('tried') === version)
       this.#trial = { regressions: notMeasured, healthySinceMs: Infinity };
@@ -84,12 +103,21 @@ export class Upgrades {
     const { regressions, healthySinceMs } = this.#trial;
     return {
       regressions,
+      from: (this.#folder && readSwitch(this.#folder)?.from) ?? '',
       healthyMs: Math.max(0, this.#options.clock.monotonicMs() - healthySinceMs),
     };
   }
 
   get undone(): UndoneUpgrade | undefined {
     return this.#undone;
+  }
+
+  get former(): FormerVersion | undefined {
+    return this.#folder && formerVersion(this.#folder, this.#options.version);
+  }
+
+  get abandoned(): string | undefined {
+    return this.#folder && abandonedVersion(this.#folder);
   }
 
   /** Read each time, so that root can pin a key without a restart. */
@@ -104,7 +132,7 @@ export class Upgrades {
 
   /** Returns what the manager has to send. Rejects with the reason why this version would not be run. */
   async offer(signed: SignedManifest | undefined, isDryRun: boolean): Promise<MissingFiles> {
-    const { manifest } = this.#verify(signed);
+    const { manifest } = this.#verify(signed, this.#idleFolder());
     await this.#cleaned;
     const changed = await changedFiles(manifest, runningProgram());
     const missing = { ranges: await this.#inbox.missing(changed) };
@@ -120,28 +148,34 @@ export class Upgrades {
   }
 
   /**
-   * Builds and checks the version, and asks the starter for its trial. The daemon then has to stop. `healthBefore` is called
-   * last, and may refuse.
+   * Builds the signed version, or without one takes the former, checks it, and asks the starter for its trial. The daemon then
+   * has to stop. `healthBefore` is called last, and may refuse.
    */
   async prepare(
-    signed: SignedManifest | undefined,
+    request: StartUpgradeRequest,
     healthBefore: () => Promise<Health>,
   ): Promise<string> {
-    const { manifest, folder } = this.#verify(signed);
-    const { dataDir, version: from } = this.#options;
-    const target = folder.at(manifest.version);
+    const folder = this.#idleFolder();
+    const { version, signers, build } =
+      request.signed === undefined ? this.#wayBack(folder, request) : this.#wayUp(folder, request);
+    const from = this.#options.version;
+    const target = folder.at(version);
     this.#isSwitching = true;
     try {
       await this.#cleaned;
-      await requireSpace(dataDir, sizeOfProgram(manifest));
-      await assemble(manifest, { running: runningProgram(), inbox: this.#inbox, target });
-      await checkProgram(target, process.argv.slice(3));
+      await build(target);
       const health = await healthBefore();
       // The key may have been revoked meanwhile.
-      const record = { from, health, signers: this.#manifestOf(signed, folder).signers };
-      await writingTo(target, async () => requestTrial(folder, manifest.version, record));
+      this.#requireTrusted(signers);
+      const record = { from, storeFormat, earlier: predecessorOf(folder, from), health, signers };
+      try {
+        if (isNewer(from, version)) abandon(folder, from);
+        requestTrial(folder, version, record);
+      } catch (cause) {
+        throw unwritable(folder.path, cause);
+      }
       this.#undone = undefined;
-      return manifest.version;
+      return version;
     } catch (error) {
       this.#isSwitching = false;
       this.#cleanUp(folder);
@@ -150,17 +184,21 @@ export class Upgrades {
   }
 
   /** While this version is on trial, tells the starter how it is doing. Rejects when `signal` aborts. */
-  async watchTrial(health: () => Promise<Health>, signal: AbortSignal): Promise<void> {
+  async watchTrial(site: Examined, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const before = this.#folder && readSwitch(this.#folder)?.health;
     // Without that record, nothing can be confirmed, and the starter goes back.
-    for (const trial = this.#trial; trial !== undefined && trial === this.#trial && before;) {
-      const regressions = (trial.regressions = regressionsOf(before, await health()));
-      trial.healthySinceMs = regressions
-        ? Infinity
-        : Math.min(trial.healthySinceMs, clock.monotonicMs());
-      const heartbeat: Heartbeat = { isWorking: regressions?.registry !== true, regressions };
-      process.send?.(heartbeat, () => undefined);
+    if (before === undefined) return;
+    const regressionsAt = compareWith(before, partsOfProgram, clock);
+    for (const trial = this.#trial; trial !== undefined && trial === this.#trial;) {
+      const regressions = (trial.regressions = await regressionsAt(site));
+      const { registry = false, replicas = false, errors = [] } = regressions ?? {};
+      // A site that goes missing may turn out to have failed by itself, and the trial has no time to begin again.
+      if (registry || replicas || errors.length > 0) trial.healthySinceMs = Infinity;
+      else if (regressions === undefined)
+        trial.healthySinceMs = Math.min(trial.healthySinceMs, clock.monotonicMs());
+      const isWorking = !registry && !errors.includes(writesFail);
+      process.send?.({ isWorking, regressions } satisfies Heartbeat, () => undefined);
       await sleep(clock, heartbeatMs, signal);
     }
   }
@@ -171,9 +209,7 @@ export class Upgrades {
     if (folder === undefined || version !== this.#options.version || trial?.regressions)
       throw new SyncerError('upgrade.not-healthy', { version });
     if (trial === undefined) return false;
-    const signers = readSwitch(folder)?.signers ?? [];
-    if (!this.trustedKeys.some((key) => signers.includes(key)))
-      throw new SyncerError('upgrade.revoked', { key: signers.join(', ') });
+    this.#requireTrusted(readSwitch(folder)?.signers ?? []);
     try {
       folder.move('tried', 'current');
     } catch (cause) {
@@ -189,32 +225,81 @@ export class Upgrades {
     this.#undone = undefined;
   }
 
-  #verify(signed: SignedManifest | undefined): { manifest: Manifest; folder: ProgramFolder } {
-    const folder = this.#folder;
-    if (folder === undefined) throw unsupported(this.#options.environment);
+  #idleFolder(): ProgramFolder {
+    if (this.#folder === undefined) throw unsupported(this.#options.environment);
     if (this.#isSwitching || this.#trial) throw new SyncerError('upgrade.busy', { why: 'upgrade' });
-    return { manifest: this.#manifestOf(signed, folder).manifest, folder };
+    return this.#folder;
   }
 
-  #manifestOf(signed: SignedManifest | undefined, folder: ProgramFolder): Verified {
-    const { version, revokedKeys, areKeysSuspended } = this.#options;
-    if (areKeysSuspended?.() === true) throw new SyncerError('store.unconfirmed');
+  #wayUp(folder: ProgramFolder, { signed, order }: StartUpgradeRequest): Switch {
+    const { manifest, signers } = this.#verify(signed, folder);
+    const { version } = manifest;
+    const abandoned = abandonedVersion(folder);
+    // The signature of that file may be from before the operator gave it up.
+    const needsOrder = abandoned !== undefined && !isNewer(version, abandoned);
+    if (needsOrder && order === undefined)
+      throw new SyncerError('upgrade.abandoned', { version, abandoned });
+    const build = async (target: string): Promise<void> => {
+      await requireSpace(this.#options.dataDir, sizeOfProgram(manifest));
+      await assemble(manifest, { running: runningProgram(), inbox: this.#inbox, target });
+      await checkProgram(target, process.argv.slice(3));
+    };
+    return { version, build, signers: needsOrder ? this.#takeOrder(order, version) : signers };
+  }
+
+  #wayBack(folder: ProgramFolder, { order }: StartUpgradeRequest): Switch {
+    const { version = '', obstacle = 'none' } = this.former ?? {};
+    if (obstacle !== '') throw new SyncerError('upgrade.no-way-back', { version, why: obstacle });
+    const build = (target: string): Promise<void> => {
+      linkPackage(folder, version, this.#options.environment[packageVariable] ?? '');
+      return checkProgram(target, process.argv.slice(3));
+    };
+    return { version, build, signers: this.#takeOrder(order, version) };
+  }
+
+  #takeOrder(order: SignedOrder | undefined, to: string): readonly string[] {
+    const { site, node, version: from } = this.#options;
+    return this.orders.take(
+      order ?? { challenge: '', signature: undefined },
+      { site, node, from, to },
+      this.#keys(),
+    );
+  }
+
+  #verify(signed: SignedManifest | undefined, folder: ProgramFolder): Verified {
+    const { version } = this.#options;
     return verifyManifest(signed, {
-      pinned: this.pinnedKeys,
-      revoked: revokedKeys(),
+      ...this.#keys(),
       versions: [version, folder.versionAt('current') ?? version],
       processor: process.arch,
       storeFormat,
     });
   }
 
+  #keys(): Keys {
+    const { revokedKeys, areKeysSuspended } = this.#options;
+    if (areKeysSuspended?.() === true) throw new SyncerError('store.unconfirmed');
+    return { pinned: this.pinnedKeys, revoked: revokedKeys() };
+  }
+
+  #requireTrusted(signers: readonly string[]): void {
+    if (!this.trustedKeys.some((key) => signers.includes(key)))
+      throw new SyncerError('upgrade.revoked', { key: signers.join(', ') });
+  }
+
   /** Spares the running version and the one before it. What was sent for a failed upgrade stays for its repetition. */
   #cleanUp(folder: ProgramFolder, more?: () => Promise<void>): void {
+    const { version } = this.#options;
     const records = ['current', 'tried', 'switch.json', 'undone.json'];
-    const versions = [this.#options.version, folder.versionAt('current'), readSwitch(folder)?.from];
+    const versions = [
+      version,
+      folder.versionAt('current'),
+      predecessorOf(folder, version)?.version,
+    ];
+    const shared = [path.basename(folder.path), 'inbox', abandonedFile];
     this.#cleaned = this.#cleaned
       .then(() => removeOthers(folder.path, [...records, ...versions]))
-      .then(() => removeOthers(path.dirname(folder.path), [path.basename(folder.path), 'inbox']))
+      .then(() => removeOthers(path.dirname(folder.path), shared))
       .then(more)
       .catch((error: unknown) =>
         this.#options.logger.warn({ error: String(error) }, 'former programs could not be deleted'),

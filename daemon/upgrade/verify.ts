@@ -6,9 +6,12 @@ import { parseJson } from '../../proto/program/files.ts';
 import { hasSigned } from '../../proto/program/keys.ts';
 import { isNewer, manifestSchema, type Manifest } from '../../proto/program/manifest.ts';
 
-export interface Machine {
+export interface Keys {
   readonly pinned: readonly string[];
   readonly revoked: readonly string[];
+}
+
+export interface Machine extends Keys {
   /** The running one, and the last confirmed one. */
   readonly versions: readonly string[];
   readonly processor: string;
@@ -39,10 +42,11 @@ export function verifyManifest(signed: SignedManifest | undefined, machine: Mach
   return { manifest, signers };
 }
 
-function signersOf(
+/** Returns the trusted keys that have signed a text. Throws if there is none. */
+export function signersOf(
   text: string,
   signatures: SignedManifest['signatures'],
-  { pinned, revoked }: Machine,
+  { pinned, revoked }: Keys,
 ): readonly string[] {
   if (pinned.length === 0) throw new SyncerError('upgrade.off');
   // One for each pinned key, however many were sent.

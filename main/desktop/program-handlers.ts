@@ -10,6 +10,7 @@ import { SyncerError } from '../../proto/errors.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
 import { readSmallFile, writeText } from '../../proto/program/files.ts';
 import { createKeyFile, readPublicKey, unlockKeyFile } from '../../proto/program/keys.ts';
+import { orderText } from '../../proto/program/order.ts';
 import { ServerFile, serverFileName } from '../../proto/program/server-file.ts';
 import type { Layout } from '../layout.ts';
 import { askWhatToOpen, askWhereToSave, type DialogOwner } from './file-dialogs.ts';
@@ -74,6 +75,8 @@ export function programHandlers(options: ProgramOptions) {
       if (signed !== undefined) return signed;
       throw new SyncerError('upgrade.unsigned', { file: program.file, why: 'missing' });
     },
+    signOrder: async ({ order, passphrase }) =>
+      (await unlockKeyFile(keyFile, passphrase)).sign(orderText(order)),
     async upgradeKey({ step, passphrase = '' }) {
       if (step === 'create') await createKeyFile(keyFile, passphrase);
       if (step === 'restore') await copyKey(await choose('ui.upgrade.restore'), keyFile, 'wx');

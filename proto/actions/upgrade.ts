@@ -1,45 +1,51 @@
-// Upgrades the syncers of a site from afar, one at a time, and the leader last. daemon/upgrade/README.md has the other side.
+// Upgrades the syncers of a site from afar, and ends a key or a warning of such upgrades.
 
-import { listOf } from '../control/held-facts.ts';
 import { SyncerError } from '../errors.ts';
-import type {
-  SignedManifest,
-  UndoneUpgrade,
-  UpgradeState,
-} from '../gen/syncer/control/v1/upgrade.ts';
-import type { Program } from '../program/manifest.ts';
-import { bytesOf, isPassing, persist, sendFiles } from '../program/send.ts';
-import { regressionText, undoneText } from '../program/upgrade-text.ts';
-import { renderText } from '../status/health.ts';
+import type { SignedManifest, UpgradeState } from '../gen/syncer/control/v1/upgrade.ts';
+import { isNewer, type Program } from '../program/manifest.ts';
+import { bytesOf, sendFiles } from '../program/send.ts';
 import { codeOf, defineAction, type Daemon, type Site } from './action.ts';
+import { ownRank } from './run.ts';
+import {
+  describeRisks,
+  reportSwitch,
+  survey,
+  switchSyncers,
+  unreachedLines,
+  type SignOrder,
+  type Step,
+  type Survey,
+} from './switch-version.ts';
 import { nodesOf, syncersOf } from './syncers.ts';
-
-export const defaultObserveMs = 120_000;
-/** A trial ends after five minutes, and a start may take one. */
-export const longestObserveMs = 180_000;
-/** The check, the trial, and the start of the former version. */
-const outcomeMs = 600_000;
 
 export interface Release {
   readonly program: Program;
   readonly signed: SignedManifest;
+  /** Set if the key is at hand. A syncer that has gone back from this version needs it. */
+  readonly signOrder?: SignOrder | undefined;
   /** How long the first syncer has to stay healthy. */
   readonly observeMs: number;
+  /** Also at a site whose registry is down, where the trial proves little. */
+  readonly anyway?: boolean;
 }
 
-interface Step {
-  readonly node: string;
-  readonly daemon: Daemon;
-  readonly from: string;
-  /** Before compression. */
-  readonly bytes: number;
-}
-
-/** `unconfirmed`: the syncer has not answered any more, or a person has interrupted. */
-type Outcome = 'upgraded' | 'unconfirmed' | 'restarted' | UndoneUpgrade;
+/** `bytes`: before compression. */
+type UpgradeStep = Step & { readonly bytes: number };
 
 export const upgrade = (release: Release) => {
-  const { version } = release.program;
+  const { program, signed } = release;
+  const { version } = program;
+  const isSkipped = (plan: { steps: readonly Step[]; isRegistryAway: boolean }): boolean =>
+    plan.isRegistryAway &&
+    release.anyway !== true &&
+    plan.steps.some((one) => one.from !== version);
+  const send = (at: Site, node: string) =>
+    sendFiles(
+      at,
+      program,
+      () => at.daemon.offerUpgrade({ signed, dryRun: false }),
+      (percent) => at.onProgress?.((t) => t('action.upgrade.sending', { node, percent })),
+    );
   return defineAction({
     method: 'startUpgrade',
     asks: true,
@@ -50,127 +56,53 @@ export const upgrade = (release: Release) => {
       verb: t('action.upgrade.verb'),
     }),
     async plan(site: Site) {
-      const steps: Step[] = [];
-      const away: string[] = [];
-      for (const { node, daemon } of (await syncersOf(site)).toReversed()) {
-        if (daemon === undefined) away.push(node);
-        else steps.push(...(await stepsAt(daemon, node, release)));
+      const { syncers, ...facts } = await survey(site);
+      const steps: UpgradeStep[] = [];
+      try {
+        for (const syncer of syncers) steps.push(...(await stepsAt(syncer, release)));
+        return { steps, ...facts, hasOwnWay: false };
+      } catch (error) {
+        if (!hasOwnWay(site, error)) throw error;
+        return { steps: [], ...facts, hasOwnWay: true };
       }
-      const state = steps.length === 0 ? undefined : await site.daemon.state({});
-      const { kind = 'none', state: registry } = state?.registry ?? {};
-      const isRegistryAway = kind !== 'none' && registry !== 'answering';
-      return { steps, away, isRegistryAway, hasCalls: state?.peers?.calls !== undefined };
     },
-    describe({ steps, away, isRegistryAway, hasCalls }, t) {
-      const unreached = away.length > 0 ? [t('action.unreached', { nodes: listOf(away, t) })] : [];
-      if (steps.length === 0 && away.length > 0) return { lines: unreached, kind: 'refused' };
+    describe(plan, t) {
+      const { steps, away } = plan;
+      if (plan.hasOwnWay) return { lines: [t('action.upgrade.own-way')], kind: 'skipped' };
+      if (steps.length === 0 && away.length > 0)
+        return { lines: unreachedLines(away, t), kind: 'refused' };
       if (steps.length === 0)
         return { lines: [t('action.upgrade.current', { version })], kind: 'skipped' };
-      return {
-        lines: steps.map(({ node, from, bytes }) =>
-          t('action.upgrade.plan', {
-            node,
-            from,
-            version,
-            isOnTrial: from === version,
-            megabytes: Math.ceil(bytes / 1e6),
-          }),
-        ),
-        warnings: [
-          ...unreached,
-          ...(isRegistryAway ? [t('action.upgrade.no-registry')] : []),
-          ...(hasCalls ? [t('action.upgrade.calls')] : []),
-        ],
-        kind: isRegistryAway ? 'risky' : undefined,
-      };
+      if (isSkipped(plan)) return { lines: [t('action.upgrade.skipped')], kind: 'refused' };
+      const lines = steps.map(({ node, from, bytes }) => {
+        const [isOnTrial, megabytes] = [from === version, Math.ceil(bytes / 1e6)];
+        return t('action.upgrade.plan', { node, from, version, isOnTrial, megabytes });
+      });
+      return { lines, ...describeRisks(plan, t) };
     },
-    async apply(site, { steps, away }) {
-      const upgraded: string[] = [];
-      let [outcome, sentBytes]: [Outcome, number] = ['upgraded', 0];
-      for (const { node, daemon, from } of steps) {
-        const at = { ...site, daemon };
-        const offer = () => daemon.offerUpgrade({ signed: release.signed, dryRun: false });
-        const onProgress = (percent: number) =>
-          site.onProgress?.((t) => t('action.upgrade.sending', { node, percent }));
-        if (from !== version) sentBytes += await sendFiles(at, release.program, offer, onProgress);
-        const isFirst = site.isLater !== true && upgraded.length === 0;
-        outcome = await switchAndConfirm(at, node, release, isFirst ? release.observeMs : 0);
-        if (outcome !== 'upgraded') break;
-        upgraded.push(node);
-      }
-      const [failed, ...left] = nodesOf(steps.slice(upgraded.length));
-      return { version, upgraded, sentBytes, failed, outcome, left: [...left, ...away] };
-    },
-    report: ({ upgraded, failed: node, outcome, left }, t) => ({
-      isIncomplete: node !== undefined || left.length > 0,
-      lines: [
-        ...(upgraded.length > 0
-          ? [
-              t('action.upgrade.done', {
-                count: upgraded.length,
-                nodes: listOf(upgraded, t),
-                version,
-              }),
-            ]
-          : []),
-        ...(node === undefined
-          ? []
-          : typeof outcome === 'string'
-            ? [t('action.upgrade.not-done', { node, outcome })]
-            : [t('action.upgrade.undone', { node, why: renderText(undoneText(outcome), t, 0) })]),
-        ...(left.length > 0 ? [t('action.left', { nodes: listOf(left, t) })] : []),
-      ],
-    }),
+    // A registry may fail while earlier sites have their turns.
+    effects: (plan) => [['skipped', Number(isSkipped(plan))]],
+    apply: (site, plan) => switchSyncers(site, plan, { ...release, send }),
+    report: reportSwitch,
   });
 };
 
 /** Returns none if the syncer has that version. Rejects with the reason why it would refuse it. */
-async function stepsAt(daemon: Daemon, node: string, release: Release): Promise<Step[]> {
-  const { version: from, trial } = await daemon.upgradeState({}).catch((error: unknown) => {
-    const isOlder = ['control.unsupported', 'manage.too-old'].includes(codeOf(error) ?? '');
-    throw isOlder ? new SyncerError('upgrade.unsupported', { installation: 'older' }) : error;
-  });
-  if (from === release.program.version) return trial ? [{ node, daemon, from, bytes: 0 }] : [];
-  const missing = await daemon.offerUpgrade({ signed: release.signed, dryRun: true });
-  return [{ node, daemon, from, bytes: bytesOf(missing) }];
+async function stepsAt(
+  { node, daemon, state: { version: from, trial, abandoned } }: Survey['syncers'][number],
+  { program: { version }, signed, signOrder }: Release,
+): Promise<UpgradeStep[]> {
+  if (from === version) return trial ? [{ node, daemon, from, version, bytes: 0 }] : [];
+  const missing = await daemon.offerUpgrade({ signed, dryRun: true });
+  if (signOrder === undefined && abandoned !== undefined && !isNewer(version, abandoned))
+    throw new SyncerError('upgrade.abandoned', { version, abandoned });
+  return [{ node, daemon, from, version, bytes: bytesOf(missing) }];
 }
 
-/** Each round acts on what the syncer says of itself, so a lost answer does no harm. */
-async function switchAndConfirm(
-  site: Site,
-  node: string,
-  { program: { version }, signed }: Release,
-  observeMs: number,
-): Promise<Outcome> {
-  const { daemon, onProgress } = site;
-  const before = await persist(site, () => daemon.upgradeState({}));
-  let hasSwitched = before.trial !== undefined;
-  const round = async (): Promise<Outcome | undefined> => {
-    const { version: running, startedMs, switching, trial, undone } = await daemon.upgradeState({});
-    if (trial !== undefined) {
-      const { regressions, healthyMs } = trial;
-      const seconds = Math.ceil((observeMs - healthyMs) / 1_000);
-      if (regressions !== undefined) {
-        const why = regressionText(regressions);
-        onProgress?.((t) => t('action.upgrade.waiting', { node, why: renderText(why, t, 0) }));
-      } else if (seconds > 0) onProgress?.((t) => t('action.upgrade.observing', { node, seconds }));
-      else await daemon.confirmUpgrade({ version });
-    } else if (running === version) return 'upgraded';
-    else if (startedMs !== before.startedMs) return undone ?? 'restarted';
-    else if (!switching) {
-      onProgress?.((t) => t('action.upgrade.checking', { node }));
-      await daemon.startUpgrade({ signed });
-      hasSwitched = true;
-      onProgress?.((t) => t('action.upgrade.starting', { node }));
-    }
-    return undefined;
-  };
-  return persist(site, round, outcomeMs).catch((error: unknown) => {
-    const isRefusal = codeOf(error) === 'upgrade.busy' && !hasSwitched;
-    if (!isRefusal && (isPassing(error) || codeOf(error) === 'request.cancelled'))
-      return 'unconfirmed';
-    throw error;
-  });
+/** Among several sites, a desktop program and the manager's own machine are upgraded where they are, and are no failure. */
+function hasOwnWay({ rank }: Site, error: unknown): boolean {
+  if (rank === undefined || codeOf(error) !== 'upgrade.unsupported') return false;
+  return rank === ownRank || (error as SyncerError).parameters.installation === 'desktop';
 }
 
 /** Ends the trust in a key at all syncers of a site. What they already run stays. */

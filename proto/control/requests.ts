@@ -446,7 +446,20 @@ export const requests = {
     },
   },
   sendProgram: { ...managed('administrator'), routes: { sendProgram: pieces } },
-  startUpgrade: { ...managed('administrator'), routes: { startUpgrade: body({ signed }) } },
+  startUpgrade: {
+    ...managed('administrator'),
+    routes: {
+      startUpgrade: body({
+        signed: signed.optional(),
+        order: z
+          .strictObject({
+            challenge: name,
+            signature: z.strictObject({ key: name, signature: name }),
+          })
+          .optional(),
+      }),
+    },
+  },
   confirmUpgrade: {
     ...managed('administrator'),
     routes: { confirmUpgrade: body({ version: name }) },

@@ -20,8 +20,9 @@ import {
 } from './settings.ts';
 import { updateSteps, type UpdateState } from './update.ts';
 import type { Route } from '../control/request-spec.ts';
-import type { SignedManifest } from '../gen/syncer/control/v1/upgrade.ts';
+import type { ManifestSignature, SignedManifest } from '../gen/syncer/control/v1/upgrade.ts';
 import type { Piece, Program } from '../program/manifest.ts';
+import { orderSchema } from '../program/order.ts';
 
 const name = z.string().max(1024);
 const nothing = z.strictObject({});
@@ -149,6 +150,7 @@ export const desktopContract = {
   signProgram: call<SignedManifest>()(
     z.strictObject({ sha256: name, passphrase: name.optional() }),
   ),
+  signOrder: call<ManifestSignature>()(z.strictObject({ order: orderSchema, passphrase: name })),
   /** Each step returns the public key of this workstation, which is empty if it has none. */
   upgradeKey: call<{ readonly publicKey: string }>()(
     z.strictObject({

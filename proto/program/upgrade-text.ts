@@ -5,12 +5,16 @@ import type { Regressions, UndoneUpgrade } from '../gen/syncer/control/v1/upgrad
 import { textOf } from '../status/health.ts';
 
 const maxNamed = 5;
+/** Among the `errors`, where version 0.5.0 can name it too. */
+export const writesFail = 'writes-refused';
 
 /** Names the worst one. The others are usually its consequences. */
-export function regressionText({ registry, replicas, sites, errors }: Regressions): Text {
+export function regressionText({ sites, errors, ...flags }: Regressions): Text {
   const [what, all] = sites.length > 0 ? ['sites', sites] : ['errors', errors];
+  const { registry, manager, replicas } = flags;
+  const worse = { registry, writes: errors.includes(writesFail), manager, replicas };
   return textOf('reason.upgrade-regression', {
-    what: registry ? 'registry' : replicas ? 'replicas' : what,
+    what: Object.entries(worse).find(([, isSo]) => isSo)?.[0] ?? what,
     names: all.slice(0, maxNamed).join(', '),
     more: all.slice(maxNamed).length,
   });

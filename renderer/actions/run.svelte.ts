@@ -77,6 +77,8 @@ export class Run<Plan, Result> {
     for (const row of open()) if (!row.isChosen) row.status = { state: 'left-out' };
     const step = async (row: Row<Plan, Result>, site: Site): Promise<boolean> => {
       await this.#applyAt(row, site);
+      // A site that has been left alone says nothing about the others.
+      if (row.status.state === 'planned' && !isFeasible(row.status)) return true;
       return ['done', 'skipped'].includes(outcomeOf(row.status));
     };
     await applyInOrder(this.#action, open(), step, ({ status }) =>

@@ -8,11 +8,13 @@ import { retire } from '../../proto/actions/retire.ts';
 import { changeRule } from '../../proto/actions/rules.ts';
 import { rankOf } from '../../proto/actions/run.ts';
 import { changeSettings } from '../../proto/actions/settings.ts';
+import { upgrade } from '../../proto/actions/upgrade.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import { ConfigState, ValidateConfigResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import { ReviewHeldResponse } from '../../proto/gen/syncer/control/v1/held.ts';
 import { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
 import { RemoteError } from '../../proto/ipc/verbs.ts';
+import type { Program } from '../../proto/program/manifest.ts';
 import { readRules } from '../../proto/rules/rules-text.ts';
 import { managedOf } from '../../proto/status/fleet.fixture.ts';
 import { peerOf, stateOf } from '../../proto/status/state.fixture.ts';
@@ -254,4 +256,25 @@ it('leaves out a risky site of a roll-out, and takes it last if it is chosen', a
   run.rows[0]!.isChosen = true;
   await resultOf(run);
   expect(turns).toEqual(['good', 'hub', 'risky']);
+});
+
+it('upgrades past a desktop site, and past sites whose registry is down or fails before their turn', async () => {
+  const versions: Record<string, string> = {};
+  const isDown = (site: string) => site === 'down' || (site === 'later' && 'first' in versions);
+  const program = { version: '9.1.0' } as Program;
+  const action = upgrade({ program, signed: { manifest: '', signatures: [] }, observeMs: 0 });
+  const run = await planned(action, ['desktop', 'down', 'first', 'later', 'last'], (site) => ({
+    state: async () => ({ registry: { kind: 'eureka', state: isDown(site) ? '' : 'answering' } }),
+    upgradeState: async () => ({ version: versions[site] ?? '0.6.0' }),
+    async offerUpgrade() {
+      if (site === 'desktop') throw new SyncerError('upgrade.unsupported', { installation: site });
+      return { ranges: [] };
+    },
+    startUpgrade: async () => (versions[site] = program.version),
+  }));
+  await run.apply();
+  expect(run.rows.map(({ status }) => outcomeOf(status)).join(' ')).toBe(
+    'skipped not-done done not-done done',
+  );
+  expect([run.phase, Object.keys(versions)]).toEqual(['over', ['first', 'last']]);
 });

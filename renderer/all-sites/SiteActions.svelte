@@ -19,7 +19,7 @@
   const { sites, propose }: { sites: readonly FleetSite[]; propose: Propose } = $props();
   const { t } = language;
   const { shell } = getHost();
-  let choosing = $state<'setting' | 'add' | 'remove' | 'upgrade'>();
+  let choosing = $state<'setting' | 'add' | 'remove' | 'upgrade' | 'go-back'>();
   const oncancel = (): void => (choosing = undefined);
   const reports = $derived(sites.flatMap(({ managed }) => presentReport(managed) ?? []));
   const peers = $derived(reports.flatMap((report) => report.peers));
@@ -70,6 +70,9 @@
   <Button does="startUpgrade" onclick={() => (choosing = 'upgrade')}>
     {t('action.upgrade.verb')} …
   </Button>
+  <Button does="startUpgrade" onclick={() => (choosing = 'go-back')}>
+    {t('action.go-back.verb')} …
+  </Button>
 {/if}
 <Menu compact label={t('desktop.tray.more-menu')} items={others} />
 
@@ -83,6 +86,10 @@
 {:else if choosing === 'upgrade' && shell !== undefined}
   {#await loadPart(import('./UpgradeDialog.svelte')) then { default: UpgradeDialog }}
     <UpgradeDialog {shell} count={sites.length} onchoose={begin} {oncancel} />
+  {:catch error}{@render failed(error)}{/await}
+{:else if choosing === 'go-back' && shell !== undefined}
+  {#await loadPart(import('./GoBackDialog.svelte')) then { default: GoBackDialog }}
+    <GoBackDialog {shell} count={sites.length} onchoose={begin} {oncancel} />
   {:catch error}{@render failed(error)}{/await}
 {:else if choosing === 'add' || choosing === 'remove'}
   {#await loadPart(import('./RuleDialog.svelte')) then { default: RuleDialog }}

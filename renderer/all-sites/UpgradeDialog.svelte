@@ -2,7 +2,8 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import type { AnyAction } from '../../proto/actions/action.ts';
-  import { defaultObserveMs, upgrade } from '../../proto/actions/upgrade.ts';
+  import { defaultObserveMs, type SignOrder } from '../../proto/actions/switch-version.ts';
+  import { upgrade } from '../../proto/actions/upgrade.ts';
   import Dialog from '../components/Dialog.svelte';
   import TextField from '../components/TextField.svelte';
   import { describeFailure } from '../lib/failure.ts';
@@ -39,7 +40,10 @@
         sha256: program.sha256,
         passphrase: passphrase || undefined,
       });
-      onchoose(upgrade({ program, signed, observeMs: defaultObserveMs }));
+      const [{ signOrder: sign }, typed] = [shell, passphrase];
+      const signOrder: SignOrder | undefined =
+        typed === '' ? undefined : (order) => sign({ order, passphrase: typed });
+      onchoose(upgrade({ program, signed, signOrder, observeMs: defaultObserveMs }));
     } catch (thrown) {
       error = thrown;
     }

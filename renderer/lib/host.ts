@@ -36,6 +36,7 @@ export interface Host {
         | 'openProgram'
         | 'readProgram'
         | 'signProgram'
+        | 'signOrder'
         | 'upgradeKey'
       >
     | undefined;

@@ -27,14 +27,32 @@ export async function lineFor(page: Page, name: string, registry: string): Promi
   return dialog.locator('code', { hasText: 'curl' }).innerText({ timeout: timeoutMs });
 }
 
-/** Sends version 9.1.0 to the sites that can take it. Returns the text of the dialog once it has the heading `result`. */
-export async function upgradeAll(page: Page, verb: RegExp, result: string): Promise<string> {
-  const dialog = page.getByRole('dialog');
+/** Sends a version to the sites that can take it. Returns the text of the dialog once it has the heading `result`. */
+export async function upgradeAll(
+  page: Page,
+  verb: RegExp,
+  result: string,
+  version = '9.1.0',
+): Promise<string> {
   await button(page, 'Upgrade …').click();
-  await dialog.getByText('Version 9.1.0 for Linux').waitFor();
+  await page.getByRole('dialog').getByText(`Version ${version} for Linux`).waitFor();
+  return rollOut(page, verb, result);
+}
+
+/** Takes the sites back to their former version. Returns like `upgradeAll`. */
+export async function goBackAll(page: Page, verb: RegExp, result: string): Promise<string> {
+  await button(page, 'Go back …').click();
+  return rollOut(page, verb, result);
+}
+
+async function rollOut(page: Page, verb: RegExp, result: string): Promise<string> {
+  const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Passphrase of the key').fill(passphrase);
   await page.keyboard.press('Enter');
-  await dialog.getByText('cannot be upgraded from afar').first().waitFor();
+  await dialog
+    .getByText(/ goes (?:back )?from /)
+    .first()
+    .waitFor();
   await button(dialog, verb).click();
   await dialog.getByRole('heading', { name: result }).waitFor({ timeout: longMs });
   const text = await dialog.innerText();

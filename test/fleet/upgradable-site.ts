@@ -25,6 +25,7 @@ import {
   createKey,
   installTestPackage,
   laterVersion,
+  passphrase,
   signed,
   type Defect,
 } from '../support/upgrades.ts';
@@ -111,7 +112,7 @@ export async function startUpgradableSite(
     return { cluster, registry, applications };
   };
   const [ops, lab] = [await startSite('ops'), await startSite('lab')];
-  // The checker would take a canary for a copy.
+  // A trial has to write even so.
   const common = {
     canary: { everySeconds: 0 },
     gossip: { profile: 'local' },
@@ -152,8 +153,12 @@ export async function startUpgradableSite(
   service.start();
   onEnd(() => service.stop('by a power cut'));
 
-  const json = async (directory: string, line: string) => {
-    const { code, out, error } = await askSyncer(directory, [...line.split(' '), '--json']);
+  const json = async (directory: string, line: string, environment = {}) => {
+    const { code, out, error } = await askSyncer(
+      directory,
+      [...line.split(' '), '--json'],
+      environment,
+    );
     return { exit: code, ...JSON.parse(out === '' ? error : out) };
   };
   const manage = (line: string) => json(manager.dataDir, line);
@@ -196,6 +201,8 @@ export async function startUpgradableSite(
     /** The requests of the manager. */
     client,
     manage,
+    manageWithKey: (line: string) =>
+      json(manager.dataDir, line, { SYNCER_KEY_PASSPHRASE: passphrase }),
     local,
     expectWorking,
     release: async (version: string, defect?: Defect) =>

@@ -45,6 +45,7 @@ describe.concurrent('an upgrade', { timeout: 600_000 }, () => {
     ['hangs', 'did not respond for a minute. Its last output: migrating'],
     ['hangs-later', 'did not respond for a minute'],
     ['no-registry', 'does not read its registry'],
+    ['cannot-write', 'does not write to its registry'],
     ['crashes-later', 'Error: out of bounds'],
   ])('is undone with the defect %s', async ([defect, why], context) => {
     const site = await start(context);

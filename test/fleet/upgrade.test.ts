@@ -9,7 +9,9 @@ import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { pinKeys } from '../../daemon/upgrade/installation.ts';
 import manifest from '../../package.json' with { type: 'json' };
+import { codeOf } from '../../proto/actions/action.ts';
 import type { Manifest } from '../../proto/program/manifest.ts';
+import { orderText } from '../../proto/program/order.ts';
 import { ServerFile } from '../../proto/program/server-file.ts';
 import { askSyncer } from '../support/run-syncer.ts';
 import { createKey, laterVersion, signed } from '../support/upgrades.ts';
@@ -37,6 +39,9 @@ const eventually = <Value>(read: () => Value) =>
 const refusal = async (file: string) => (await site.upgrade(file)).error;
 const signedManifest = async () => (await (await ServerFile.open(good)).signed())!;
 const programs = (...names: string[]) => site.at('data/programs', ...names);
+
+const goBack = (more = `--key ${site.at('ops.key')} --yes --observe 1s`) =>
+  site.manageWithKey(`upgrade back --at lab ${more}`);
 
 async function restartAfter(change: () => unknown): Promise<void> {
   await site.local('leave --for 1m');
@@ -182,6 +187,13 @@ it('upgrades, sends nothing twice, and has nothing to do the second time', async
   expect(await site.upgrade(good)).toMatchObject({ exit: 0, syncers: [] });
 });
 
+it('goes back to the version of the package, which also runs after a restart', async () => {
+  expect(await goBack()).toMatchObject({ exit: 0, version: packaged });
+  await restartAfter(() => undefined);
+  await site.expectWorking(packaged);
+  expect(await site.upgrade(await site.release('9.1.1'))).toMatchObject({ exit: 0 });
+});
+
 it('upgrades again from there, and keeps only the running version and the former one', async () => {
   for (const version of ['9.2.0-rc.1', '9.2.0']) {
     expect(await site.upgrade(await site.release(version))).toMatchObject({ exit: 0 });
@@ -201,6 +213,60 @@ it('refuses the replay of an earlier upgrade', async () => {
   await expect(
     site.client.call('startUpgrade', { signed: await signedManifest() }),
   ).rejects.toMatchObject({ code: 'upgrade.not-newer' });
+});
+
+async function orderFor(to: string, change: object = {}, key = site.key) {
+  const { challenge, version: from } = await site.client.call('getUpgrade', {});
+  const text = orderText({ site: 'lab', node: 'lab-1', from, to, challenge, ...change });
+  return { challenge, signature: key.sign(text) };
+}
+const codeOfStart = (request: object) =>
+  site.client.call('startUpgrade', request).then(() => 'accepted', codeOf);
+
+it('goes back on no order but a fresh one of its key for this very switch', async () => {
+  const former = '9.2.0-rc.1';
+  expect(await goBack('--yes')).toMatchObject({ error: { code: 'request.missing-argument' } });
+  expect(await codeOfStart({})).toBe('upgrade.stale-order');
+  const others = [{ site: 'other' }, { node: 'lab-2' }, { from: '9.1.0' }, { to: packaged }];
+  for (const change of [...others, { challenge: 'of another machine' }])
+    expect(await codeOfStart({ order: await orderFor(former, change) })).toBe('upgrade.wrong-key');
+  const stranger = await createKey(site.at('second-stranger.key'));
+  const ofStranger = await orderFor(former, {}, stranger);
+  expect(await codeOfStart({ order: ofStranger })).toBe('upgrade.wrong-key');
+  // A restore is a restart, too.
+  const kept = await orderFor(former);
+  await restartAfter(() => undefined);
+  await site.expectWorking('9.2.0');
+  expect(await codeOfStart({ order: kept })).toBe('upgrade.stale-order');
+});
+
+it('goes back also after a failed upgrade, and takes the abandoned version again only with the key', async () => {
+  await site.upgrade(await site.release('9.2.1', 'exits'));
+  await site.expectWorking('9.2.0');
+  expect(await goBack()).toMatchObject({ exit: 0, version: '9.2.0-rc.1', upgraded: ['lab-1'] });
+  await site.expectWorking('9.2.0-rc.1');
+  expect(await goBack()).toMatchObject({ error: { code: 'upgrade.no-way-back' } });
+
+  const abandoned = await site.release('9.2.0');
+  expect(await refusal(abandoned)).toMatchObject({ code: 'upgrade.abandoned' });
+  const replayed = await (await ServerFile.open(abandoned)).signed();
+  expect(await codeOfStart({ signed: replayed })).toBe('upgrade.abandoned');
+  const again = `upgrade ${abandoned} --key ${site.at('ops.key')} --at lab --yes --observe 1s`;
+  expect(await site.manageWithKey(again)).toMatchObject({ exit: 0 });
+  await site.expectWorking('9.2.0');
+});
+
+it('does not go back to a version that is too old, has another store, or is gone', async () => {
+  const file = programs(packaged, 'switch.json');
+  const text = await readFile(file, 'utf8');
+  const changes = { old: { from: '0.5.0' }, store: { storeFormat: 0 }, gone: { from: '9.0.1' } };
+  for (const [why, change] of Object.entries(changes)) {
+    await writeFile(file, JSON.stringify({ ...JSON.parse(text), ...change }));
+    expect((await goBack()).error).toMatchObject({ parameters: { why } });
+    const order = await orderFor('9.2.0-rc.1');
+    expect(await codeOfStart({ order })).toBe('upgrade.no-way-back');
+  }
+  await writeFile(file, text);
 });
 
 it('refuses a revoked key, also after the loss of tokens.json, and accepts the spare one', async () => {
@@ -255,13 +321,16 @@ it('gives way to another package', async () => {
   await eventually(() => existsSync(programs(packaged))).toBe(false);
 });
 
-it('warns that a trial proves little while the registry is down', async () => {
+it('skips a site whose registry is down, unless it is told otherwise', async () => {
   const fresh = await createKey(site.at('fresh.key'));
   await appendFile(site.at('keys'), `${fresh.publicKey}\n`);
   const file = await signed(await site.release('9.5.0'), fresh);
   await site.registry.faults({ errorShare: 1 });
   const plan = ['upgrade', file, '--at', 'lab', '--dry-run'];
   await eventually(async () => (await askSyncer(site.manager.dataDir, plan)).out).toContain(
-    'Its registry does not answer',
+    'Skipped: its registry does not answer',
   );
+  expect(await site.upgrade(file)).toMatchObject({ exit: 1, registryDown: true });
+  const anyway = await site.manage(`upgrade ${file} --at lab --yes --observe 1s --anyway`);
+  expect(anyway).toMatchObject({ exit: 0, upgraded: ['lab-1'] });
 });

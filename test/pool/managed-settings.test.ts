@@ -1,11 +1,20 @@
 // A manager changes the settings of a real daemon that was started with flags only.
 
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { editedText } from '../../daemon/config/live/edit.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
@@ -51,6 +60,8 @@ const entry = async (key: string) => (await settings()).entries.find((one) => on
 const conditions = async () =>
   (await remote.call('getState', {})).summary?.conditions.map(({ code }) => code);
 
+const isOnTrial = () => existsSync(join(lab.dataDir, 'trial.json'));
+
 async function set(values: object): Promise<void> {
   const request = { expectedVersion: (await settings()).version, changes: changesOf(values) };
   expect((await remote.call('applyConfig', request)).problems).toEqual([]);
@@ -70,6 +81,12 @@ async function lastUndo(): Promise<string> {
   expect(await conditions()).toContain('config-undone');
   const { out } = await askSyncer(lab.dataDir, ['activity']);
   return out.replaceAll(/\s+/g, ' ');
+}
+
+async function occupy(port: number): Promise<void> {
+  const other = createServer().listen(port, '127.0.0.1');
+  onTestFinished(() => void other.close());
+  await once(other, 'listening');
 }
 
 beforeAll(async () => {
@@ -148,10 +165,8 @@ it(
   'undoes a change with which the daemon cannot start',
   async () => {
     const port = await freePort();
-    const other = createServer().listen(port, '127.0.0.1');
-    onTestFinished(() => void other.close());
-    await once(other, 'listening');
     await set({ 'rpc.bind': `127.0.0.1:${port}` });
+    await occupy(port);
     const { code, out } = await askSyncer(ops.dataDir, ['restart', '--at', 'lab']);
     expect([code, out]).toEqual([78, expect.stringMatching(/could\s+not\s+start\s+with\s+it/)]);
     expect(await lastUndo()).toContain('could not start with it');
@@ -162,19 +177,62 @@ it(
 );
 
 it(
-  'undoes a change after which the site does not reach its pool',
-  { tags: 'posix', timeout: 4 * limitMs },
+  'refuses at the machine a port that is in use, also in a file that a person has edited',
   async () => {
-    await set({ 'canary.everySeconds': 77 });
+    const port = await freePort();
+    await occupy(port);
+    const assignment = `metrics.bind=127.0.0.1:${port}`;
+    for (const more of ['--yes', '--dry-run']) {
+      const { code, out } = await askSyncer(lab.dataDir, [
+        'config',
+        'set',
+        assignment,
+        more,
+        '--json',
+      ]);
+      expect([code, out]).toEqual([78, expect.stringContaining('listen.in-use')]);
+    }
+    const file = join(lab.dataDir, 'settings.yaml');
+    const text = readFileSync(file, 'utf8');
+    writeFileSync(file, editedText(text, [{ key: 'metrics.bind', value: `127.0.0.1:${port}` }]));
+    await expect.poll(conditions, { timeout: limitMs }).toContain('config-mistake');
+    writeFileSync(file, text);
+    await expect.poll(conditions, { timeout: limitMs }).not.toContain('config-mistake');
+  },
+  3 * limitMs,
+);
+
+it.each([
+  ['a manager', () => [ops.dataDir, '--at', 'lab']],
+  ['the machine', () => [lab.dataDir]],
+])(
+  'undoes a registry address from %s at which nothing answers',
+  async (_who, place) => {
+    const [dataDir = '', ...at] = place();
+    await expect.poll(conditions, { timeout: limitMs }).not.toContain('registry-starting');
+    await askSyncer(dataDir, ['config', 'set', `registry.addresses=${nowhere}`, '--yes', ...at]);
     expect(await conditions()).not.toContain('config-undone');
-    ops.signal('SIGSTOP');
-    await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['restart'])]);
+    await restart();
     await clock.fastForward(logged(/^stopping: restart/), 120_000);
-    ops.signal('SIGCONT');
-    expect(await lastUndo()).toContain('did not reach its pool');
-    expect((await entry('canary.everySeconds'))?.source).toBe('default');
+    await poll(async () => (await conditions())?.find((code) => code === 'config-undone'), limitMs);
+    expect(await lastUndo()).toContain('still does not read its registry');
+    expect((await entry('registry.addresses'))?.valueJson).toContain(registry.url);
     await remote.call('dismissTrial', {});
     await expect.poll(conditions).not.toContain('config-undone');
+  },
+  4 * limitMs,
+);
+
+it(
+  'keeps a change although all other sites fail meanwhile',
+  { tags: 'posix', timeout: 4 * limitMs },
+  async () => {
+    await set({ 'registry.maxReadShare': 0.5 });
+    ops.signal('SIGSTOP');
+    await Promise.all([logged(/^ready$/), askSyncer(lab.dataDir, ['restart'])]);
+    await expect.poll(isOnTrial, { timeout: limitMs }).toBe(false);
+    ops.signal('SIGCONT');
+    expect((await entry('registry.maxReadShare'))?.valueJson).toBe('0.5');
   },
 );
 
@@ -184,7 +242,6 @@ it(
     const address = `127.0.0.1:${await freePort()}`;
     await set({ 'rpc.bind': address });
     await restart();
-    const isOnTrial = () => existsSync(join(lab.dataDir, 'trial.json'));
     await expect.poll(isOnTrial, { timeout: limitMs }).toBe(false);
     expect((await entry('rpc.bind'))?.valueJson).toBe(JSON.stringify(address));
   },

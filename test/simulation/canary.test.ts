@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createSingleCoordinator } from '../../daemon/ha/coordinator-single.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import type { Instance } from '../../daemon/model/service.ts';
+import type { RegistryDriver } from '../../daemon/registry/driver.ts';
 import * as consul from '../../daemon/registry/drivers/consul/codec.ts';
 import * as consulId from '../../daemon/registry/drivers/consul/service-id.ts';
 import * as eureka from '../../daemon/registry/drivers/eureka/codec.ts';
@@ -11,6 +12,7 @@ import * as eurekaId from '../../daemon/registry/drivers/eureka/service-id.ts';
 import { decodeSingle, encodeRegistration } from '../../daemon/registry/drivers/eureka/wire.ts';
 import * as nacos from '../../daemon/registry/drivers/nacos/codec.ts';
 import * as nacosId from '../../daemon/registry/drivers/nacos/service-id.ts';
+import { failedAs } from '../../daemon/registry/write-failure.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
@@ -29,6 +31,7 @@ const quietMs = 45_000;
 let clock: VirtualClock;
 let registries: Record<string, ModelRegistry>;
 let engines: Record<string, ReplicaEngine>;
+const drivers: Record<string, RegistryDriver> = {};
 let links: MemoryStream[];
 beforeEach(() => {
   [clock, registries, engines, links] = [new VirtualClock(), {}, {}, []];
@@ -45,15 +48,14 @@ async function startSites(
   for (const [site, quietMs] of Object.entries(canaryMs)) {
     const registry = new ModelRegistry(clock);
     registries[site] = registry;
+    const driver = (drivers[site] = Object.assign(driverOver(registry, clock), { renewEveryMs }));
     const engine = createSyncEngine({
       cluster: site,
       clock,
       rules: defaultRules,
       limits: defaultGuardLimits,
       canaryMs: quietMs,
-      driver: Object.assign(driverOver(registry, clock), {
-        renewEveryMs,
-      }),
+      driver,
       coordinator: createSingleCoordinator(new MemoryStore(new MemoryDisk(), clock)),
       random: seededRandom(1),
       logger: silentLogger,
@@ -193,4 +195,23 @@ it('is renewed as often as the registry expects, and counted among no leases', a
   );
   expect(renewals).toEqual([4, 4]);
   expect(engines.beijing!.status().leases.kept).toBe(0);
+});
+
+it('checks writes for a trial with the canary off, and leaves nothing behind', async () => {
+  await startSites({ beijing: 0, shanghai: 0 });
+  const check = async () => {
+    const checking = engines.shanghai!.checkWrites();
+    await clock.advanceAsync(20_000);
+    return checking;
+  };
+  const copies = () => engines.shanghai!.status().foreignInstances;
+  expect([await check(), canariesAt('shanghai'), copies()]).toEqual(['works', [], 1]);
+  const putInstance = vi.spyOn(drivers.shanghai!, 'putInstance');
+  putInstance.mockResolvedValue(failedAs('rights', 'read only'));
+  expect(await check()).toBe('refused');
+  // The registry says yes, and stores nothing.
+  putInstance.mockResolvedValue({ ok: true, value: undefined });
+  expect(await check()).toBe('fails');
+  putInstance.mockRejectedValue(new TypeError('a bug'));
+  expect(await check()).toBe('fails');
 });

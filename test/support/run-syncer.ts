@@ -25,7 +25,11 @@ export function runSyncer(dataDir: string, words: readonly string[]): Promise<Sy
 }
 
 /** Runs a command within this process, for tests that ask often: a process takes half a second of CPU time. */
-export async function askSyncer(dataDir: string, words: readonly string[]): Promise<SyncerRun> {
+export async function askSyncer(
+  dataDir: string,
+  words: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<SyncerRun> {
   // The bundle, because loading the sources takes seconds in every worker.
   const { runCli } = createRequire(import.meta.url)(
     testProgram('command-line.ts'),
@@ -34,7 +38,7 @@ export async function askSyncer(dataDir: string, words: readonly string[]): Prom
   const code = await runCli([...words, '--lang', 'en', '--data-dir', dataDir], {
     out: (text) => (said.out += text),
     error: (text) => (said.error += text),
-    environment: cleanEnvironment(),
+    environment: { ...cleanEnvironment(), ...variables },
     isTerminal: false,
     columns: 80,
     rows: 24,

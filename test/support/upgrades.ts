@@ -14,6 +14,15 @@ export const passphrase = 'correct horse';
 const inDaemon = (code: string): string => `if (process.argv[2] === 'daemon') { ${code} }`;
 const block = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
 
+/** Every registration of an instance at a ServiceCenter gets a path that the registry does not know. All else works. */
+const breakRegistrations = String.raw`
+  const { Socket } = await import('node:net');
+  const { write } = Socket.prototype;
+  const broken = (data) => data.replace(/^(POST \S+\/)instances(?=[ ?])/, '$1instanzes');
+  Socket.prototype.write = function (data, ...rest) {
+    return write.call(this, typeof data === 'string' ? broken(data) : data, ...rest);
+  };`;
+
 /** Each runs before the program. */
 const defects = {
   none: '',
@@ -23,6 +32,7 @@ const defects = {
   'crashes-later': inDaemon("setTimeout(() => { throw new Error('out of bounds'); }, 8_000);"),
   'no-pool': inDaemon("(await import('node:tls')).default.DEFAULT_MAX_VERSION = 'TLSv1.1';"),
   'no-registry': inDaemon("process.argv.push('--sc-addr', 'http://127.0.0.1:9');"),
+  'cannot-write': inDaemon(breakRegistrations),
   'fails-check': "console.error('peers.relay: unknown key'); process.exit(78);",
   // These two leave time for a power cut.
   'slow-check':

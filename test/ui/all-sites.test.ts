@@ -1,5 +1,7 @@
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
+import { SyncerError } from '../../proto/errors.ts';
+import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
 import { seriousFindings } from './flows/accessibility.ts';
 import { eventually, it } from './support/open-page.ts';
 
@@ -134,4 +136,25 @@ it('says how to manage a first site', async ({ open }) => {
   expect(await page.locator('main code').innerText()).toBe(
     'syncer managers allow beijing --role admin',
   );
+});
+
+it('asks for the passphrase before it plans to go back', async ({ open }) => {
+  const answers: Partial<DesktopHandlers> = {
+    upgradeKey: async () => ({ publicKey: 'ed25519:key' }),
+    async signOrder({ passphrase }) {
+      if (passphrase === 'right') return { key: '', signature: '' };
+      throw new SyncerError('upgrade.passphrase', { why: 'wrong', count: 0 });
+    },
+  };
+  const { page } = await open('sites-14', 'all-sites', { ...asManager, answers });
+  await rowOf(page, 'chengdu').getByRole('checkbox').check();
+  await page.getByRole('button', { name: 'Go back …' }).click();
+  const enter = async (passphrase: string) => {
+    await page.getByLabel('Passphrase of the key').fill(passphrase);
+    await page.keyboard.press('Enter');
+  };
+  await enter('wrong');
+  await page.getByText('The passphrase is wrong').waitFor();
+  await enter('right');
+  await eventually(() => stepOf(page, 'chengdu')).toContain('no former version');
 });

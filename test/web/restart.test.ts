@@ -31,12 +31,13 @@ it('a page changes what no flag fixes, restarts the daemon, and continues', asyn
       return JSON.parse(answer.body) as T;
     };
     const starts = (): number => daemon.log.filter(({ msg }) => msg === 'ready').length;
-    const setMetrics = async (address: string): Promise<void> => {
+    const setMetrics = async (address: string, meanwhile?: () => unknown): Promise<void> => {
       const { version: expectedVersion, entries } = await call<ConfigState>('config');
       expect(entries.find(({ key }) => key === 'gossip.bind')?.locked).toBe(true);
       const changes = [{ key: 'metrics.bind', valueJson: JSON.stringify(address) }];
       const outcome = await call('applyConfig', { expectedVersion, changes });
       expect(outcome).toMatchObject({ problems: [], restartKeys: ['metrics.bind'] });
+      await meanwhile?.();
       const before = starts();
       await call('restart');
       await poll(() => (starts() > before ? true : undefined), 60_000);
@@ -47,8 +48,16 @@ it('a page changes what no flag fixes, restarts the daemon, and continues', asyn
       return codes.filter((code) => code.startsWith('config-')).sort();
     };
 
-    await setMetrics(`127.0.0.1:${(taken.address() as AddressInfo).port}`);
-    expect(await waiting()).toEqual(['config-mistake', 'config-restart']);
+    const { port: wanted } = taken.address() as AddressInfo;
+    const inUse = [{ key: 'metrics.bind', valueJson: `"127.0.0.1:${wanted}"` }];
+    expect(await call('validateConfig', { changes: inUse })).toMatchObject({
+      problems: [{ code: 'listen.in-use' }],
+    });
+    await once(taken.close(), 'close');
+    await setMetrics(`127.0.0.1:${wanted}`, () =>
+      once(taken.listen(wanted, '127.0.0.1'), 'listening'),
+    );
+    expect(await waiting()).toEqual(['config-undone']);
     await setMetrics('127.0.0.1:0');
     expect(await waiting()).toEqual([]);
     expect(daemon.log.findLast(({ msg }) => msg === 'ready')?.metrics).toBeDefined();

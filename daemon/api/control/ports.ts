@@ -42,6 +42,7 @@ import type {
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { DemoAccess } from './demo.ts';
 import type { Fleet } from './fleet/fleet.ts';
+import type { Health } from '../../store/data-dir/health-schema.ts';
 import type { Installers } from '../../upgrade/installers.ts';
 import type { Upgrades } from '../../upgrade/upgrades.ts';
 
@@ -140,6 +141,8 @@ export interface ControlBackend {
   readonly fleet?: Fleet | undefined;
   readonly guide: ReplicaGuide;
   readonly upgrades: Upgrades;
+  /** What the next version has to match. */
+  measureHealth(): Promise<Health>;
   readonly installers: Installers;
   joinState(): JoinState | undefined;
   poolView(): PoolView | undefined;

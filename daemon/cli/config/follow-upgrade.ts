@@ -2,6 +2,7 @@
 // user runs them.
 
 import { statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { servicePaths } from '../../../proto/service/paths.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
 import { runningProgram } from '../../upgrade/installation.ts';
@@ -18,7 +19,9 @@ function confirmedProgram(): string | undefined {
     const programs = dataPath(servicePaths()?.dataDirectory ?? '', 'programs');
     const { uid } = statSync(programs);
     if (uid === 0 || uid !== process.getuid?.()) return undefined;
-    return new ProgramFolder(programs, runningProgram()).current();
+    const folder = new ProgramFolder(programs, runningProgram());
+    // After going back to the package, `current` leads to this very program.
+    return folder.versionAt('current') === basename(folder.path) ? undefined : folder.current();
   } catch {
     // Most machines have had no such upgrade, and a checkout is no package.
     return undefined;

@@ -144,7 +144,8 @@ async function decide(
       const mark = outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ';
       endProgress(session);
       print(session, outcome, next.of === 'result' ? mark : '');
-      return outcome.exitCode === exitCodes.ok;
+      // A site that has been left alone says nothing about the others.
+      return outcome.exitCode === exitCodes.ok || (next.of === 'planned' && !row.open);
     };
     const action = turn[0]?.open?.command.action ?? {};
     await applyInOrder(action, turn, step, ({ open }) =>

@@ -1,11 +1,16 @@
 // `syncer upgrade`: upgrades syncers from afar, and makes the key and the signature for that.
 
 import { existsSync } from 'node:fs';
-import { nodesOf } from '../../../proto/actions/syncers.ts';
+import { goBack } from '../../../proto/actions/go-back.ts';
 import {
   defaultObserveMs,
-  dismissUpgrade,
   longestObserveMs,
+  type SignOrder,
+  type Switched,
+} from '../../../proto/actions/switch-version.ts';
+import { nodesOf } from '../../../proto/actions/syncers.ts';
+import {
+  dismissUpgrade,
   revokeUpgradeKey,
   upgrade,
   type Release,
@@ -18,6 +23,7 @@ import {
   unlockKeyFile,
   type SigningKey,
 } from '../../../proto/program/keys.ts';
+import { orderText } from '../../../proto/program/order.ts';
 import { ServerFile } from '../../../proto/program/server-file.ts';
 import { actionCommand } from '../actions/action-command.ts';
 import { atAnySites } from '../actions/run-action.ts';
@@ -37,6 +43,19 @@ import type { Session } from '../session.ts';
 const example = 'servicecenter-syncer-server-0.6.0-linux-x64.run';
 const keyOption: OptionSpec = { flags: '--key <file>', about: 'cli.option.upgrade-key' };
 
+const observeOption: OptionSpec = {
+  flags: '--observe <duration>',
+  about: 'cli.option.upgrade-observe',
+};
+const switchResult = {
+  resultJson: ({ outcome, ...result }: Switched) => ({
+    ...result,
+    ...(typeof outcome === 'string' ? { outcome } : { outcome: 'undone', undone: outcome }),
+  }),
+  failure: ({ outcome }: Switched) =>
+    outcome === 'unconfirmed' ? exitCodes.temporary : exitCodes.failure,
+};
+
 const startCommand: CommandSpec = {
   name: 'start',
   arguments: '<file>',
@@ -47,7 +66,8 @@ const startCommand: CommandSpec = {
   ],
   options: [
     keyOption,
-    { flags: '--observe <duration>', about: 'cli.option.upgrade-observe' },
+    observeOption,
+    { flags: '--anyway', about: 'cli.option.upgrade-anyway' },
     yesOption,
     dryRunOption,
   ],
@@ -58,20 +78,41 @@ const startCommand: CommandSpec = {
     const release = await releaseOf(session, args, options);
     return actionCommand({
       action: upgrade(release),
-      planJson: ({ steps, away }) => ({
+      planJson: ({ steps, away, isRegistryAway }) => ({
         action: 'upgrade',
         version: release.program.version,
         syncers: steps.map(({ node, from, bytes }) => ({ node, from, bytes })),
         away,
+        registryDown: isRegistryAway,
       }),
-      resultJson: ({ outcome, ...result }) => ({
-        ...result,
-        ...(typeof outcome === 'string' ? { outcome } : { outcome: 'undone', undone: outcome }),
-      }),
-      failure: ({ outcome }) =>
-        outcome === 'unconfirmed' ? exitCodes.temporary : exitCodes.failure,
+      ...switchResult,
     });
   }),
+};
+
+const backCommand: CommandSpec = {
+  name: 'back',
+  about: 'cli.about.upgrade-back',
+  examples: ['syncer upgrade back --key ops.key --at lab-3'],
+  options: [keyOption, observeOption, yesOption, dryRunOption],
+  oneDaemon: true,
+  exits: ['io', 'temporary'],
+  before: (session, _args, options) => requiredKey(session, options, 'back'),
+  ...atAnySites(async (session, _args, options) =>
+    actionCommand({
+      action: goBack({
+        signOrder: orderSigner(await requiredKey(session, options, 'back')),
+        observeMs: observeMsOf(options),
+      }),
+      planJson: ({ steps, away, isRegistryAway }) => ({
+        action: 'back',
+        syncers: steps.map(({ node, from, version }) => ({ node, from, version })),
+        away,
+        registryDown: isRegistryAway,
+      }),
+      ...switchResult,
+    }),
+  ),
 };
 
 const keyCommand: CommandSpec = {
@@ -103,13 +144,8 @@ const signCommand: CommandSpec = {
   local: true,
   exits: ['io'],
   async run(session, [file = ''], options) {
-    const keyFile = textOption(options, 'key');
-    if (keyFile === undefined) {
-      const missing = { command: 'syncer upgrade sign', argument: keyOption.flags };
-      throw new SyncerError('request.missing-argument', missing);
-    }
     const program = await ServerFile.open(file);
-    const signed = await program.sign(await unlock(session, keyFile));
+    const signed = await program.sign(await requiredKey(session, options, 'sign'));
     await program.saveSignature(signed);
     const { version, processor, sha256, signaturePath: signature } = program;
     const keys = signed.signatures.map(({ key }) => key);
@@ -155,12 +191,13 @@ export const upgradeCommand: CommandSpec = {
   name: 'upgrade',
   about: 'cli.about.upgrade',
   examples: [],
-  subcommands: [startCommand, keyCommand, signCommand, revokeCommand, dismissCommand],
+  subcommands: [startCommand, backCommand, keyCommand, signCommand, revokeCommand, dismissCommand],
   defaultSubcommand: 'start',
 };
 
-/** All sites of one command share it, so that the passphrase is asked for once. */
+/** All sites of one command share them, so that the passphrase is asked for once. */
 const releases = new WeakMap<OptionValues, Release>();
+const keys = new WeakMap<OptionValues, SigningKey>();
 
 async function releaseOf(
   session: Session,
@@ -169,18 +206,39 @@ async function releaseOf(
 ): Promise<Release> {
   const known = releases.get(options);
   if (known !== undefined) return known;
-  const observeMs = durationOption(options, 'observe') ?? defaultObserveMs;
-  if (observeMs > longestObserveMs)
-    throw wrongArgument('--observe', String(options.observe), '1s … 3m');
+  const observeMs = observeMsOf(options);
   const program = await ServerFile.open(file);
   const keyFile = textOption(options, 'key');
-  const signed = await (keyFile === undefined
-    ? program.signed()
-    : program.sign(await unlock(session, keyFile)));
+  const key = keyFile === undefined ? undefined : await unlock(session, keyFile);
+  const signed = await (key === undefined ? program.signed() : program.sign(key));
   if (signed === undefined) throw new SyncerError('upgrade.unsigned', { file, why: 'missing' });
-  const release = { program, signed, observeMs };
+  const [signOrder, anyway] = [key && orderSigner(key), options.anyway === true];
+  const release = { program, signed, signOrder, observeMs, anyway };
   releases.set(options, release);
   return release;
+}
+
+function observeMsOf(options: OptionValues): number {
+  const observeMs = durationOption(options, 'observe') ?? defaultObserveMs;
+  if (observeMs <= longestObserveMs) return observeMs;
+  throw wrongArgument('--observe', String(options.observe), '1s … 3m');
+}
+
+function orderSigner(key: SigningKey): SignOrder {
+  return async (order) => key.sign(orderText(order));
+}
+
+async function requiredKey(
+  session: Session,
+  options: OptionValues,
+  subcommand: string,
+): Promise<SigningKey> {
+  const file = textOption(options, 'key');
+  const missing = { command: `syncer upgrade ${subcommand}`, argument: keyOption.flags };
+  if (file === undefined) throw new SyncerError('request.missing-argument', missing);
+  const key = keys.get(options) ?? (await unlock(session, file));
+  keys.set(options, key);
+  return key;
 }
 
 async function unlock(session: Session, file: string): Promise<SigningKey> {

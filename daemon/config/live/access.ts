@@ -2,9 +2,11 @@
 // file, and in-force.ts applies what the file says.
 
 import { ActiveRules, ruleSettingsOf } from './active-rules.ts';
+import { configErrorOf } from './errors.ts';
 import { ConfigFile } from './file.ts';
 import { ConfigInForce } from './in-force.ts';
 import type { ConfigAccessOptions } from './options.ts';
+import { affectsStart, startProblems } from './start-check.ts';
 import type { ConfigAccess } from './types.ts';
 import { ConfigViewer } from './view.ts';
 import type { FollowedFile } from './watcher.ts';
@@ -22,7 +24,18 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
   const inForce = new ConfigInForce(options, file, rules);
   const viewer = new ConfigViewer(file, rules, inForce);
   const writer = new ConfigWriter(options, { file, rules, inForce, viewer });
-  return {
+  const withEdits: ConfigAccess['withEdits'] = (edits) => {
+    const text = file.read();
+    return file.load(text === undefined ? undefined : file.edited(text, edits)).config;
+  };
+  const tryStart: ConfigAccess['tryStart'] = async (edits, how) => {
+    // The syncer's own changes, such as the switch to cluster mode, have their own checks.
+    const isOfPerson = (how?.requester ?? options.author) !== undefined;
+    if (!isOfPerson || !edits.some(affectsStart)) return [];
+    if (access.validate(edits, how).problems.length > 0) return [];
+    return (await startProblems(options, withEdits(edits))).map(configErrorOf);
+  };
+  const access: FollowedConfig = {
     file: file.path,
     hasPendingRules: () => rules.isUnjudged,
     status: () => inForce.status(),
@@ -32,12 +45,15 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     reload: () => inForce.reload(),
     view: () => viewer.view(),
     rulesText: () => viewer.rulesText(),
-    withEdits(edits) {
-      const text = file.read();
-      return file.load(text === undefined ? undefined : file.edited(text, edits)).config;
-    },
+    withEdits,
+    tryStart,
     validate: (edits, how) => writer.validate({ ...how, edits }),
-    apply: (expected, edits, how) => writer.apply(expected, { ...how, edits }),
+    async apply(version, edits, how) {
+      const problems = await tryStart(edits, how);
+      if (problems.length > 0) return { problems, restartKeys: [], version };
+      return writer.apply(version, { ...how, edits });
+    },
     rollBack: (expected, requester) => writer.rollBack(expected, requester),
   };
+  return access;
 }

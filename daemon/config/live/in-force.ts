@@ -9,6 +9,7 @@ import { ruleSettingsOf, type ActiveRules, type RuleChange } from './active-rule
 import { restartKeysOf } from './diff.ts';
 import type { ConfigFile } from './file.ts';
 import type { ConfigAccessOptions } from './options.ts';
+import { startProblems } from './start-check.ts';
 import { dismissReport, reportOf, takeUndo } from './trial-report.ts';
 import type { ConfigEvent, ConfigObserver, ConfigStatus, RuleStep } from './types.ts';
 import { stampOf } from './watcher.ts';
@@ -95,8 +96,11 @@ export class ConfigInForce {
     // A named file that is gone is an error, not an empty one.
     const isGone = text === '' && areSettingsNamed(this.#options.input);
     const after = file.load(isGone ? undefined : text);
-    if (after.config === undefined) {
-      this.#fileProblems = after.problems;
+    const problems = [...after.problems, ...(await startProblems(this.#options, after.config))];
+    // A request has written the file meanwhile.
+    if (file.read() !== text) return this.status();
+    if (problems.length > 0) {
+      this.#fileProblems = problems;
       return this.status();
     }
     this.accept(after);

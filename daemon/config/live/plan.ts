@@ -9,6 +9,7 @@ import { changedKeys, isLocked, isLive, restartKeysOf } from './diff.ts';
 import { configErrorOf, lockedKeyError, memberNameErrors, noFile } from './errors.ts';
 import type { ConfigFile } from './file.ts';
 import { remoteProblems } from './remote-change.ts';
+import { partsOf } from './trial-parts.ts';
 import { trialSeconds } from './trial.ts';
 import type { ApplyOptions, ConfigEdit, ConfigValidation, RuleLoss } from './types.ts';
 
@@ -58,9 +59,13 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
       : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   const ruleChange = rules.changeOf(settings, editedKeys);
   const triedKeysFrom = (former: string | undefined): readonly string[] =>
-    isManager(requester?.by)
-      ? changedKeys(file.load(former), after).filter((key) => !isLive(key))
-      : [];
+    requester === undefined
+      ? []
+      : changedKeys(file.load(former), after).filter((key) => !isLive(key));
+  const isLocal = !isManager(requester?.by);
+  // A person at the machine is only told of a trial that asks for more than a start.
+  const isTrialShown = (keys: readonly string[]): boolean =>
+    (isLocal ? partsOf({ keys, isLocal }) : keys).length > 0;
 
   const judge = (): ConfigValidation => {
     const renames = request.changesMembership === true ? [] : memberNameErrors(after, edits);
@@ -75,7 +80,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     return {
       problems: [...locked, ...problems],
       restartKeys: restartKeysOf(input.atStart, after),
-      ...(triedKeysFrom(text).length > 0 && { trialSeconds }),
+      ...(isTrialShown(triedKeysFrom(text)) && { trialSeconds }),
       losses: mayRemove ? (input.losses?.(rules.configAfter(ruleChange)) ?? []) : [],
     };
   };

@@ -1,4 +1,4 @@
-// What the status says of a manager's change after its trial: that it was undone, or which sites have not come back.
+// What the status says of a change after its trial: that it was undone, or which sites have not come back.
 
 import { textOf } from '../../../proto/status/health.ts';
 import { createTranslator, type MessageKey } from '../../../proto/text/translate.ts';

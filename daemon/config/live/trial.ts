@@ -11,12 +11,13 @@ import { isBlank } from '../file-outline.ts';
 import { readYaml } from '../layers.ts';
 import type { LoadedConfig } from '../load.ts';
 import { textOfProblem, type ConfigProblem } from '../problems.ts';
-import { affectsReach, isLive, writtenChanges } from './diff.ts';
+import { isLive, writtenChanges } from './diff.ts';
 import { editedText } from './edit.ts';
 import type { ConfigFile } from './file.ts';
+import { localReasonOf } from './remote-keys.ts';
 
 export type TrialRecord = ContentOf<'trial.json'>;
-type Change = Pick<TrialRecord, 'by' | 'keys' | 'values' | 'sites'> &
+type Change = Pick<TrialRecord, 'by' | 'isLocal' | 'keys' | 'values' | 'sites'> &
   Record<'former' | 'candidate', string>;
 
 /** Returns true for success, the cause of a failure, or `undefined` while that is open. */
@@ -31,8 +32,14 @@ const groupOf = (key: string): string => key.replace(/\..*/, '');
 /** The syncer writes these groups itself, in a switch, a rename or a move. So they do not reveal a person. */
 const ownGroups = new Set(['mode', 'clusterName', 'registry', 'calls', 'goSyncer']);
 
+/** A person at the machine takes over from a manager. And a manager's failure must not undo what no manager may change. */
+function areTriedTogether({ isLocal = false, keys }: TrialRecord, change: Change): boolean {
+  if (isLocal === (change.isLocal === true)) return true;
+  return isLocal && keys.every((key) => localReasonOf(key, 'servicecenter') === undefined);
+}
+
 export class Trial {
-  /** `trial.json` for the changes of managers, `switch.json` for the switch to cluster mode. */
+  /** `trial.json` for the changes of people, `switch.json` for the switch to cluster mode. */
   readonly #name: 'trial.json' | 'switch.json';
   readonly #file: ConfigFile;
   readonly #dataDir: string;
@@ -56,15 +63,21 @@ export class Trial {
     return this.#record;
   }
 
-  /** The keys that the present start is trying. */
+  /** The change that the present start is trying. */
+  get running(): TrialRecord | undefined {
+    return this.#running;
+  }
+
   get keys(): readonly string[] {
     return this.#running?.keys ?? [];
   }
 
   /** Call it before the file is written. Changes that have not passed are undone together. Throws `data-dir.unusable`. */
   begin(change: Change): void {
-    // The manager who sends this change is in the pool.
-    if (!this.keys.some(affectsReach)) this.#pass();
+    if (this.#record?.texts !== undefined && !areTriedTogether(this.#record, change)) {
+      this.#running = this.#next = undefined;
+      this.#record = { ...this.#record, texts: undefined };
+    }
     const record = this.#joined(this.#record, change);
     writeJson(this.#dataDir, this.#name, record);
     this.#next = this.#running && this.#joined(this.#next, change);
@@ -171,6 +184,9 @@ export class Trial {
     const earlier = first === undefined ? undefined : open;
     return {
       by: change.by,
+      isLocal: change.isLocal,
+      // While a trial runs, the health from before it stays the measure.
+      health: this.#running && earlier?.health,
       keys: [...new Set([...(earlier?.keys ?? []), ...change.keys])],
       values: { ...earlier?.values, ...change.values },
       sites: [...new Set([...(this.#record?.sites ?? []), ...(change.sites ?? [])])],

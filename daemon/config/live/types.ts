@@ -175,6 +175,8 @@ export interface ConfigAccess {
     edits: readonly ConfigEdit[],
     how?: ApplyOptions & { readonly withValues?: boolean | undefined },
   ): ConfigValidation;
+  /** Returns why this machine could not start after valid edits. `apply` refuses those. */
+  tryStart(edits: readonly ConfigEdit[], how?: ApplyOptions): Promise<readonly ConfigError[]>;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
   apply(
     expectedVersion: string,

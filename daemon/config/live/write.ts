@@ -3,6 +3,7 @@
 
 import { SyncerError } from '../../../proto/errors.ts';
 import { redacted } from '../../../proto/text/redact.ts';
+import { isManager } from '../../model/person.ts';
 import type { LoadedConfig } from '../load.ts';
 import { exportKey, isOfRules, pickValues } from '../rule-values.ts';
 import { ruleSettingsOf, type ActiveRules, type RuleChange } from './active-rules.ts';
@@ -99,7 +100,8 @@ export class ConfigWriter {
     if (trials !== undefined && keys.length > 0) {
       const sites = keys.some(affectsReach) ? trials.runningSites() : [];
       const [by, values] = [requester?.by.name ?? '', shownValues(after, keys)];
-      trials.change.begin({ by, keys: [...keys], values, sites, former, candidate });
+      const isLocal = !isManager(requester?.by);
+      trials.change.begin({ by, isLocal, keys: [...keys], values, sites, former, candidate });
     }
     const authors = author && {
       ...readAuthors(file.path),

@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { because, writeReason } from '../../model/reason.ts';
 import { roles } from '../../../proto/control/roles.ts';
 import { rulesFileSchema } from './rules-schema.ts';
+import { healthSchema } from './health-schema.ts';
 import type { DataFileName } from './table.ts';
 
 const strings = () => z.array(z.string()).readonly();
@@ -13,6 +14,10 @@ const person = () => z.object({ name: z.string(), via: z.string(), role: z.strin
 const trialRecord = () =>
   z.object({
     by: z.string(),
+    /** Made at the machine, and not by a manager. */
+    isLocal: z.boolean().optional(),
+    /** What worked before it. */
+    health: healthSchema.optional(),
     keys: strings(),
     /** The new values, as they may be shown. */
     values: z.record(z.string(), z.string()).optional(),
@@ -318,6 +323,6 @@ export const schemas = {
     return z.union([trialRecord(), former.transform((old) => switchRecord(old.failure))]);
   }),
 
-  /** A manager's change of the settings that is on trial, was undone, or has left sites missing. */
+  /** A change of the settings that is on trial, was undone, or has left sites missing. */
   'trial.json': z.lazy(trialRecord),
 } satisfies Partial<Record<DataFileName, z.ZodType>>;

@@ -1,4 +1,4 @@
-about: Three syncers are upgraded from afar one at a time, and a bad version gets no further than the first.
+about: Three syncers are upgraded and go back one at a time, and a version that cannot write gets no further than the first follower.
 isClosed: true
 hasManager: true
 sites:
@@ -7,6 +7,6 @@ sites:
 steps:
   - { do: add-replicas, at: lima }
   - { do: recover, at: lima }
-  - { do: upgrade-from-afar, at: lima, value: exits }
+  - { do: upgrade-from-afar, at: lima, value: cannot-write }
   - { do: recover, at: lima }
-  - { do: upgrade-from-afar, at: lima, value: none }
+  - { do: upgrade-and-go-back, at: lima }

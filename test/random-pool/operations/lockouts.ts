@@ -1,8 +1,8 @@
-// A manager sets a valid but wrong address or relay, and restarts the syncer. The trial has to undo what locks it out.
+// An operator sets a valid but wrong address or relay, and restarts the syncer. The trial has to undo what harms the site.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dataPath } from '../../../daemon/store/data-dir/table.ts';
-import { isMember } from '../model/model.ts';
+import { hasReplicas, isHealthy, isMember } from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import type { Pool } from '../pool/pool.ts';
 import { outage, outcomeOf, values, when, type Operations } from './operation.ts';
@@ -27,7 +27,7 @@ export const lockouts: Operations = {
     choices: ({ model, site, machine }) =>
       when(model.hasManager && isMember(site) && !machine.hasLostKey, values(wrong)),
     async run({ pool, real, syncer, value }) {
-      // What a person sets at the machine is not on trial.
+      // Only a manager can lock itself out.
       if (syncer === real.syncer) return 'refused';
       if (value.startsWith('rpc.bind'))
         pool.workstation?.shell('iptables -A OUTPUT -p tcp --dport 31191 -j REJECT');
@@ -42,6 +42,39 @@ export const lockouts: Operations = {
       target.site.recent.trial = true;
       target.site.undo = undefined;
     },
+  },
+  'wrong-registry': {
+    weight: 0.5,
+    isExclusive: true,
+    // A registry that is down before gives the trial nothing to demand. The last release keeps such an address.
+    choices: ({ site }) =>
+      when(
+        isHealthy(site) && !hasReplicas(site) && !site.isReleased && site.movingTo === undefined,
+      ),
+    async run({ pool, site, real, syncer }) {
+      const address = async () => (await syncer.read('getState', {}))?.registry;
+      if ((await address())?.state !== 'answering') return 'refused';
+      const nowhere = `${real.host.address}:31100`;
+      if (!(await syncer.run(`config set --yes registry.addresses=${nowhere}`)).isOk)
+        return 'unknown';
+      await syncer.restart();
+      // A manager's request may have been lost.
+      if ((await address())?.state === 'answering') await real.syncer.restart();
+      await awaitTrials(pool);
+      if (isOnTrial(real) || (await address())?.address.includes(nowhere) === true)
+        pool.recorder.fail({ kind: 'accepted:registry', sites: [site.id], detail: nowhere });
+      return 'done';
+    },
+    apply(target) {
+      outage(target);
+      target.site.undo = undefined;
+    },
+  },
+  'foreign-address': {
+    weight: 0.3,
+    choices: ({ site }) => when(!site.isReleased, values(['rpc.bind', 'gossip.bind'])),
+    mustBeRefused: () => true,
+    run: ({ syncer, value }) => outcomeOf(syncer.run(`config set --yes ${value}=192.0.2.1:31190`)),
   },
   'dismiss-trial': {
     requests: ['dismissTrial'],
@@ -58,13 +91,14 @@ export async function correctSettings(real: RealMachine): Promise<boolean> {
   return true;
 }
 
+function isOnTrial({ syncer }: RealMachine): boolean {
+  const file = dataPath(syncer.dataDir, 'trial.json');
+  const record = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+  return record.starts > 0 && record.texts !== undefined;
+}
+
 /** Lets the time of the running trials pass. The checks that follow judge how they have ended. */
 export async function awaitTrials(pool: Pool): Promise<void> {
-  const isOnTrial = ({ syncer }: RealMachine): boolean => {
-    const file = dataPath(syncer.dataDir, 'trial.json');
-    const record = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-    return record.starts > 0 && record.texts !== undefined;
-  };
   for (let ms = 0; ms < trialMs && [...pool.machines.values()].some(isOnTrial); ms += stepMs)
     await pool.clock.pass(stepMs);
   if (pool.model.sites.some(({ recent }) => recent.trial)) await pool.clock.pass(namedMs);

@@ -13,6 +13,7 @@ import { asSyncerError, exitCodes } from '../../../proto/errors.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import { poll } from '../../support/poll.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
+import { passphrase } from '../../support/upgrades.ts';
 import type { Finding } from '../history.ts';
 
 export interface Recorder {
@@ -56,7 +57,9 @@ export class Console {
 
   /** Runs a command that only reads. Spaces separate its words. */
   async ask(command: string): Promise<Reply> {
-    const { code, out, error } = await askSyncer(this.dataDir, [...command.split(' '), '--json']);
+    const { code, out, error } = await askSyncer(this.dataDir, [...command.split(' '), '--json'], {
+      SYNCER_KEY_PASSPHRASE: passphrase,
+    });
     this.#check(command, code, error);
     const [, text = error.trim()] = /"text":"(.*?)","remedy"/.exec(error) ?? [];
     return { isOk: code === 0, code, json: out === '' ? undefined : JSON.parse(out), error: text };

@@ -35,6 +35,7 @@ async function make() {
   return {
     starter: path.join(installed, 'daemon/starter.js'),
     keysFile: at('keys'),
+    keyFile: at('ops.key'),
     spare,
     /** Returns a server file with a version above all earlier ones. */
     next: async (defect: Defect, by = key) =>

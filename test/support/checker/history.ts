@@ -70,6 +70,8 @@ export function judgeHistory(changes: readonly PastChange[]): HistoryVerdict {
   for (const { seq, kind, cause, who, what, instance } of changes) {
     if (instance === undefined || !kind.startsWith('instance-')) continue;
     const properties = instance.properties ?? {};
+    // The canary is no copy, and comes and goes.
+    if (properties['syncer-canary'] !== undefined) continue;
     const said = `${seq}: ${kind} ${instance.instanceId} (${cause}, ${what}, ${who})`;
     const site = properties['syncer-origin-cluster'];
     if (site === undefined) {

@@ -102,6 +102,7 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
       isSigned: false,
     }),
     readProgram: async () => [],
+    signOrder: async () => ({ key: '', signature: '' }),
     signProgram: async () => ({ manifest: '{}', signatures: [] }),
     upgradeKey: async ({ step }) => ({
       publicKey: step === 'show' ? '' : `ed25519:${'A'.repeat(43)}`,

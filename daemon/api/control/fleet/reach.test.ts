@@ -73,7 +73,6 @@ it.each([
 it('believes no gossip about sites that are gone', async () => {
   const gone = Array.from({ length: 8 }, (_, at) => ({ ...hub, site: `s${at}`, node: `s${at}` }));
   const reach = await managedHub(usual, gone);
-  expect([await reach.pool(), await reach.pool()]).toEqual([false, true]);
   expect(await reach.missing(['s0', 'lab', 'renamed', 'expelled', 'ops'])).toEqual(['s0']);
 });
 

@@ -15,8 +15,6 @@ import type { ManagedSites } from './managed-sites.ts';
 import type { Managers } from './managers.ts';
 
 export interface Reach {
-  /** Whether a member of another site can be connected to. */
-  pool(): Promise<boolean>;
   /** Whether a manager that may change settings gets a request through to this very syncer. */
   manager(): Promise<boolean>;
   /** The other sites that run, without managers. */
@@ -79,7 +77,6 @@ export function reachOf(
   };
 
   return {
-    pool: () => any(alive(), connects),
     manager,
     running() {
       const roles = managers.roles();

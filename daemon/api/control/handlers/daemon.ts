@@ -71,6 +71,8 @@ export function daemonHandlers(
       const edits = editsOf(changes);
       const verdict = config.validate(edits, { withValues, requester: requesterOf(by, edits) });
       const isTried = withChecks === true && verdict.problems.length === 0;
+      const problems = await config.tryStart(edits, { requester: requesterOf(by, edits) });
+      if (problems.length > 0) return viewValidation({ problems, restartKeys: [] });
       const after = isTried ? config.withEdits(edits) : undefined;
       const checks = after && (await checkAddresses(config.withEdits([]), after, backend.clock));
       return viewValidation(verdict, checks);

@@ -3,10 +3,8 @@
 import { SyncerError } from '../../../../proto/errors.ts';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { because } from '../../../model/reason.ts';
-import { healthOf } from '../../../upgrade/health.ts';
 import { viewTolerance } from '../cluster-view.ts';
 import { prepareRestart } from '../durability-check.ts';
-import { viewSiteState } from '../follower-state.ts';
 import type { ControlBackend } from '../ports.ts';
 import type { Serve } from '../serve.ts';
 import { audit, auditRestriction } from './audit.ts';
@@ -22,6 +20,9 @@ export function upgradeHandlers(backend: ControlBackend, serve: Serve) {
       switching: upgrades.isSwitching,
       trial: upgrades.trial,
       undone: upgrades.undone,
+      former: upgrades.former,
+      abandoned: upgrades.abandoned,
+      challenge: upgrades.orders.challenge,
     })),
     offerUpgrade: serve.unary(async ({ signed, dryRun }) => {
       requireNoMove(backend);
@@ -35,19 +36,16 @@ export function upgradeHandlers(backend: ControlBackend, serve: Serve) {
         if (!(await installers.receive(piece))) await upgrades.receive(piece);
       return {};
     }),
-    startUpgrade: serve.unary(async ({ signed }, _signal, by) => {
+    startUpgrade: serve.unary(async (request, _signal, by) => {
       requireSettled(backend);
-      const version = await upgrades.prepare(signed, async () => {
+      const version = await upgrades.prepare(request, async () => {
+        const health = await backend.measureHealth();
         await prepareRestart(backend);
         requireSettled(backend);
-        return healthOf(await viewSiteState(backend));
+        return health;
       });
-      audit(
-        backend,
-        by,
-        'restart',
-        because('upgrade-started', { from: identity.version, version }),
-      );
+      const what = request.signed === undefined ? 'going-back' : 'upgrade-started';
+      audit(backend, by, 'restart', because(what, { from: identity.version, version }));
       backend.stopForUpgrade();
       return {};
     }),

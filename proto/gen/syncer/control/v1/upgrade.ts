@@ -26,7 +26,31 @@ export interface UpgradeState {
     | UpgradeTrial
     | undefined;
   /** The last upgrade, if it failed and nobody has dismissed that. */
-  undone?: UndoneUpgrade | undefined;
+  undone?:
+    | UndoneUpgrade
+    | undefined;
+  /** The older version that ran before this one. */
+  former?:
+    | FormerVersion
+    | undefined;
+  /** The highest version that this machine has gone back from. Up to that one, an upgrade needs an order. */
+  abandoned?:
+    | string
+    | undefined;
+  /** What the next order has to name. */
+  challenge: string;
+}
+
+export interface FormerVersion {
+  version: string;
+  /** Empty if the syncer can go back to it. `old`: it is older than 0.6.0. `store`: its state has another format. `gone`. */
+  obstacle: string;
+}
+
+/** See proto/program/order.ts. The syncer knows the other parts itself. */
+export interface SignedOrder {
+  challenge: string;
+  signature: ManifestSignature | undefined;
 }
 
 export interface UpgradeTrial {
@@ -36,6 +60,8 @@ export interface UpgradeTrial {
     | undefined;
   /** How long it has had none. */
   healthyMs: number;
+  /** The version that runs again if this one fails. */
+  from: string;
 }
 
 /** What worked before an upgrade, and does not work now. */
@@ -45,8 +71,10 @@ export interface Regressions {
   replicas: boolean;
   /** They are not connected in both directions. */
   sites: string[];
-  /** The codes of new conditions with the severity `error`. */
+  /** The codes of new conditions with the severity `error`, and `writes-refused` if its canary cannot be written. */
   errors: string[];
+  /** No manager gets a request through to it. */
+  manager: boolean;
 }
 
 export interface UndoneUpgrade {
@@ -114,7 +142,9 @@ export interface SendProgramResponse {
 }
 
 export interface StartUpgradeRequest {
-  signed: SignedManifest | undefined;
+  /** Absent: the syncer goes back to its former version, which needs `order`. */
+  signed?: SignedManifest | undefined;
+  order?: SignedOrder | undefined;
 }
 
 export interface StartUpgradeResponse {
@@ -184,7 +214,17 @@ export const UpgradeRequest: MessageFns<UpgradeRequest> = {
 };
 
 function createBaseUpgradeState(): UpgradeState {
-  return { version: "", startedMs: 0, keys: [], switching: false, trial: undefined, undone: undefined };
+  return {
+    version: "",
+    startedMs: 0,
+    keys: [],
+    switching: false,
+    trial: undefined,
+    undone: undefined,
+    former: undefined,
+    abandoned: undefined,
+    challenge: "",
+  };
 }
 
 export const UpgradeState: MessageFns<UpgradeState> = {
@@ -206,6 +246,15 @@ export const UpgradeState: MessageFns<UpgradeState> = {
     }
     if (message.undone !== undefined) {
       UndoneUpgrade.encode(message.undone, writer.uint32(50).fork()).join();
+    }
+    if (message.former !== undefined) {
+      FormerVersion.encode(message.former, writer.uint32(58).fork()).join();
+    }
+    if (message.abandoned !== undefined) {
+      writer.uint32(66).string(message.abandoned);
+    }
+    if (message.challenge !== "") {
+      writer.uint32(74).string(message.challenge);
     }
     return writer;
   },
@@ -271,6 +320,30 @@ export const UpgradeState: MessageFns<UpgradeState> = {
             message.undone = UndoneUpgrade.decode(reader, reader.uint32());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.former = FormerVersion.decode(reader, reader.uint32());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.abandoned = reader.string();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.challenge = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -298,12 +371,153 @@ export const UpgradeState: MessageFns<UpgradeState> = {
     message.undone = (object.undone !== undefined && object.undone !== null)
       ? UndoneUpgrade.fromPartial(object.undone)
       : undefined;
+    message.former = (object.former !== undefined && object.former !== null)
+      ? FormerVersion.fromPartial(object.former)
+      : undefined;
+    message.abandoned = object.abandoned ?? undefined;
+    message.challenge = object.challenge ?? "";
+    return message;
+  },
+};
+
+function createBaseFormerVersion(): FormerVersion {
+  return { version: "", obstacle: "" };
+}
+
+export const FormerVersion: MessageFns<FormerVersion> = {
+  encode(message: FormerVersion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.version !== "") {
+      writer.uint32(10).string(message.version);
+    }
+    if (message.obstacle !== "") {
+      writer.uint32(18).string(message.obstacle);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerVersion {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerVersion();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.version = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.obstacle = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FormerVersion>): FormerVersion {
+    return FormerVersion.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FormerVersion>): FormerVersion {
+    const message = createBaseFormerVersion();
+    message.version = object.version ?? "";
+    message.obstacle = object.obstacle ?? "";
+    return message;
+  },
+};
+
+function createBaseSignedOrder(): SignedOrder {
+  return { challenge: "", signature: undefined };
+}
+
+export const SignedOrder: MessageFns<SignedOrder> = {
+  encode(message: SignedOrder, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.challenge !== "") {
+      writer.uint32(10).string(message.challenge);
+    }
+    if (message.signature !== undefined) {
+      ManifestSignature.encode(message.signature, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignedOrder {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignedOrder();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.challenge = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.signature = ManifestSignature.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SignedOrder>): SignedOrder {
+    return SignedOrder.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignedOrder>): SignedOrder {
+    const message = createBaseSignedOrder();
+    message.challenge = object.challenge ?? "";
+    message.signature = (object.signature !== undefined && object.signature !== null)
+      ? ManifestSignature.fromPartial(object.signature)
+      : undefined;
     return message;
   },
 };
 
 function createBaseUpgradeTrial(): UpgradeTrial {
-  return { regressions: undefined, healthyMs: 0 };
+  return { regressions: undefined, healthyMs: 0, from: "" };
 }
 
 export const UpgradeTrial: MessageFns<UpgradeTrial> = {
@@ -313,6 +527,9 @@ export const UpgradeTrial: MessageFns<UpgradeTrial> = {
     }
     if (message.healthyMs !== 0) {
       writer.uint32(17).double(message.healthyMs);
+    }
+    if (message.from !== "") {
+      writer.uint32(26).string(message.from);
     }
     return writer;
   },
@@ -346,6 +563,14 @@ export const UpgradeTrial: MessageFns<UpgradeTrial> = {
             message.healthyMs = reader.double();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -367,12 +592,13 @@ export const UpgradeTrial: MessageFns<UpgradeTrial> = {
       ? Regressions.fromPartial(object.regressions)
       : undefined;
     message.healthyMs = object.healthyMs ?? 0;
+    message.from = object.from ?? "";
     return message;
   },
 };
 
 function createBaseRegressions(): Regressions {
-  return { registry: false, replicas: false, sites: [], errors: [] };
+  return { registry: false, replicas: false, sites: [], errors: [], manager: false };
 }
 
 export const Regressions: MessageFns<Regressions> = {
@@ -388,6 +614,9 @@ export const Regressions: MessageFns<Regressions> = {
     }
     for (const v of message.errors) {
       writer.uint32(34).string(v!);
+    }
+    if (message.manager !== false) {
+      writer.uint32(40).bool(message.manager);
     }
     return writer;
   },
@@ -437,6 +666,14 @@ export const Regressions: MessageFns<Regressions> = {
             message.errors.push(reader.string());
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.manager = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -458,6 +695,7 @@ export const Regressions: MessageFns<Regressions> = {
     message.replicas = object.replicas ?? false;
     message.sites = object.sites?.map((e) => e) || [];
     message.errors = object.errors?.map((e) => e) || [];
+    message.manager = object.manager ?? false;
     return message;
   },
 };
@@ -1173,13 +1411,16 @@ export const SendProgramResponse: MessageFns<SendProgramResponse> = {
 };
 
 function createBaseStartUpgradeRequest(): StartUpgradeRequest {
-  return { signed: undefined };
+  return { signed: undefined, order: undefined };
 }
 
 export const StartUpgradeRequest: MessageFns<StartUpgradeRequest> = {
   encode(message: StartUpgradeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.signed !== undefined) {
       SignedManifest.encode(message.signed, writer.uint32(10).fork()).join();
+    }
+    if (message.order !== undefined) {
+      SignedOrder.encode(message.order, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -1205,6 +1446,14 @@ export const StartUpgradeRequest: MessageFns<StartUpgradeRequest> = {
             message.signed = SignedManifest.decode(reader, reader.uint32());
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.order = SignedOrder.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1224,6 +1473,9 @@ export const StartUpgradeRequest: MessageFns<StartUpgradeRequest> = {
     const message = createBaseStartUpgradeRequest();
     message.signed = (object.signed !== undefined && object.signed !== null)
       ? SignedManifest.fromPartial(object.signed)
+      : undefined;
+    message.order = (object.order !== undefined && object.order !== null)
+      ? SignedOrder.fromPartial(object.order)
       : undefined;
     return message;
   },

@@ -1,0 +1,23 @@
+// Which parts of a site's health (upgrade/health.ts) a change of its settings can break, and so has to keep.
+
+import type { Part } from '../../upgrade/health.ts';
+import { affectsReach } from './diff.ts';
+
+/** How the site is reached. The other keys of `affectsReach` choose its pool, its name or who is trusted. */
+const pathKey = /^(?:gossip\.(?:bind|advertise|profile)$|rpc\.|peers\.relay)/;
+
+export function partsOf({
+  keys,
+  isLocal = false,
+}: {
+  readonly keys: readonly string[];
+  readonly isLocal?: boolean | undefined;
+}): readonly Part[] {
+  const ofReach = keys.filter(affectsReach);
+  // A person who changes keys or certificates goes from machine to machine, and they cannot connect until that is done.
+  const mayCutOff = isLocal && !ofReach.every((key) => pathKey.test(key));
+  return [
+    ...(keys.some((key) => key.startsWith('registry.')) ? (['registry'] as const) : []),
+    ...(ofReach.length > 0 && !mayCutOff ? (['pool', 'manager'] as const) : []),
+  ];
+}
