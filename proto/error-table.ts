@@ -56,6 +56,7 @@ export const errorTable = {
   'config.wrong-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.registry-address': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.missing-value': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.registry-taken': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'config.member-name': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'config.local-only': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
   'config.secret-again': { grpc: 'FAILED_PRECONDITION', exit: 'config' },

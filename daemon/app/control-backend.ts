@@ -18,6 +18,7 @@ import { certificateValidities } from './certificates.ts';
 import type { ControlParts } from './control-parts.ts';
 import { followKinds } from './last-kinds.ts';
 import { startMoves } from '../move/moves.ts';
+import { registryProblem } from './registry-owner.ts';
 import { renameSite } from './rename.ts';
 import type { StartContext } from './start-context.ts';
 import { withHeardPeers } from '../api/control/heard-peers.ts';
@@ -182,6 +183,7 @@ export function controlBackend(
       ].some((keys) => keys.length > 0),
     accept: (dryRun) =>
       accept({ cluster, claim, claimStore, sameRegistry, suspension: site.suspension }, dryRun),
+    registryProblem: (after) => registryProblem(context, parts.registryOwner, after),
     rename: (name, dryRun) => renameSite(context, parts, name, dryRun),
     closeSite: parts.closeSite,
     copiesLastMs: () =>

@@ -22,7 +22,7 @@ export function createGoAdapter(
     registryKind,
     transport,
   }: Sync & { readonly site: Site; readonly transport: Transport },
-  claim: Claim,
+  claim: Pick<Claim, 'mayExport'>,
   replication: Replication,
 ): GoAdapter {
   const { cluster, security } = site;

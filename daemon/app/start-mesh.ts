@@ -67,6 +67,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     clock,
     logger: loggerOf('membership'),
   });
+  const mayExport = (): boolean => claim.mayExport() && parts.registryOwner.mayExport();
   const mirrored = site.isMirror ? new MirroredExports(clock) : undefined;
   const sinkFor = (peer: string): ImportSink => {
     if (peer === cluster) return engine.followerLog;
@@ -83,7 +84,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     clock,
   });
   const streams: Replication = createReplication({
-    mayExport: () => claim.mayExport(),
+    mayExport,
     leads: () => engine.leads,
     cluster,
     node,
@@ -106,7 +107,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     random,
     logger: loggerOf('replication'),
   });
-  const goSites = createGoAdapter(context, { ...parts, transport }, claim, streams);
+  const goSites = createGoAdapter(context, { ...parts, transport }, { mayExport }, streams);
   transport.serve({ members: (server) => servePull(server, goSites.reply) });
   const replication = withGoSites(streams, goSites);
   const rpc = await replication.start();
@@ -121,6 +122,7 @@ export async function startReplication(context: StartContext, parts: LocalParts)
     ...parts,
     hosts,
     claim,
+    mayExport,
     keyProofs,
     moveFacts,
     transport,
@@ -156,7 +158,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
   const isPausedForAny = (): boolean =>
     [...directory.sites().keys()].some((name) => engine.exportSource.isPausedFor?.(name) === true);
   const answer = (query: IncomingQuery): Uint8Array | undefined =>
-    claim.mayExport() ? answerLookup(engine, query, isPausedForAny()) : undefined;
+    parts.mayExport() ? answerLookup(engine, query, isPausedForAny()) : undefined;
   // Before the start: an acknowledgement without an answer would mean that this site has nothing.
   gossip.answer(lookupQuery, answer);
   const gossipAddress = await gossip.start();
@@ -171,6 +173,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     links,
   });
   calls.answer(lookupQuery, answer);
+  parts.registryOwner.join(calls);
   const replicaQueries = createReplicaQueries({
     gossip,
     directory,

@@ -42,6 +42,7 @@ import { keysFile, pinnedKeys } from '../upgrade/installation.ts';
 import { callAddressFinder } from './call-address.ts';
 import { MachineScope } from './dial-scope.ts';
 import { adoptGoSyncerCopies, endWithdrawalAfterGoSyncer } from './go-syncer-copies.ts';
+import { watchRegistryOwner } from './registry-owner.ts';
 import { reportRestore } from './restore-report.ts';
 import type { StartContext } from './start-context.ts';
 import { createGateway } from './start-gateway.ts';
@@ -223,22 +224,10 @@ async function createCoordinator(
 }
 
 /** Returns the driver and the engine, not started. */
-export function createSync(
-  { config, clock, random, logger, loggerOf }: StartContext,
-  {
-    cluster,
-    firstName,
-    security,
-    directory,
-    gateway,
-    isMirror,
-    auth,
-    restored,
-    goSyncer,
-    reviewReason,
-  }: Site,
-  coordinator: Coordinator,
-) {
+export function createSync(context: StartContext, site: Site, coordinator: Coordinator) {
+  const { config, clock, random, logger, loggerOf } = context;
+  const { cluster, firstName, security, directory, gateway, isMirror } = site;
+  const { auth, restored, goSyncer, reviewReason } = site;
   const { registry, dataDir } = config;
   const settings = { registry: registryAccess(registry, firstName), options: registry.options };
   const parts = { dataDir, clock, logger: loggerOf('registry') };
@@ -287,7 +276,8 @@ export function createSync(
   update();
   successors.onChange(update);
   directory.onAdmissions(update);
-  return { engine, dialScope, registryKind: driver.kind, sameRegistry };
+  const registryOwner = watchRegistryOwner(context, { ...site, engine, sameRegistry });
+  return { engine, dialScope, registryKind: driver.kind, sameRegistry, registryOwner };
 }
 
 /** Whoever could run `syncer accept` here can also accept a new machine in advance, by ordering the replacement. */

@@ -50,6 +50,21 @@ export function hasDrifted(published: string, now: string): boolean {
   return kept * 4 < Math.max(hashes.length, known.size) * 3;
 }
 
+/** Whether two samples have an instance in common, as also when one site reads only some tenants of the other. */
+export function overlap(one: string, other: string): boolean {
+  const hashes = hashesIn(one);
+  return hashesIn(other).some((hash) => hashes.includes(hash));
+}
+
+/** Returns a function that tells which share of the instances in a sample are among these, from 0 to 1. */
+export function shareAmong(natives: readonly Instance[]): (sample: string) => number {
+  const all = new Set(natives.map(hashOf));
+  return (sample) => {
+    const hashes = hashesIn(sample);
+    return hashes.filter((hash) => all.has(hash)).length / Math.max(1, hashes.length);
+  };
+}
+
 /** Returns the hashes in a sample. */
 export function hashesIn(sample: string): readonly number[] {
   return sample === nothing || sample === ''

@@ -41,6 +41,8 @@ export type RegistryCondition =
       readonly missing?: MissingData | undefined;
       /** The time since the last complete answer. Missing if there was none, or if that is unknown. */
       readonly silentForMs?: number;
+      /** With `replaced`: the site whose registry it is. Empty if that site is unknown. */
+      readonly owner?: string;
     };
 
 /** What a registry may have lost. */
@@ -65,7 +67,7 @@ export type UnknownReason =
   | 'differing-nodes'
   /** An external driver had a fault and is restarting. */
   | 'driver-fault'
-  /** The same settings lead to another registry than before (same-registry.ts). */
+  /** The settings lead to another registry than before, or to that of another site (same-registry.ts). */
   | 'replaced';
 
 /** Two moments, milliseconds since 1970. */

@@ -17,6 +17,8 @@ import { every } from '../support/clock.ts';
 import { createAgeing } from './ageing.ts';
 import { createCommands, type CommandHooks } from './commands.ts';
 import { withheldRules } from './export/inferred-rules.ts';
+import type { LocalView } from './local/local-view.ts';
+import type { Canary } from './measure/canary.ts';
 import { checkWrites } from './measure/write-check.ts';
 import { createParts, type EngineParts, type SyncEngineOptions } from './parts.ts';
 import type { HeldSources } from './removal/held-review.ts';
@@ -38,6 +40,9 @@ export interface ReplicaEngine extends SyncEngine {
   readonly newestEpoch: number;
   /** A sample of the registry's content (model/registry-sample.ts); empty while that is unknown. */
   readonly registrySample: string;
+  /** The content of the registry, as far as it has been reported. */
+  readonly view: Pick<LocalView, 'services' | 'nativeInstances' | 'copiesOf'>;
+  readonly showCanary: Canary['show'];
   /** Export rules that withhold what the former leader withheld (export/inferred-rules.ts). */
   withheldRules(): readonly Rule[];
   /** Names all sites that were expelled, or whose syncers run under another name. */
@@ -90,6 +95,8 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     exportSource: log,
     followerLog: parts.followerLog,
     heldSources: parts.heldSources,
+    view: state.view,
+    showCanary: () => parts.canary.show(),
     record(entry) {
       parts.decisions.note(entry);
       changes.emit();

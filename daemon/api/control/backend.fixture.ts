@@ -265,6 +265,7 @@ export function fixtureBackend(
       hasStrangers: () => false,
       waitingMembers: () => [],
     },
+    registryProblem: () => Promise.resolve(undefined),
     accept: () => ({ site: '', registry: '', addresses: [] }),
     closeSite: (site, isOpen) => order(`${isOpen ? 'reopen' : 'close'} ${site ?? 'all'}`),
     copiesLastMs: () => Infinity,

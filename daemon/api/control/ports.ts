@@ -5,7 +5,8 @@ import type { ReplicaCalls } from '../../ha/replica-calls.ts';
 import type { Directory } from '../../mesh/directory/directory.ts';
 import type { ReplicaGuide } from '../../ha/guide/guide.ts';
 import type { ClusterOperations } from '../../ha/operations.ts';
-import type { ConfigAccess } from '../../config/live/types.ts';
+import type { ConfigAccess, ConfigError } from '../../config/live/types.ts';
+import type { Config } from '../../config/schema.ts';
 import type { MemberCalls } from '../../mesh/member-calls.ts';
 import type { RecentProblem } from '../../mesh/membership/membership.ts';
 import type { PoolAdmin } from '../../mesh/pool-admin.ts';
@@ -199,6 +200,8 @@ export interface ControlBackend {
   };
   /** Stores that a person accepts this machine or its registry (app/accept.ts). */
   accept(dryRun: boolean): AcceptResponse;
+  /** Refuses settings that lead to the registry of another site. It reads that registry, and never rejects. */
+  registryProblem(after: Config): Promise<ConfigError | undefined>;
   /** Whether settings wait for a restart, or are on trial. */
   hasUnsettledConfig(): boolean;
   /** Tells the peers that it will be back, and ends the daemon so that systemd starts it again. */

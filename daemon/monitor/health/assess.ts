@@ -147,11 +147,20 @@ function registryConditions(sync: SyncStatus): readonly Condition[] {
       sinceMs: sync.conditionSinceMs,
       values: {
         detail: state.detail,
+        ...ownerValues(state.owner),
         ...lossOf(state.missing),
         ...balancerIn(state.detail, sync.registry.address),
       },
     }),
   ];
+}
+
+/** The values of `registry.replaced` that say whose registry it is. */
+export function ownerValues(owner: string | undefined) {
+  return {
+    whose: owner === undefined ? 'none' : owner === '' ? 'unknown' : 'site',
+    owner: owner ?? '',
+  };
 }
 
 /** What is missing (`known`: nothing is known of it, `counted`, or `told` in `detail`), and until when it may return. */

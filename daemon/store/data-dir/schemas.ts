@@ -92,7 +92,24 @@ export const schemas = {
   ),
 
   /** The registry that the settings, given by their hash, have led to. */
-  'registry.json': z.lazy(() => z.object({ settings: z.string(), identity: z.string() })),
+  'registry.json': z.lazy(() =>
+    z.object({
+      settings: z.string(),
+      /** Empty if the driver has none. */
+      identity: z.string(),
+      contents: z
+        .object({
+          /** The last samples of this site's registry, and by site of the others (model/registry-sample.ts). */
+          own: z.string(),
+          others: z.record(z.string(), z.string()),
+          /** Since when this site has had the registry, as long as no other site could be asked about it. */
+          newSinceMs: z.number().optional(),
+          /** A person has confirmed the registry that the next start finds. */
+          isAccepted: z.boolean().optional(),
+        })
+        .optional(),
+    }),
+  ),
 
   /** A hash of where this syncer last ran. */
   'place.json': z.lazy(() => z.object({ place: z.string() })),

@@ -67,6 +67,7 @@ export class Canary {
   #serviceId: string | undefined;
   #changedMs = -Infinity;
   #registeredMs = -Infinity;
+  #shownUntilMs = -Infinity;
   /** The last change of our own canary, until a reading shows it. */
   #awaited: Awaited | undefined;
   #isBusy = false;
@@ -136,6 +137,18 @@ export class Canary {
     readBack.written(peer, { ...change, receivedAtMs }, written.ref, written.hash);
   }
 
+  /**
+   * Puts our canary into the registry, so that another site can see whether it reads the same one. Returns whether a
+   * reading has shown it yet, or `undefined` if this syncer cannot write.
+   */
+  async show(): Promise<boolean | undefined> {
+    const { state, clock } = this.#deps;
+    if (!this.#mayWrite) return undefined;
+    this.#shownUntilMs = clock.monotonicMs() + visibleWithinMs;
+    if (this.#isThere) return true;
+    return (await this.#put(state.cluster, 'new')) === undefined ? undefined : false;
+  }
+
   /** Removes the canaries that this site wrote: a syncer that stops for good must leave none behind. */
   async stop(): Promise<void> {
     if (this.#mayWrite && this.#services.size > 0) {
@@ -194,9 +207,17 @@ export class Canary {
     return state.leads && state.isAnswering;
   }
 
+  get #isThere(): boolean {
+    const { cluster } = this.#deps.state;
+    return [...this.#present.values()].some(
+      ({ origin, writer }) => origin === cluster && writer === cluster,
+    );
+  }
+
   #isWanted(origin: string): boolean {
     const { cluster, peers } = this.#deps.state;
-    const { quietMs } = this.#deps;
+    const { quietMs, clock } = this.#deps;
+    if (origin === cluster && clock.monotonicMs() < this.#shownUntilMs) return true;
     if (quietMs === 0 || peers.withdrawn) return false;
     if (origin === cluster) return peers.all.size > 0;
     const peer = peers.all.get(origin);
@@ -208,10 +229,7 @@ export class Canary {
     const { state, clock } = this.#deps;
     const { cluster } = state;
     const nowMs = clock.monotonicMs();
-    const isThere = [...this.#present.values()].some(
-      ({ origin, writer }) => origin === cluster && writer === cluster,
-    );
-    if (!isThere) {
+    if (!this.#isThere) {
       if (nowMs - this.#registeredMs < visibleWithinMs) return;
       this.#registeredMs = nowMs;
       await this.#put(cluster, 'new');

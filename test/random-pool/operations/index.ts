@@ -18,12 +18,14 @@ import { replicas } from './replicas.ts';
 import { rules } from './rules.ts';
 import { settings } from './settings.ts';
 import { upgrades } from './upgrades.ts';
+import { wrongRegistry } from './wrong-registry.ts';
 
 export const groups = [
   applications,
   decisions,
   rules,
   settings,
+  wrongRegistry,
   calls,
   membership,
   management,

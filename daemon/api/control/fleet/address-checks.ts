@@ -5,9 +5,11 @@ import { errorMessage } from '../../../../proto/error-message.ts';
 import type { AddressCheck } from '../../../../proto/gen/syncer/control/v1/settings.ts';
 import { probeJoin } from '../../../../proto/probes/join-probe.ts';
 import { redact } from '../../../../proto/text/redact.ts';
+import type { ConfigEdit, ConfigError, Requester } from '../../../config/live/types.ts';
 import type { Config } from '../../../config/schema.ts';
 import { probeRegistryOnce } from '../../../monitor/diagnostics/context.ts';
 import type { Clock } from '../../../support/clock.ts';
+import type { ControlBackend } from '../ports.ts';
 
 const timeoutMs = 15_000;
 const maxJoinAddresses = 16;
@@ -23,6 +25,21 @@ export function checkAddresses(
     ...(isDeepStrictEqual(before?.registry, after.registry) ? [] : [checkRegistry(after, clock)]),
     ...joined.slice(0, maxJoinAddresses).map(checkJoin),
   ]);
+}
+
+/** Returns the problem of valid edits that lead to the registry of another site, if they do. */
+export async function takenRegistry(
+  backend: Pick<ControlBackend, 'config' | 'registryProblem'>,
+  edits: readonly ConfigEdit[],
+  requester: Requester,
+): Promise<readonly ConfigError[]> {
+  const { config } = backend;
+  if (!edits.some(({ key }) => /^registry(?:$|\.(?:kind|addresses|options))/.test(key))) return [];
+  // An address that a manager may not set must not be dialled for it either.
+  if (config.validate(edits, { requester }).problems.length > 0) return [];
+  const after = config.withEdits(edits);
+  const problem = after && (await backend.registryProblem(after));
+  return problem === undefined ? [] : [problem];
 }
 
 /** With its driver, so that the login and the certificates are tried, too. */

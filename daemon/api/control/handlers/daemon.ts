@@ -30,7 +30,7 @@ import { reservedProblem } from '../../../config/live/remote-change.ts';
 import type { Requester } from '../../../config/live/types.ts';
 import { isManager, type Person } from '../../../model/person.ts';
 import { prepareRestart } from '../durability-check.ts';
-import { checkAddresses } from '../fleet/address-checks.ts';
+import { checkAddresses, takenRegistry } from '../fleet/address-checks.ts';
 
 export function daemonHandlers(
   backend: Pick<
@@ -44,6 +44,7 @@ export function daemonHandlers(
     | 'demo'
     | 'shutdown'
     | 'accept'
+    | 'registryProblem'
     | 'admission'
     | 'restart'
     | 'upgrades'
@@ -70,6 +71,9 @@ export function daemonHandlers(
     validateConfig: serve.unary(async ({ changes, withValues, withChecks }, _signal, by) => {
       const edits = editsOf(changes);
       const verdict = config.validate(edits, { withValues, requester: requesterOf(by, edits) });
+      const isPlan = withChecks === true || withValues === true;
+      const taken = isPlan ? await takenRegistry(backend, edits, requesterOf(by, edits)) : [];
+      if (taken.length > 0) return viewValidation({ ...verdict, problems: taken });
       const isTried = withChecks === true && verdict.problems.length === 0;
       const problems = await config.tryStart(edits, { requester: requesterOf(by, edits) });
       if (problems.length > 0) return viewValidation({ problems, restartKeys: [] });
@@ -80,6 +84,9 @@ export function daemonHandlers(
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
       const requester = requesterOf(by, changes);
+      const problems = await takenRegistry(backend, editsOf(changes), requester);
+      if (problems.length > 0)
+        return viewApplyResult({ problems, restartKeys: [], version: config.view().version });
       const how = { isUnconfirmed: unconfirmed, overwrites: overwrite, requester };
       return viewApplyResult(await config.apply(expectedVersion, editsOf(changes), how));
     }),

@@ -1,5 +1,6 @@
 // Checks that the registry answers, reports its version, and accepts our credentials.
 
+import { ownerValues } from '../../health/assess.ts';
 import { findRedirect } from '../../../../proto/probes/registry-probe.ts';
 import { because, inOneReason, type Reason } from '../../../model/reason.ts';
 import { testedInsteadOf } from '../../../registry/catalog/tested-versions.ts';
@@ -20,6 +21,8 @@ export const registry: Check = {
   async run(context, signal) {
     const { registryAddresses, askDriver, running } = context;
     const { condition, registry: facts } = running?.sync ?? {};
+    if (condition?.state === 'unknown' && condition.reason === 'replaced')
+      return wrongRegistry(condition);
     if (condition?.state === 'unknown' && condition.reason === 'differing-nodes') {
       const { detail } = condition;
       const values = { known: 'told', detail, ...balancerIn(detail, facts?.address ?? '') };
@@ -123,13 +126,22 @@ function answering(
     : { ...found, text: because('both', { first: found.text, rest: note }) };
 }
 
+function wrongRegistry({
+  detail,
+  owner,
+}: {
+  readonly detail: string;
+  readonly owner?: string;
+}): CheckFinding {
+  const values = { detail, ...ownerValues(owner) };
+  return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', values);
+}
+
 async function findingOf(kind: string, probed: RegistryProbe): Promise<CheckFinding> {
   const { address, error } = probed;
   if (error === undefined) return answering(kind, probed);
   const { reason, detail } = error;
-  if (reason === 'replaced') {
-    return fail('errors.registry.replaced.text', 'errors.registry.replaced.remedy', { detail });
-  }
+  if (reason === 'replaced') return wrongRegistry(error);
   const redirect = await redirectOf(address, detail);
   if (redirect !== undefined) return redirect;
   return reason === 'refused-rights'
