@@ -9,6 +9,7 @@ import { incidentOf } from '../monitor/health/incident-of.ts';
 import { startNotifier, type Notifier } from '../monitor/notify/notifier.ts';
 import { replicaReceipts } from '../monitor/notify/receipts.ts';
 import { receiversOf } from '../monitor/notify/receivers.ts';
+import { siteQueries } from '../monitor/notify/site-queries.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
 import { incidentText } from '../sync/history/incident-text.ts';
@@ -47,5 +48,8 @@ export function startNotifications(
     },
     speaks: () => engine.status().role === 'leader' || isFirstOfLeaderless(),
     receipts: replicas === undefined ? undefined : replicaReceipts(queries, others),
+    sites:
+      backend.pool &&
+      siteQueries(backend.pool, node, () => backend.sites.routes().dialsOut === true),
   });
 }

@@ -1,6 +1,6 @@
 // A real daemon and a robot that is busy: the failure shows, no secret does, and the alert outlives the process.
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,7 @@ import { startDaemon } from '../support/daemon.ts';
 import { freePort } from '../support/free-port.ts';
 import { poll } from '../support/poll.ts';
 import { syncer } from '../web/ui-session.ts';
+import { startSites, type Site } from './sites.ts';
 
 it('an alert waits for a busy robot, visibly, over a crash', { timeout: 240_000 }, async () => {
   let isBusy = true;
@@ -65,3 +66,45 @@ it('an alert waits for a busy robot, visibly, over a crash', { timeout: 240_000 
   expect(login).toBe(`Basic ${btoa('ops:hunter2-password')}`);
   expect(body).toContain('●');
 });
+
+it(
+  'a dead site gives one message at a receiver that all sites share',
+  { timeout: 240_000 },
+  async () => {
+    const paths: string[] = [];
+    const server = createServer((request, response) => {
+      void text(request).then((body) => {
+        const { begun } = JSON.parse(body) as { begun: { code: string }[] };
+        if (begun.some(({ code }) => code === 'peer-silent')) paths.push(request.url ?? '');
+        response.end();
+      });
+    });
+    await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+    onTestFinished(() => server.close().closeAllConnections());
+    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const sites = await startSites('lab', 4, (index) => ({
+      env: {
+        SYNCER_NOTIFY_URL: `${origin}/shared,${origin}/own-${index}`,
+        SYNCER_NOTIFY_AFTER_SECONDS: '5',
+      },
+    }));
+    onTestFinished(() => sites.close());
+    for (const { cluster, applications } of sites.all)
+      await applications.instance(await applications.service({ serviceName: cluster }));
+    await sites.inSync();
+
+    await sites.all[0]?.daemon.stop('SIGKILL');
+    // A site's last word on the incident is stored when nothing waits any more.
+    const hasDecided = async ({ dataDir }: Site): Promise<boolean> => {
+      const stored = await readFile(join(dataDir, 'notified.json'), 'utf8').catch(() => '');
+      return stored.includes('peer-silent') && !stored.includes('"begun"');
+    };
+    await expect
+      .poll(() => Promise.all(sites.all.slice(1).map(hasDecided)), {
+        timeout: 180_000,
+        interval: 500,
+      })
+      .toEqual([true, true, true]);
+    expect(paths.toSorted()).toEqual(['/own-1', '/own-2', '/own-3', '/shared']);
+  },
+);

@@ -14,6 +14,8 @@ import { buildMessage, type Sender } from './formats.ts';
 import { hasChanges } from './outbox.ts';
 import { digestOf, type Receipt, type Receipts } from './receipts.ts';
 import { receiversOf, type NotifySettings, type Receiver } from './receivers.ts';
+import { SharedReceiver } from './shared-receiver.ts';
+import type { SiteQueries } from './site-queries.ts';
 
 /** What is stored, so that a restart neither repeats nor loses a message. */
 interface Notified {
@@ -37,6 +39,8 @@ export interface NotifierOptions {
   readonly speaks: () => boolean;
   /** Absent for a single syncer. */
   readonly receipts?: Receipts | undefined;
+  /** Absent outside a pool. */
+  readonly sites?: SiteQueries | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -72,10 +76,14 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
   let reportedMs = Number.NEGATIVE_INFINITY;
   let heard: { readonly receipt: Receipt; readonly atMs: number } | undefined;
   let saved = '';
+  let conditions: readonly Alert[] = [];
+
+  const waitingAt = (channel: Channel): readonly Notification[] =>
+    [...channel.outbox.waiting, shared.get(channel)?.waiting ?? []].flat().filter(hasChanges);
 
   const save = (): void => {
     const waiting = Object.fromEntries(
-      channels.map(({ receiver, outbox }) => [receiver.id, outbox.waiting.filter(hasChanges)]),
+      channels.map((channel) => [channel.receiver.id, waitingAt(channel)]),
     );
     const state = JSON.stringify([tracker.told.map(digestOf), waiting]);
     if (state === saved) return;
@@ -89,7 +97,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
 
   const report = (): void => {
     reportedMs = clock.monotonicMs();
-    const done = channels.filter(({ outbox }) => !outbox.waiting.some(hasChanges));
+    const done = channels.filter((channel) => waitingAt(channel).length === 0);
     const receivers = done.map(({ receiver }) => receiver.id);
     parts.receipts?.send({ receivers, standing: tracker.told.map(digestOf) });
   };
@@ -114,6 +122,23 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
   const channels = receiversOf(settings).map(
     (receiver) => new Channel(receiver, { send, maySend: speaks, onDone, clock, random, logger }),
   );
+  const shared = shareReceivers(channels, parts, {
+    standing: () => tracker.told,
+    conditions: () => conditions.filter(({ severity }) => severity !== 'info'),
+    isActive: () => !ended.signal.aborted && speaks(),
+    release(channel, notification) {
+      if (ended.signal.aborted) return;
+      enqueue(channel, notification);
+      save();
+      channel.flush();
+    },
+  });
+  /** A replica that does not send has only its outbox, which the receipts empty. */
+  const offer = (channel: Channel, notification: Notification): void => {
+    const receiver = speaks() ? shared.get(channel) : undefined;
+    if (receiver === undefined) enqueue(channel, notification);
+    else receiver.add(notification);
+  };
   const stillOpen = (): Notification => ({
     begun: [],
     over: [],
@@ -121,20 +146,21 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
     atMs: clock.nowMs(),
   });
   for (const channel of kept.waiting === undefined ? [] : channels) {
-    // A receiver that is new, or whose address was corrected, has heard of nothing.
-    const waiting = kept.waiting?.[channel.receiver.id] ?? [{ ...stillOpen(), begun: kept.told }];
-    for (const notification of waiting) enqueue(channel, notification);
+    const waiting = kept.waiting?.[channel.receiver.id];
+    // A receiver that is new, or whose address was corrected, has heard nothing from this site.
+    if (waiting === undefined) offer(channel, { ...stillOpen(), begun: kept.told });
+    else for (const notification of waiting) enqueue(channel, notification);
   }
 
   const check = (): void => {
     const nowMs = clock.monotonicMs();
     // A failing receiver is reported to the other ones, if there are any.
-    const conditions = parts
+    conditions = parts
       .conditions()
       .filter(({ code }) => code !== 'notify-failing' || channels.length > 1);
     const notification = tracker.next(conditions, nowMs, parts.outages?.());
     if (notification !== undefined) {
-      for (const channel of channels) enqueue(channel, { ...notification, atMs: clock.nowMs() });
+      for (const channel of channels) offer(channel, { ...notification, atMs: clock.nowMs() });
       applyReceipt();
       save();
     }
@@ -147,6 +173,7 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
           outbox.add(stillOpen());
       }
     }
+    for (const receiver of shared.values()) receiver.review();
     for (const channel of channels) channel.flush();
   };
   const timer = every(clock, checkIntervalMs, check);
@@ -165,6 +192,40 @@ export function startNotifier(settings: NotifySettings, parts: NotifierOptions):
       ended.abort();
     },
   };
+}
+
+/** Alertmanager is left out: it groups alerts by itself, and each site has to repeat its own. */
+function shareReceivers(
+  channels: readonly Channel[],
+  { sites, cluster, node, clock }: NotifierOptions,
+  notifier: {
+    standing(): readonly Alert[];
+    conditions(): readonly Alert[];
+    isActive(): boolean;
+    release(channel: Channel, notification: Notification): void;
+  },
+): ReadonlyMap<Channel, SharedReceiver> {
+  const shared = new Map<Channel, SharedReceiver>();
+  if (sites === undefined) return shared;
+  for (const channel of channels.filter(({ receiver }) => receiver.form !== 'alertmanager')) {
+    const receiver = new SharedReceiver({
+      cluster,
+      node,
+      clock,
+      outbox: channel.outbox,
+      ask: (matters) => sites.ask(channel.receiver, matters),
+      standing: () => notifier.standing(),
+      release: (notification) => notifier.release(channel, notification),
+    });
+    shared.set(channel, receiver);
+  }
+  sites.answer(() => {
+    const active = notifier.isActive() ? [...shared] : [];
+    return new Map(
+      active.map(([{ receiver }, one]) => [receiver, one.stances(notifier.conditions())]),
+    );
+  });
+  return shared;
 }
 
 /** Adds a message, without the alert that this receiver itself is failing. */
