@@ -34,8 +34,8 @@ export interface RegistryOwnerOptions {
 const checkIntervalMs = 1_000;
 /** How long the first list of an unfamiliar registry waits for the pool. */
 const companyWithinMs = 5_000;
-/** A refused registry is read this often, or so rarely that it takes a twentieth of the time. */
-const rereadMs = 3_000;
+/** The pause between two readings of a refused registry. Within these limits, reading takes a tenth of the time. */
+const reread = { minMs: 3_000, maxMs: 20_000 };
 /** As many of our instances show whether a registry is still ours. */
 const maxLandmarks = 256;
 
@@ -289,7 +289,8 @@ export class RegistryOwner {
     const { signal } = this.#ended;
     // More than once, because a load balancer may lead to both registries.
     for (let right = 0, tookMs = 0; right < 2;) {
-      await sleep(clock, Math.max(rereadMs, tookMs * 20), signal);
+      const pauseMs = right > 0 ? 0 : Math.min(reread.maxMs, tookMs * 10);
+      await sleep(clock, Math.max(reread.minMs, pauseMs), signal);
       const beganMs = clock.monotonicMs();
       const signs = await this.#signsOf(read);
       tookMs = clock.monotonicMs() - beganMs;
