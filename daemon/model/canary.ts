@@ -2,7 +2,7 @@
 // notice changes. But no decision may wait for it, count it, or take it as proof that a registry has kept its data.
 
 import type { Instance, Service, ServiceKey } from './service.ts';
-import { readInstanceStamp, readServiceStamp, stampKeys } from './stamp.ts';
+import { readInstanceStamp, readServiceStamp, stampKeys, type InstanceStamp } from './stamp.ts';
 
 /** The key of its service, in any domain and project. */
 export const canaryKey = {
@@ -17,6 +17,14 @@ export type WriteCheck = 'works' | 'refused' | 'fails';
 
 export function isCanary({ properties }: Pick<Instance, 'properties'>): boolean {
   return properties[stampKeys.canary] !== undefined && readInstanceStamp(properties) !== undefined;
+}
+
+/** The canary of a trial has a writer of its own, so that it is not taken for the one that measures. */
+export const trialWriter = (site: string): string => `${site}.trial`;
+
+/** Returns the site that has written a canary. */
+export function writerOf({ originCluster, originInstance }: InstanceStamp): string {
+  return originInstance === trialWriter(originCluster) ? originCluster : originInstance;
 }
 
 export function isCanaryService(service: ServiceKey & Pick<Service, 'properties'>): boolean {

@@ -49,6 +49,7 @@ const cases: readonly (readonly [string, Case, string | undefined])[] = [
   ['only the canary of a site', { list: [canaryOf('wuhan')] }, 'wuhan'],
   ['the canary of a site that is gone', { list: [canaryOf('gone')] }, undefined],
   ['our own canary', { list: [canaryOf('shanghai')] }, undefined],
+  ['the canary of our own trial', { list: [copy('shanghai', 'shanghai.trial', { [stampKeys.canary]: '1' })] }, undefined],
   ['copies of our instances', { list: [copy('shanghai', 'cart')] }, ''],
   ['an echo of our instances', { list: [native('cart'), copy('shanghai', 'cart')] }, undefined],
 ];

@@ -1,6 +1,6 @@
 // What the instances in a registry tell about the site that it belongs to. Pure.
 
-import { isCanary } from '../../model/canary.ts';
+import { isCanary, writerOf } from '../../model/canary.ts';
 import { sampleOf, shareAmong } from '../../model/registry-sample.ts';
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp } from '../../model/stamp.ts';
@@ -27,7 +27,7 @@ export function signsIn(instances: readonly Instance[], site: string): Signs {
   for (const instance of instances) {
     const stamp = readInstanceStamp(instance.properties);
     if (stamp === undefined) natives.push(instance);
-    else if (isCanary(instance)) writers.add(stamp.originInstance);
+    else if (isCanary(instance)) writers.add(writerOf(stamp));
     else if (stamp.originCluster === site) originals.add(stamp.originInstance);
     else copied.add(stamp.originCluster);
   }

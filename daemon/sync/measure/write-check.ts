@@ -1,7 +1,7 @@
 // Finds out whether copies can be written, for the trial of a version or of settings: it registers a canary with the calls
 // that a copy takes, reads it back, and removes it. The leader's own canary is not touched, so a follower may do it too.
 
-import type { WriteCheck } from '../../model/canary.ts';
+import { trialWriter, type WriteCheck } from '../../model/canary.ts';
 import { stampKeys } from '../../model/stamp.ts';
 import type { RegistryDriver, WriteResult } from '../../registry/driver.ts';
 import { failedAs } from '../../registry/write-failure.ts';
@@ -63,7 +63,13 @@ async function writeOnce(
   if (!ensured.ok) return ensured;
   const { serviceId, created } = ensured.value;
   const text = String(clock.nowMs());
-  const facts = { origin: cluster, writer: `${cluster}.trial`, epoch: role.epoch, text, serviceId };
+  const facts = {
+    origin: cluster,
+    writer: trialWriter(cluster),
+    epoch: role.epoch,
+    text,
+    serviceId,
+  };
   const canary = buildCanary({ ...facts, status: outOfServiceAt(driver.kind) });
   const serviceRef = refOf({ ...service, serviceId });
   const ref = { ...serviceRef, instanceId: canary.instanceId };
