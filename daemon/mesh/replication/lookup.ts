@@ -50,8 +50,8 @@ export function lookupPage(source: LookupSource, request: LookupRequest): Lookup
   if (service === '' && instance === '') throw new FrameError("neither 'service' nor 'instance'");
   const size = Math.min(request.pageSize || defaultPageRecords, maxPageRecords);
   // A page starts after the last key of the previous one, even if that record no longer exists.
-  const found = [...source.find({ service, instance })].sort(byKey);
-  const start = pageToken === '' ? 0 : found.findIndex((record) => record.key > pageToken);
+  const found = [...source.find({ service, instance })].sort(byPlace);
+  const start = pageToken === '' ? 0 : found.findIndex((record) => placeOf(record) > pageToken);
   const rest = start === -1 ? [] : found.slice(start);
   const page: ExportRecord[] = [];
   let bytes = 0;
@@ -60,9 +60,10 @@ export function lookupPage(source: LookupSource, request: LookupRequest): Lookup
     if (page.length > 0 && bytes > pageBytes) break;
     page.push(record);
   }
+  const last = page.length < rest.length ? page.at(-1) : undefined;
   return {
     records: page.map(toMessage),
-    nextPageToken: page.length < rest.length ? (page.at(-1)?.key ?? '') : '',
+    nextPageToken: last === undefined ? '' : placeOf(last),
     total: found.length,
     keptBack: service !== '' && found.length === 0 && source.withholds(service),
   };
@@ -89,6 +90,12 @@ function toMessage(record: ExportRecord): RecordMessage {
   };
 }
 
-function byKey(left: ExportRecord, right: ExportRecord): number {
-  return left.key < right.key ? -1 : left.key > right.key ? 1 : 0;
+/** Services come first, because the reader may stop at its limit, and an instance is useless without its service. */
+function placeOf({ kind, key }: ExportRecord): string {
+  return kind === 'service' ? ` ${key}` : key;
+}
+
+function byPlace(left: ExportRecord, right: ExportRecord): number {
+  const [one, other] = [placeOf(left), placeOf(right)];
+  return one < other ? -1 : one > other ? 1 : 0;
 }
