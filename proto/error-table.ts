@@ -71,6 +71,7 @@ export const errorTable = {
   'config.yaml-slip': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.colon': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.duplicate-key': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
+  'config.beside-rules': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.no-rules': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'file.encoding': { grpc: 'INVALID_ARGUMENT', exit: 'config' },
   'config.changed-meanwhile': { grpc: 'ABORTED', exit: 'temporary' },

@@ -41,6 +41,15 @@ describe('a file of rules', () => {
     });
   });
 
+  it('may be a whole configuration only for a plan', () => {
+    const isOk = (beside: string) =>
+      [false, true].map((isPlan) => loadRules(`rules:\n${beside}`, 'r.yaml', isPlan).ok);
+    expect(isOk('log: { level: info }')).toEqual([false, true]);
+    expect(isOk('x-lab: &lab { service: lab }')).toEqual([true, true]);
+    for (const stray of ['import: []', 'imprt: []', 'rules.import: []'])
+      expect(isOk(stray)).toEqual([false, false]);
+  });
+
   it('may be empty: everything crosses', () => {
     expect(loadRules('', 'r.yaml')).toMatchObject({ ok: true, rules: { import: [] } });
   });
@@ -49,6 +58,7 @@ describe('a file of rules', () => {
     ['import: 7', 'rules.import cannot be 7 (r.yaml:1): it must be a list.'],
     ['\nimprt: []', 'rules.imprt is not a configuration key (r.yaml:2).'],
     ['absence: graze 1m', 'rules.absence cannot be graze 1m (r.yaml:1): it must be keep, drop,'],
+    ['rules:\n  export: []\nimport: []', 'import is outside “rules:” (r.yaml:3).'],
     ['a: [', 'r.yaml:1:4 is not valid YAML: Flow sequence'],
     ['[[[', 'r.yaml:1:3 is not valid YAML: Flow sequence'],
     [

@@ -4,16 +4,21 @@ import { isMap } from 'yaml';
 import type { Rules } from '../model/rules.ts';
 import { asMeant } from './coerce.ts';
 import { checkValue } from './check.ts';
-import { capped, type ConfigProblem, type ValueSource } from './problems.ts';
+import { configGroups, findKey } from './keys.ts';
+import { retiredKeys } from './layers.ts';
+import { capped, showValue, sourceName, type ConfigProblem, type ValueSource } from './problems.ts';
 import { rulesSchema } from './schema.ts';
-import { colonProblem, readYamlText, syntaxProblem } from './yaml-document.ts';
+import { colonProblem, readYamlText, syntaxProblem, type YamlText } from './yaml-document.ts';
 
 export type LoadedRules =
   | { readonly ok: true; readonly rules: Rules }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
 
-/** Reads `export`, `import` and `absence` at the top level or under `rules:`. Never throws. */
-export function loadRules(text: string, file: string): LoadedRules {
+/**
+ * Reads `export`, `import` and `absence` at the top level or under `rules:`. With `mayHaveSettings`, the text may be a whole
+ * configuration, whose other settings are passed over. Never throws.
+ */
+export function loadRules(text: string, file: string, mayHaveSettings = false): LoadedRules {
   const reading = readYamlText(text, file);
   // The file looks like a table from a spreadsheet.
   if (!reading.ok)
@@ -21,6 +26,8 @@ export function loadRules(text: string, file: string): LoadedRules {
   const { document, innermostLine, toPlain } = reading;
   try {
     const names = isMap(document.contents) && document.contents.has('rules') ? ['rules'] : [];
+    const strays = names.length === 0 ? [] : besideRules(reading, mayHaveSettings);
+    if (strays.length > 0) return { ok: false, problems: capped(strays) };
     const sourceOf = (inner: readonly PropertyKey[]): ValueSource => innermostLine(names, inner);
     const tree = toPlain(document.contents) ?? {};
     if (typeof tree !== 'object' || Array.isArray(tree)) return noRules(text, file);
@@ -35,6 +42,21 @@ export function loadRules(text: string, file: string): LoadedRules {
     // The file has suspiciously many aliases.
     return { ok: false, problems: [syntaxProblem(thrown, file)] };
   }
+}
+
+/** Returns a problem for each key beside `rules:` that would be lost, such as an `import:` without its indentation. */
+function besideRules({ document, lineOf }: YamlText, mayHaveSettings: boolean): ConfigProblem[] {
+  const pairs = isMap(document.contents) ? document.contents.items : [];
+  return pairs.flatMap(({ key }) => {
+    const name = String(key);
+    const isSetting =
+      configGroups.has(name) || retiredKeys.has(name) || findKey(name) !== undefined;
+    // Keys that begin with `x-` hold anchors.
+    if (/^(?:rules$|x-)/.test(name) || (mayHaveSettings && isSetting && !name.startsWith('rules.')))
+      return [];
+    const parameters = { key: showValue(name), source: sourceName(lineOf(key)) };
+    return { code: 'config.beside-rules', parameters };
+  });
 }
 
 /** Returns the problem of a file without rules, such as a list, a text or a table. */

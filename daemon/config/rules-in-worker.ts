@@ -19,11 +19,12 @@ export async function loadRulesInWorker(
   text: string,
   file: string,
   signal: AbortSignal,
+  mayHaveSettings = false,
 ): Promise<LoadedRules> {
   signal.throwIfAborted();
   const worker = new Worker(workerUrl, {
     name: 'rules',
-    workerData: { text, file },
+    workerData: [text, file, mayHaveSettings],
     resourceLimits: { maxOldGenerationSizeMb: maxHeapMb },
   });
   const timeout = AbortSignal.timeout(timeoutMs);

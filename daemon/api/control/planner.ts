@@ -81,7 +81,7 @@ export function createPlanner({
   }
   const plan: Planner['plan'] = async (text, turn) => {
     const loaded =
-      text === undefined ? undefined : await loadRulesInWorker(text, 'rules', turn.signal);
+      text === undefined ? undefined : await loadRulesInWorker(text, 'rules', turn.signal, true);
     if (loaded?.ok === false) {
       return {
         ...viewPlan({ items: [], unchanged: 0, leftOut: [] }),
