@@ -159,6 +159,8 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     trials,
     onApplied(applied) {
       logger.setLevel(applied.log.level);
+      logger.hide(secretsOf(applied));
+      syncer.setWebhooks(applied.notify);
       syncer.setRules(rulesOf(applied), applied.guard);
       syncer.setMove(applied.move);
     },

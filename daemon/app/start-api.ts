@@ -14,7 +14,6 @@ import { portableSettings } from '../config/live/portable.ts';
 import { withRulesInForce } from '../ha/guide/site-settings.ts';
 import { importedSites } from '../ha/guide/parts.ts';
 import { memberChannels } from '../mesh/member-channels.ts';
-import type { Notifier } from '../monitor/notify/notifier.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
 import { SiteHistory } from '../sync/measure/site-history.ts';
 import type { Examined } from '../upgrade/health.ts';
@@ -27,11 +26,11 @@ import { createUpgrades } from './start-upgrades.ts';
 
 /** Starts the control API, management, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
-  const { config, clock, random, loggerOf, onStop } = context;
+  const { config, clock, random, webhooks, loggerOf, onStop } = context;
   await recordChanges(context, parts);
   const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
-  // These need the backend, which in turn asks them for links and failed deliveries.
-  const started: { web?: WebServer | undefined; notifier?: Notifier | undefined } = {};
+  // The page needs the backend, which in turn asks it for links.
+  const started: { web?: WebServer | undefined } = {};
   const fleet = await fleetOf(context, parts);
   const own = { site: parts.site.cluster, node: parts.site.node };
   const reach = fleet && reachOf(fleet, own, () => importedSites(parts));
@@ -49,7 +48,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
       if (started.web === undefined) throw new SyncerError('ui.not-served');
       return started.web.link(person);
     },
-    failingWebhooks: () => started.notifier?.failures() ?? [],
+    failingWebhooks: () => webhooks.failures(),
   });
   const observe = (withFigures: boolean) =>
     observeSites(parts.engine.status(), withFigures ? backend.exportStatuses() : [], clock.nowMs());
@@ -62,18 +61,20 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('web', () => started.web?.stop());
   const metrics = await servePrometheus(config, backend);
   onStop('metrics', () => metrics?.close());
-  started.notifier = startNotifications(config, backend, parts.replicaQueries, {
-    random,
-    logger: loggerOf('notify'),
-  });
-  onStop('notifications', () => started.notifier?.stop());
+  webhooks.run((notify) =>
+    startNotifications({ ...config, notify }, backend, parts.replicaQueries, {
+      random,
+      logger: loggerOf('notify'),
+    }),
+  );
+  onStop('notifications', () => webhooks.stop());
   watchTrial();
   return { control, web: started.web, metrics, onTrial: { examined, reach } };
 }
 
 async function fleetOf(
   { version, configAccess, rules, clock, random, loggerOf }: StartContext,
-  { site, transport, localStore: store }: ControlParts,
+  { site, transport, coordinator, localStore: store }: ControlParts,
 ): Promise<Fleet | undefined> {
   const {
     node,
@@ -94,6 +95,7 @@ async function fleetOf(
     channels,
     auth,
     store,
+    audit: coordinator.store.audit,
     clock,
     random,
     logger,

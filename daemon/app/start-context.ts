@@ -11,6 +11,7 @@ import type { Config } from '../config/schema.ts';
 import type { Clock } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
 import type { Random } from '../support/random.ts';
+import type { Webhooks } from './webhooks.ts';
 
 /** What a syncer needs in addition to its configuration. */
 export interface SyncerDependencies {
@@ -42,6 +43,7 @@ export type ExitReason =
 export interface StartContext extends SyncerDependencies {
   readonly config: Config;
   readonly random: Random;
+  readonly webhooks: Webhooks;
   readonly loggerOf: (part: string) => Logger;
   /** Adds a step to the shutdown, which runs its steps in reverse order, also after a failed start. */
   readonly onStop: (name: string, stop: () => void | Promise<void>) => void;

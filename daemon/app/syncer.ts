@@ -26,6 +26,7 @@ import {
 } from './start-mesh.ts';
 import { createSync, openSite, openStores } from './start-site.ts';
 import type { OnTrial } from './watch-trial.ts';
+import { Webhooks } from './webhooks.ts';
 
 export interface Syncer {
   /**
@@ -38,6 +39,7 @@ export interface Syncer {
   /** Applies new rules at once. */
   setRules(rules: Rules, limits: GuardLimits): void;
   setMove(settings: Config['move']): void;
+  setWebhooks(settings: Config['notify']): void;
   /** Copies that other rules would remove. Empty before the start. */
   lossesUnder(rules: Rules): readonly RuleLoss[];
   /** Whether enough is known to tell. */
@@ -74,6 +76,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     ...deps,
     config,
     random: systemRandom,
+    webhooks: new Webhooks(config.notify),
     loggerOf: (part) => logger.child({ part }),
     onStop: (name, run) => shutdown.add(name, run),
     requestExit(reason) {
@@ -168,6 +171,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     onTrial: () => onTrial,
     requestRestart: () => context.requestExit('restart'),
     setRules: (rules, limits) => engine?.setRules(rules, limits),
+    setWebhooks: (settings) => context.webhooks.set(settings),
     setMove: (settings) => engine?.setMove(moveOf(settings)),
     lossesUnder: (rules) => (engine === undefined ? [] : lossesUnder(engine, rules)),
     knowsLosses: () => engine !== undefined && knowsLosses(engine, context.clock.nowMs()),

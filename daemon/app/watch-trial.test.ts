@@ -79,7 +79,7 @@ const fromAfar = (values: object) => async (daemon: Daemon) =>
 const operations: Record<string, [(daemon: Daemon) => unknown, object?]> = {
   'no operation': [() => undefined],
   'another address from afar': [fromAfar({ 'rpc.bind': '0.0.0.0:31191' })],
-  'a password from afar': [fromAfar({ 'notify.secret': 'hunter23' })],
+  'a password from afar': [fromAfar({ 'registry.credentials.token': 'hunter23' })],
   'rules from afar': [fromAfar({ 'guard.count': 7 }), { guard: { count: 7 } }],
   'config apply': [fromAfar({})],
   'a dismissal': [({ access }) => access.dismissTrial()],
@@ -137,6 +137,7 @@ describe.each(Object.entries(faults))(
       await lockedOut.wait(125);
       expect([lockedOut.undos, lockedOut.config?.gossip.profile]).toEqual([1, 'lan']);
       expect(lockedOut.config).toMatchObject({ ...kept, notify: { secret: 'hunter22' } });
+      expect(lockedOut.config?.registry.credentials.token).toBeUndefined();
       expect(lockedOut.warning()).toContain('No manager reached the syncer');
 
       reached.facts.hasManager = true;
@@ -179,15 +180,18 @@ it.each([
 });
 
 it('undoes a change after two minutes, and reports its fields without secrets for a day', async () => {
-  const daemon = await restarted({ 'peers.relayThrough': ['a', 'b'], 'notify.secret': 'hunter23' });
+  const daemon = await restarted({
+    'peers.relayThrough': ['a', 'b'],
+    'registry.credentials.token': 'hunter23',
+  });
   await daemon.wait(119);
   expect(daemon.undos).toBe(0);
   await daemon.wait(1);
   expect(daemon.text()).toBe(former);
   expect(daemon.warning()).toBe(
-    'the change of “Relays” to a, b, “Signing secret” by alice@ops was undone. No manager reached the syncer within 120 s.',
+    'the change of “Token”, “Relays” to a, b by alice@ops was undone. No manager reached the syncer within 120 s.',
   );
-  expect(daemon.warning('zh-CN')).toMatch(/^alice@ops 对“[^.]+”（改为 a, b）、“[^.]+”的更改已还原/);
+  expect(daemon.warning('zh-CN')).toMatch(/^alice@ops 对“[^.]+”、“[^.]+”（改为 a, b）的更改已还原/);
   expect(takeUndo(daemon.trials.change)).toBe(true);
   expect(takeUndo(daemon.start().trials.change)).toBe(false);
   expect(readFileSync(dataPath(daemon.dataDir, 'trial.json'), 'utf8')).not.toContain('hunter2');

@@ -42,7 +42,13 @@ export function cliFixture() {
 
   async function run(
     argv: readonly string[],
-    more: { terminal?: boolean; noColour?: string; clock?: Clock; token?: string } = {},
+    more: {
+      terminal?: boolean;
+      noColour?: string;
+      clock?: Clock;
+      token?: string;
+      environment?: Record<string, string>;
+    } = {},
   ): Promise<Run> {
     let out = '';
     let error = '';
@@ -54,6 +60,7 @@ export function cliFixture() {
         LANG: 'C',
         ...(more.noColour === undefined ? {} : { NO_COLOR: more.noColour }),
         ...(more.token === undefined ? {} : { SYNCER_TOKEN: more.token }),
+        ...more.environment,
       },
       isTerminal: more.terminal ?? false,
       columns: 80,

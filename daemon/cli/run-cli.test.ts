@@ -31,19 +31,6 @@ it('keeps the process alive for as long as a command runs', async () => {
   expect(cleared).toHaveBeenCalledWith(timers.find((timer) => timer.hasRef()) ?? 'none');
 });
 
-it('changes the file that the running daemon reads', async () => {
-  const file = join(directory, 'own.yaml');
-  await writeFile(file, 'node: bj-1\n');
-  const view = backend.config.view();
-  const shown = vi.spyOn(backend.config, 'view').mockReturnValue({ ...view, file });
-  onTestFinished(() => shown.mockRestore());
-  const set = ['config', 'set', 'guard.count=70', 'clusterName=1.10'];
-  expect((await run(set)).out).toContain(file);
-  expect(await readFile(file, 'utf8')).toBe(
-    'node: bj-1\nguard:\n  count: 70\nclusterName: "1.10"\n',
-  );
-});
-
 it('says that a retired key has no effect', async () => {
   const file = join(directory, 'retired.yaml');
   await writeFile(file, 'node: bj-1\n');
@@ -51,7 +38,7 @@ it('says that a retired key has no effect', async () => {
   expect([code, error]).toEqual([0, 'compatibility no longer exists, and is ignored.\n']);
 });
 
-it('shows what flags and variables of the running daemon set, and does not change that in its file', async () => {
+it('shows what flags and variables of the running daemon set', async () => {
   const file = join(directory, 'flags.yaml');
   await writeFile(file, 'clusterName: beijing\n');
   const view = backend.config.view();
@@ -67,38 +54,6 @@ it('shows what flags and variables of the running daemon set, and does not chang
   expect((await run(['config', 'show', '--lang', 'zh'])).out).toMatch(/node +bj-1 +自动推导/);
   const { entries } = JSON.parse((await run(['config', 'show', '--json'])).out);
   expect(entries).toContainEqual(expect.objectContaining({ ...ofFlag, from: 'flag', live: false }));
-  const changed = await run(['config', 'set', 'clusterName=osaka']);
-  expect(changed).toMatchObject({ code: exitCodes.config, out: '' });
-  expect(changed.error).toContain('--cluster-name');
-  expect(await readFile(file, 'utf8')).toBe('clusterName: beijing\n');
-});
-
-it('lets the running daemon judge its file, because it has variables of its own', async () => {
-  const file = join(directory, 'account.yaml');
-  const account = 'registry: { credentials: { account: syncer } }\n';
-  await writeFile(file, account);
-  const view = backend.config.view();
-  const shown = vi.spyOn(backend.config, 'view').mockReturnValue({ ...view, file });
-  onTestFinished(() => shown.mockRestore());
-  const set = ['config', 'set', '--config', file, 'guard.count=70'];
-  expect(await run(set)).toMatchObject({ code: 0, error: '' });
-  expect(await readFile(file, 'utf8')).toContain('count: 70');
-  const losses = [{ service: 'orders', cluster: 'shanghai', count: 12 }];
-  const judged = vi
-    .spyOn(backend.config, 'validate')
-    .mockReturnValue({ problems: [], restartKeys: [], losses });
-  onTestFinished(() => judged.mockRestore());
-  expect((await run([...set, 'rules.absence=drop'])).out).toContain('12 copies');
-  const parameters = { key: 'guard.count', source: 'own.yaml:1' };
-  const expects = { key: 'config.expects.some-value', parameters: {} } as const;
-  const wrong = { code: 'config.missing-value', key: 'guard.count', parameters, expects } as const;
-  judged.mockReturnValue({ problems: [wrong], restartKeys: [] });
-  for (const words of [['check'], ['rollback'], ['set', 'guard.share=0.5']]) {
-    const { code, error } = await run(['config', ...words]);
-    expect(code).toBe(exitCodes.config);
-    expect(error).toContain('guard.count has no value (own.yaml:1)');
-  }
-  expect(await readFile(file, 'utf8')).toContain('count: 70');
 });
 
 it('says that one site stays paused while all are', async () => {

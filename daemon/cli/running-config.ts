@@ -10,15 +10,14 @@ import type {
   ConfigEntry,
   ConfigProblem as RenderedProblem,
   ConfigState,
-  ValidateConfigRequest,
-  ValidateConfigResponse,
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { parametersOf } from '../../proto/status/health.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
+import type { ConfigInput } from '../config/input.ts';
 import { readEnvironment } from '../config/layers.ts';
 import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
 import { redacted } from '../../proto/text/redact.ts';
-import type { ConfigEdit, ConfigError, ConfigValidation } from '../config/live/types.ts';
+import type { ConfigEdit, ConfigError } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
 import { configInput, orOfService } from './config-options.ts';
 import type { Session } from './session.ts';
@@ -35,68 +34,64 @@ export interface RunningConfig {
   };
 }
 
-/** Returns the configuration that the options mean. Rejects if a daemon runs that does not answer, or several do. */
+/**
+ * Returns the configuration that the options mean. Other flags or variables than the daemon's describe another
+ * configuration, which is shown or checked without it. Rejects if a daemon runs that does not answer, or several do.
+ */
 export async function runningConfig(
   session: Session,
   options: OptionValues,
 ): Promise<RunningConfig> {
-  const { io } = session;
+  const { io, target } = session;
   const input = configInput(options, io);
   const alone = { options: orOfService(options, io) };
-  const isNamed = session.target === undefined && isFileNamed(input);
-  const flag = Object.keys(input.flags).find((name) => name !== 'dataDir');
-  if (session.target !== undefined && flag !== undefined) {
-    throw new SyncerError('manage.local-flag', {
-      flag: flag.replaceAll(/[A-Z]/g, '-$&').toLowerCase(),
-    });
-  }
-  // Other settings, or a file here while the daemon is elsewhere.
-  const isOther = Object.keys(input.flags).some((flag) => !['config', 'dataDir'].includes(flag));
-  if (isOther || (isNamed && session.isElsewhere)) return alone;
+  const hasFlags = Object.keys(input.flags).some((flag) => !['config', 'dataDir'].includes(flag));
+  if (hasFlags && target === undefined) return alone;
+  const daemon = await daemonOf(session, input, isFileNamed(input));
+  if (daemon === undefined) return alone;
+  if (isFileNamed(input) || session.isElsewhere) return { options, daemon };
+  const sources = new Set(['SYNCER_DATA_DIR', ...daemon.state.entries.map(({ source }) => source)]);
+  const typed = [...readEnvironment(io.environment).values.values()].map(({ source }) => source);
+  if (typed.some((one) => one.kind === 'environment' && !sources.has(one.name))) return alone;
+  becomeDaemonUser();
+  const { file } = daemon.state;
+  const dataDir = JSON.parse(daemon.entries.get('dataDir')?.valueJson ?? 'null') as unknown;
+  const own = {
+    ...(existsSync(file) && { config: file }),
+    ...(typeof dataDir === 'string' && { dataDir }),
+  };
+  return { options: { ...options, ...own }, daemon };
+}
+
+/** Returns the daemon of the session, if one runs. With `isNamed`, it has to read the file of `input`. */
+export async function daemonOf(
+  session: Session,
+  input: ConfigInput,
+  isNamed: boolean,
+): Promise<RunningConfig['daemon']> {
+  const { target } = session;
+  if (target !== undefined) refuseLocalFlags(input);
+  const needsFile = isNamed && target === undefined;
+  if (needsFile && session.isElsewhere) return undefined;
   try {
     const client = await session.connect();
     const state = await client.call('getConfig', {});
-    const entries = new Map(state.entries.map((entry) => [entry.key, entry]));
-    const daemon = { client, state, entries };
-    if (isNamed) {
-      const isSame = resolve(configFileOf(input) ?? '') === resolve(state.file);
-      return isSame ? { options, daemon } : alone;
-    }
-    if (session.isElsewhere) return { options, daemon };
-    const sources = new Set(state.entries.map(({ source }) => source));
-    const typed = [...readEnvironment(io.environment).values.values()].map(({ source }) => source);
-    const isOfShell = typed.some(
-      (source) =>
-        source.kind === 'environment' &&
-        source.name !== 'SYNCER_DATA_DIR' &&
-        !sources.has(source.name),
-    );
-    if (isOfShell) return alone;
-    becomeDaemonUser();
-    // Without a file yet, a change creates one in the daemon's data directory.
-    const dataDir = JSON.parse(entries.get('dataDir')?.valueJson ?? 'null') as unknown;
-    const target = {
-      ...(existsSync(state.file) ? { config: state.file } : {}),
-      ...(typeof dataDir === 'string' ? { dataDir } : {}),
-    };
-    return { options: { ...options, ...target }, daemon };
+    if (needsFile && resolve(configFileOf(input) ?? '') !== resolve(state.file)) return undefined;
+    return { client, state, entries: new Map(state.entries.map((entry) => [entry.key, entry])) };
   } catch (error) {
     const isNone = error instanceof SyncerError && error.code === 'control.not-running';
-    if (isNamed || (isNone && session.target === undefined)) return alone;
+    if (needsFile || (isNone && target === undefined)) return undefined;
     throw error;
   }
 }
 
-/** Returns what the daemon says of a change of its file. */
-export async function fetchChangeVerdict(
-  session: Session,
-  client: ControlClient,
-  edits: readonly ConfigEdit[],
-  extras: Omit<ValidateConfigRequest, 'changes'> = {},
-): Promise<ConfigValidation & Pick<ValidateConfigResponse, 'trial'>> {
-  const changes = changesOf(edits);
-  const { problems, ...rest } = await client.call('validateConfig', { changes, ...extras });
-  return { ...rest, problems: errorsFrom(session, problems) };
+/** For a command with `--at`. */
+export function refuseLocalFlags({ flags }: ConfigInput): void {
+  const flag = Object.keys(flags).find((name) => name !== 'dataDir');
+  if (flag === undefined) return;
+  throw new SyncerError('manage.local-flag', {
+    flag: flag.replaceAll(/[A-Z]/g, '-$&').toLowerCase(),
+  });
 }
 
 /** Returns edits as they travel. */

@@ -94,6 +94,11 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
       outcomeOf(await ask(changed, 'set', ['--changes', file, ...more])),
     );
   };
+  const rollBack = async (backTo: string | undefined, more: readonly string[]) => {
+    // Without a daemon, no change waits for a restart.
+    if (backTo === 'running') throw new SyncerError('config.no-undo', { why: 'undone', name: '' });
+    return outcomeOf(await ask(changed, 'rollback', more));
+  };
   return {
     async config(): Promise<ConfigState> {
       const { entries, ...rest } = await ask(shown, 'show');
@@ -110,14 +115,15 @@ export function configFileHandlers(parts: ConfigFileOptions): ConfigHandlers {
         })),
       };
     },
-    async validateConfig({ changes }): Promise<ValidateConfigResponse> {
-      const { problems, restartKeys } = await set(changes, ['--dry-run']);
+    async validateConfig({ changes, backTo }): Promise<ValidateConfigResponse> {
+      const { problems, restartKeys } = backTo
+        ? await rollBack(backTo, ['--dry-run'])
+        : await set(changes, ['--dry-run']);
       return { problems, restartKeys, losses: [], values: [] };
     },
     applyConfig: ({ changes, expectedVersion }) => set(changes, ['--expect', expectedVersion]),
-    async rollBackConfig({ expectedVersion }) {
-      return outcomeOf(await ask(changed, 'rollback', ['--expect', expectedVersion]));
-    },
+    rollBackConfig: ({ expectedVersion, backTo }) =>
+      rollBack(backTo, ['--expect', expectedVersion]),
   };
 }
 

@@ -3,14 +3,22 @@
 
 import type { ManagedSite } from '../gen/syncer/control/v1/control.ts';
 import type { Translate } from '../text/translate.ts';
-import type { Action, AnyAction, Effects, Report, Site, Summary } from './action.ts';
+import {
+  codeOf,
+  type Action,
+  type AnyAction,
+  type Effects,
+  type Report,
+  type Site,
+  type Summary,
+} from './action.ts';
 
 export interface Planned<Plan> {
   readonly state: 'planned';
   readonly plan: Plan;
   readonly summary: Summary;
-  /** Set if it takes the place of a smaller plan, to which a person had agreed. */
-  readonly hasGrown?: true;
+  /** Set if it takes the place of a plan to which a person had agreed: that was smaller, or made on other settings. */
+  readonly again?: 'grown' | 'outdated';
 }
 
 export interface Applied<Result> {
@@ -54,7 +62,7 @@ export async function grownPlan<Plan, Result>(
   if (action.effects === undefined) return undefined;
   const present = await planAt(action, site, t);
   const hasGrown = exceeds(action.effects(present.plan), action.effects(shown));
-  return hasGrown ? { ...present, hasGrown } : undefined;
+  return hasGrown ? { ...present, again: 'grown' } : undefined;
 }
 
 export async function applyAt<Plan, Result>(
@@ -65,6 +73,25 @@ export async function applyAt<Plan, Result>(
 ): Promise<Applied<Result>> {
   const result = await action.apply(site, plan);
   return { state: 'applied', result, report: action.report(result, t) };
+}
+
+/** Like `applyAt`, but returns a new plan if the site's settings are no longer those of `plan`. */
+export async function applyOrPlanAgain<Plan, Result>(
+  action: Action<Plan, Result>,
+  site: Site,
+  plan: Plan,
+  t: Translate,
+): Promise<Applied<Result> | Planned<Plan>> {
+  try {
+    return await applyAt(action, site, plan, t);
+  } catch (error) {
+    if (!isConflict(error)) throw error;
+    return { ...(await planAt(action, site, t)), again: 'outdated' };
+  }
+}
+
+export function isConflict(error: unknown): boolean {
+  return codeOf(error) === 'config.changed-meanwhile';
 }
 
 /**

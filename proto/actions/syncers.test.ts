@@ -1,6 +1,7 @@
 // Actions at a site of three syncers.
 
 import { expect, it } from 'vitest';
+import { SyncerError } from '../errors.ts';
 import { ConfigState, ValidateConfigResponse } from '../gen/syncer/control/v1/control.ts';
 import { textOf } from '../status/health.ts';
 import { createTranslator } from '../text/translate.ts';
@@ -8,6 +9,7 @@ import type { AnyAction, Daemon, Site } from './action.ts';
 import { restart } from './restart.ts';
 import { applyAt, planAt } from './run.ts';
 import { changeSettings } from './settings.ts';
+import { rollBack, undoWaiting } from './undo.ts';
 
 const t = createTranslator('en');
 const entries = [
@@ -15,6 +17,7 @@ const entries = [
   { key: 'registry.credentials.password', field: { secret: true } },
   { key: 'rpc.bind', field: {} },
   { key: 'guard.count', field: {}, live: true },
+  { key: 'notify.urls', field: { secret: true }, live: true },
 ];
 const undone = { code: 'config-undone', text: textOf('ui.settings.apply') };
 
@@ -24,6 +27,8 @@ function siteOf({
   status = 'failed',
   hangs = '',
   undoes = '',
+  fails = '',
+  changedOther = '',
   trusted = ['a', 'b', 'c'],
 } = {}) {
   const sent: string[] = [];
@@ -42,8 +47,17 @@ function siteOf({
       state: async () => ({ summary: { conditions: node === undoes && starts() ? [undone] : [] } }),
       restart: async () => sent.push(`restart ${node}`),
       config: async () => ConfigState.fromPartial({ version: node, entries }),
-      validateConfig: async () => ValidateConfigResponse.create(),
+      validateConfig: async () =>
+        ValidateConfigResponse.fromPartial({
+          values: [{ key: node === changedOther ? 'rpc.bind' : 'notify.urls' }],
+        }),
+      async rollBackConfig() {
+        sent.push(`roll back ${node}`);
+        return { version: 'next', problems: [], restartKeys: [] };
+      },
       async applyConfig({ expectedVersion, changes }: any) {
+        if (node === fails)
+          throw new SyncerError('settings.unwritable', { file: 'f.yaml', reason: 'disk full' });
         sent.push(`${node} at ${expectedVersion}: ${changes.map(({ key }: any) => key).join()}`);
         return { version: 'next', problems: [], restartKeys: [] };
       },
@@ -98,6 +112,34 @@ it('gives the keys of the site to each syncer, and rules and the keys of a machi
     warnings: expect.stringContaining('so b, c will keep the old value'),
   });
 });
+
+it('gives a webhook to each syncer, although it needs no restart', async () => {
+  expect(await outcomeOf(set('notify.urls'), siteOf())).toMatchObject({
+    sent: ['a at a: notify.urls', 'b at b: notify.urls', 'c at c: notify.urls'],
+    isIncomplete: false,
+  });
+});
+
+it.each([
+  [{ down: 'b' }, 'b cannot be reached'],
+  [{ trusted: ['a', 'c'] }, 'gets a secret only if you choose it by name'],
+  [{ fails: 'b' }, 'disk full'],
+])('says why a change is not done at a syncer: %j', async (site, reason) => {
+  const { text, isIncomplete } = await outcomeOf(set('notify.urls'), siteOf(site));
+  expect(isIncomplete).toBe(true);
+  expect(text).toContain('Not done at b.');
+  expect(text).toContain(reason);
+});
+
+it.each([rollBack, undoWaiting])(
+  'goes back only at the syncers that have the same change',
+  async (action) => {
+    expect(await outcomeOf(action(), siteOf({ changedOther: 'b' }))).toMatchObject({
+      sent: ['roll back a', 'roll back c'],
+      text: expect.stringContaining('Not done at b. The last changes at b were other ones'),
+    });
+  },
+);
 
 it('is not done with the key of a machine if the site is one of many', async () => {
   const { site, sent } = siteOf();

@@ -23,6 +23,7 @@ export const page = z.strictObject({
   sortBy: name,
   descending: z.boolean(),
 });
+export const backTo = z.enum(['previous', 'running']).optional();
 export const changes = z
   .array(z.strictObject({ key: name, valueJson: z.string().max(65_536).optional() }))
   .max(1000);

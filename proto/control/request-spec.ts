@@ -18,6 +18,8 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
    */
   readonly role: Role;
   readonly allowsManagers: boolean;
+  /** It changes nothing, and needs more than a viewer because of what it reads. */
+  readonly onlyReads?: true;
   /** Repeats the .proto for the page, which cannot load gRPC. The compiler checks that both agree. */
   readonly stream?: boolean;
   /**
@@ -33,6 +35,13 @@ export interface RequestSpec<Request = unknown, Response = unknown> {
 
 export type MappedRoute<Request, Response> = Route<unknown, Request, Response> &
   Required<Pick<Route<unknown, Request>, 'toRequest'>>;
+
+export function changesSomething({
+  role,
+  onlyReads,
+}: Pick<RequestSpec, 'role' | 'onlyReads'>): boolean {
+  return role !== 'viewer' && onlyReads !== true;
+}
 
 /** For a request that a manager may send too. */
 export const managed = (role: Role) => ({ role, allowsManagers: true });

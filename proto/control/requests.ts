@@ -7,6 +7,7 @@ import { controlApi } from './api-version.ts';
 import { demoActions } from './demo.ts';
 import { pauseDirections } from './pause-choices.ts';
 import {
+  backTo,
   body,
   callsChange,
   changes,
@@ -402,21 +403,26 @@ export const requests = {
   getConfig: { ...managed('viewer'), routes: { config: empty } },
   validateConfig: {
     ...managed('administrator'),
-    routes: { validateConfig: body({ changes, withChecks: flag, withValues: flag }) },
+    onlyReads: true,
+    routes: { validateConfig: body({ changes, withChecks: flag, withValues: flag, backTo }) },
   },
-  testWebhooks: { ...managed('administrator'), routes: { testWebhooks: body({ changes }) } },
+  testWebhooks: {
+    ...managed('administrator'),
+    onlyReads: true,
+    routes: { testWebhooks: body({ changes }) },
+  },
   applyConfig: {
     ...managed('administrator'),
-    routes: { applyConfig: body({ expectedVersion: name, changes }) },
+    routes: { applyConfig: body({ expectedVersion: name, changes, overwrite: flag }) },
   },
   rollBackConfig: {
     ...managed('administrator'),
-    routes: { rollBackConfig: body({ expectedVersion: name }) },
+    routes: { rollBackConfig: body({ expectedVersion: name, backTo }) },
   },
   dismissTrial: { ...managed('administrator'), routes: { dismissTrial: body({}) } },
 
   whoAmI: { ...managed('viewer'), routes: { whoAmI: empty } },
-  listTokens: { ...local('administrator'), routes: { tokens: empty } },
+  listTokens: { ...local('administrator'), onlyReads: true, routes: { tokens: empty } },
   createToken: {
     ...local('administrator'),
     routes: { createToken: body({ name, role: name, forMs: z.number().positive().optional() }) },
@@ -484,6 +490,7 @@ export const requests = {
   },
   probeAddress: {
     ...managed('administrator'),
+    onlyReads: true,
     routes: {
       probeRegistry: probe('registry'),
       probeJoin: probe('join'),

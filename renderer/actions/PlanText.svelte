@@ -22,8 +22,8 @@
   {#each notes as note, index (index)}<p class:second={counts === undefined}>{note}</p>{/each}
 {/snippet}
 
-{#if planned.hasGrown}
-  <p class={look} data-tone="warn" role="alert">{language.t('action.grown')}</p>
+{#if planned.again}
+  <p class={look} data-tone="warn" role="alert">{language.t(`action.${planned.again}`)}</p>
 {/if}
 {#if counts !== undefined}{@render noted()}{/if}
 {#if children !== undefined && kind !== 'refused'}

@@ -2,8 +2,8 @@
 
 import { codeOf, type Action, type Site } from '../../proto/actions/action.ts';
 import {
-  applyAt,
   applyInOrder,
+  applyOrPlanAgain,
   grownPlan,
   isFeasible,
   planAt,
@@ -68,7 +68,7 @@ export class Run<Plan, Result> {
     this.phase = 'planned';
   }
 
-  /** Returns to `planned` if a plan has grown. */
+  /** Returns to `planned` if a plan has grown, or is outdated. */
   async apply(): Promise<void> {
     if (this.phase !== 'planned') return;
     this.phase = 'running';
@@ -84,9 +84,8 @@ export class Run<Plan, Result> {
     await applyInOrder(this.#action, open(), step, ({ status }) =>
       status.state === 'planned' ? status.summary : undefined,
     );
-    for (const row of open()) if (!('hasGrown' in row.status)) row.status = { state: 'stopped' };
-    const hasGrown = open().length > 0;
-    this.phase = hasGrown ? 'planned' : 'over';
+    for (const row of open()) if (!('again' in row.status)) row.status = { state: 'stopped' };
+    this.phase = open().length > 0 ? 'planned' : 'over';
   }
 
   /** Leaves out the sites whose turn has not come. */
@@ -108,10 +107,9 @@ export class Run<Plan, Result> {
     try {
       const grown = await grownPlan(this.#action, site, plan, this.#t);
       isSent = grown === undefined;
-      row.status = grown ?? {
-        ...(await applyAt(this.#action, { ...site, onProgress }, plan, this.#t)),
-        plan,
-      };
+      const next =
+        grown ?? (await applyOrPlanAgain(this.#action, { ...site, onProgress }, plan, this.#t));
+      row.status = next.state === 'planned' ? next : { ...next, plan };
     } catch (error) {
       const isLost = isSent && isOfConnection(error) && codeOf(error) !== 'manage.away';
       row.status = { state: isLost ? 'unconfirmed' : 'failed', error };

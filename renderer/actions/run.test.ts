@@ -49,7 +49,7 @@ async function resultOf(run: Run<unknown, unknown>): Promise<Record<string, stri
   return Object.fromEntries(
     run.rows.map(({ site, status }) => [
       site.name,
-      'hasGrown' in status ? 'grown' : outcomeOf(status),
+      'again' in status ? status.again : outcomeOf(status),
     ]),
   );
 }
@@ -137,6 +137,23 @@ it('changes a setting at the version that each plan has read', async () => {
   expect(run.plans.map(({ summary }) => summary.lines)).toEqual([['7 → 9']]);
   expect(await resultOf(run)).toEqual({ a: 'skipped', b: 'done' });
   expect(applyConfig.mock.calls).toEqual([[{ expectedVersion: 'b', changes }]]);
+});
+
+it('shows the plan again if the settings have changed, and then applies it', async () => {
+  const changes = [{ key: 'guard.count', valueJson: '9' }];
+  let version = '7';
+  const run = await planned(changeSettings({ changes }), ['a'], () => ({
+    config: () => configOf(version, 'guard.count', version)(),
+    validateConfig: async () => ValidateConfigResponse.create(),
+    async applyConfig({ expectedVersion }) {
+      if (expectedVersion === version) return applied();
+      throw new SyncerError('config.changed-meanwhile', { expected: '7', found: version });
+    },
+  }));
+  version = '8';
+  expect(await resultOf(run)).toEqual({ a: 'outdated' });
+  expect(run.plans.map(({ summary }) => summary.lines)).toEqual([['8 → 9']]);
+  expect(await resultOf(run)).toEqual({ a: 'done' });
 });
 
 it('dismisses and resumes only what a site has itself', async () => {

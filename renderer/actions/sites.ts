@@ -2,7 +2,7 @@
 
 import type { Action, Effects, Site } from '../../proto/actions/action.ts';
 import type { Fleet } from '../../proto/actions/fleet.ts';
-import { applyAt, exceeds, ownRank, rankOf } from '../../proto/actions/run.ts';
+import { applyAt, exceeds, isConflict, ownRank, rankOf } from '../../proto/actions/run.ts';
 import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
 import { SyncerError } from '../../proto/errors.ts';
@@ -59,12 +59,8 @@ export async function perform<Plan, Result>(
 ): Promise<boolean> {
   try {
     const site = shownAsSite(daemon);
-    const { report } = await applyAt(
-      action,
-      site,
-      action.unplanned ?? (await action.plan(site)),
-      t,
-    );
+    const plan = action.unplanned ?? (await action.plan(site));
+    const { report } = await applyAt(action, site, plan, t);
     const text = report.lines.join(' ');
     if (report.isIncomplete === true) toasts.failed(text, '');
     else toasts.done(text);
@@ -80,12 +76,13 @@ export async function applyShown<Plan, Result>(
   action: Pick<Action<Plan, Result>, 'plan' | 'effects' | 'apply'>,
   daemon: DaemonClient,
   shown: Effects,
-): Promise<Result | 'grown' | undefined> {
+): Promise<Result | 'grown' | 'outdated' | undefined> {
   try {
     const site = shownAsSite(daemon);
     const plan = await action.plan(site);
     return exceeds(action.effects?.(plan) ?? [], shown) ? 'grown' : await action.apply(site, plan);
   } catch (error) {
+    if (isConflict(error)) return 'outdated';
     noteFailure(error, t);
     return undefined;
   }

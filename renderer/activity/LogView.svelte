@@ -62,6 +62,7 @@
     'settled',
     'signed-in',
     'configured',
+    'managed',
     'token-made',
     'token-withdrawn',
     'manager-allowed',

@@ -1,7 +1,8 @@
 <!-- Takes one change back and keeps the later ones. Its plan is shown first. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { SettingsPlan, SettingsResult } from '../../proto/actions/settings.ts';
+  import type { SettingsPlan } from '../../proto/actions/settings-plan.ts';
+  import type { SettingsResult } from '../../proto/actions/settings.ts';
   import { undoChange } from '../../proto/actions/undo.ts';
   import type { RecordedChange } from '../../proto/gen/syncer/control/v1/changes.ts';
   import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
@@ -35,8 +36,8 @@
         }),
       );
 
-  function ondone({ problems }: SettingsResult, { effects }: SettingsPlan): void {
-    if (problems.length === 0) watchChange(effects);
+  function ondone({ problems, version }: SettingsResult, { effects }: SettingsPlan): void {
+    if (problems.length === 0) watchChange(effects, version);
   }
 </script>
 

@@ -114,7 +114,9 @@
     const action = replaceRules(base?.version ?? '', text);
     const result = await applyShown(action, daemon, amountsOf({ losses: [], effects: shown }));
     const refusals =
-      result === 'grown' ? [t('action.grown')] : result && problemLines(result.problems, t);
+      typeof result === 'string'
+        ? [t(`action.${result}`)]
+        : result && problemLines(result.problems, t);
     const isDone = refusals?.length === 0;
     if (isDone) watchChange(shown);
     else if (refusals !== undefined) toasts.failed(refusals.join(' '), '');

@@ -1,7 +1,6 @@
 <!-- Stays in view while there are changes: discards them, or reviews and applies them. -->
 <script lang="ts">
   import { changeSettings, type SettingsResult } from '../../proto/actions/settings.ts';
-  import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
   import { applyShown } from '../actions/sites.ts';
   import Button from '../components/Button.svelte';
   import { getHost } from '../lib/context.ts';
@@ -10,16 +9,17 @@
   import { draftsOf } from './drafts.svelte.ts';
 
   interface Props {
-    entries: readonly ConfigEntry[];
+    /** Of the configuration that the page shows. */
     version: string;
     /** Without a result if the request has failed. */
     onapplied: (result?: SettingsResult) => Promise<void>;
   }
-  const { entries, version, onapplied }: Props = $props();
+  const { version, onapplied }: Props = $props();
   const { t } = language;
   const { daemon } = getHost();
   const drafts = draftsOf(daemon);
-  let asking = $state(false);
+  /** Why the dialog is open. */
+  let asking = $state<'review' | 'grown' | 'outdated' | undefined>();
   let busy = $state(false);
 
   const errors = $derived(drafts.problems.length + drafts.unreadable);
@@ -33,8 +33,8 @@
     busy = true;
     const action = changeSettings({ changes: [...drafts.changes], expectedVersion: version });
     const result = await applyShown(action, daemon, []);
-    if (result === 'grown') asking = true;
-    else await onapplied(result);
+    await onapplied(typeof result === 'string' ? undefined : result);
+    if (typeof result === 'string') asking = result;
     busy = false;
   }
 </script>
@@ -52,7 +52,7 @@
     <Button
       kind="main"
       disabled={blocked || busy}
-      onclick={() => (isPlain ? void confirm() : (asking = true))}
+      onclick={() => (isPlain ? void confirm() : (asking = 'review'))}
     >
       {isPlain && !blocked ? t('ui.settings.apply') : t('ui.settings.review')}
     </Button>
@@ -60,10 +60,9 @@
 {/if}
 {#if asking}
   <ApplyDialog
-    {entries}
-    {version}
+    isOutdated={asking === 'outdated'}
     ondone={(result: SettingsResult) => void onapplied(result)}
-    onclose={() => (asking = false)}
+    onclose={() => (asking = undefined)}
   />
 {/if}
 

@@ -10,6 +10,7 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
+  import { loadPart } from '../lib/load-part.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
   import { overallState } from '../shell/overall-state.ts';
   import { judgeChange, type Health } from './change-verdict.ts';
@@ -17,13 +18,14 @@
     changeWatch,
     healthNow,
     undoWatched,
-    versionNow,
     watchedSeconds,
+    type EarlierChange,
   } from './change-watch.svelte.ts';
 
   const { before }: { before: Health } = $props();
   const { t } = language;
   const host = getHost();
+  let earlier = $state.raw<EarlierChange | undefined>();
 
   /** How long a syncer may take after a start to find the others. Until then, nothing counts as worse. */
   const settledSeconds = 10;
@@ -91,10 +93,13 @@
     }
   });
 
+  async function undo(): Promise<void> {
+    earlier = await undoWatched(host);
+  }
+
   onMount(() => {
-    void versionNow(host).then((version) => (changeWatch.version ??= version));
     const timer = setInterval(() => {
-      if (left > 0 && !isRestarting) changeWatch.left -= 1;
+      if (left > 0 && !isRestarting && earlier === undefined) changeWatch.left -= 1;
     }, 1_000);
     return () => clearInterval(timer);
   });
@@ -102,9 +107,16 @@
 
 <Notice tone={said.tone} word={stateLabel(whole)} text={said.text}>
   {#snippet actions()}
-    <Button does="rollBackConfig" onclick={() => void undoWatched(host)}>
-      {t('ui.watch.go-back')}
-    </Button>
+    {#if changeWatch.restarted?.length !== 0}
+      <Button does="rollBackConfig" onclick={() => void undo()}>
+        {t(changeWatch.restarted ? 'ui.watch.go-back-restart' : 'ui.watch.go-back')}
+      </Button>
+    {/if}
     <Button onclick={() => changeWatch.end()}>{t('ui.do.close')}</Button>
   {/snippet}
 </Notice>
+{#if earlier !== undefined}
+  {#await loadPart(import('../activity/UndoDialog.svelte')) then { default: UndoDialog }}
+    <UndoDialog {...earlier} onclose={() => (earlier = undefined)} />
+  {/await}
+{/if}

@@ -117,10 +117,9 @@
       return;
     }
     drafts.discard();
-    changeWatch.applied = result;
     // Pending restarts are shown on every page (shell/PinnedConditions.svelte).
     if (isDown) toasts.done(t('ui.settings.saved'));
-    else if (result.restartKeys.length === 0) changeWatch.begin();
+    else if (result.restartKeys.length === 0) changeWatch.begin(undefined, result.version);
   }
 </script>
 
@@ -201,7 +200,7 @@
       {/each}
     </div>
   </div>
-  <ApplyBar {entries} version={config.value?.version ?? ''} {onapplied} />
+  <ApplyBar version={config.value?.version ?? ''} {onapplied} />
 </Page>
 
 <style>

@@ -2,12 +2,17 @@
 // the syncer stays healthy, and how to undo it.
 
 import { restart as restartAction } from '../../proto/actions/restart.ts';
-import type { SettingsResult } from '../../proto/actions/settings.ts';
+import type { BackTo } from '../../proto/actions/settings-plan.ts';
+import { rollBack } from '../../proto/actions/undo.ts';
+import type { RecordedChange, ValueChange } from '../../proto/gen/syncer/control/v1/changes.ts';
 import type { RuleEffects } from '../../proto/gen/syncer/control/v1/rules.ts';
+import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { fingerprint } from '../../proto/rules/pairing.ts';
+import { reversed } from '../../proto/rules/undo.ts';
 import { perform } from '../actions/sites.ts';
 import { mayEndCalls } from '../calls/dialogs.svelte.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
-import type { Host } from '../lib/host.ts';
+import { daemonAt, shownMachine, type Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { carryOut } from '../lib/order.ts';
 import { processState } from '../lib/process-state.svelte.ts';
@@ -32,15 +37,17 @@ class ChangeWatch {
   left = $state(0);
   /** Its plan, if it is a change of rules. */
   effects = $state.raw<RuleEffects | undefined>();
-  /** The version of the configuration right after it, once that has been read. */
-  version: string | undefined;
-  /** The last change from the page of settings, which further syncers of the site may have got. */
-  applied: SettingsResult | undefined;
+  /** The version right after it. While the configuration has it, the previous file undoes just this change. */
+  version: Promise<string | undefined> = Promise.resolve(undefined);
+  /** Set if a restart is watched: the values that it has brought into force, as far as they are known. */
+  restarted = $state.raw<ValueChange[] | undefined>();
 
   /** A change has come into force, or is about to. */
-  begin(effects?: RuleEffects): void {
+  begin(effects?: RuleEffects, version?: string): void {
     this.effects = effects;
-    this.version = undefined;
+    this.version =
+      version === undefined ? versionNow(daemonAt(shownMachine())) : Promise.resolve(version);
+    this.restarted = undefined;
     this.before = healthNow();
     this.left = watchedSeconds;
     this.made += 1;
@@ -55,8 +62,8 @@ class ChangeWatch {
 export const changeWatch = new ChangeWatch();
 
 /** Offers Undo for a change that has come into force. */
-export function watchChange(effects?: RuleEffects): void {
-  changeWatch.begin(effects);
+export function watchChange(effects?: RuleEffects, version?: string): void {
+  changeWatch.begin(effects, version);
   // The note with Undo is at the top of the page.
   document.querySelector('main')?.scrollTo(0, 0);
 }
@@ -67,7 +74,13 @@ export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   const isOurs = desktop !== undefined && processState.process?.state !== 'attached';
   // Calls through the pool survive a restart within the daemon's process, but not one by the desktop program.
   if (isOurs && !(await mayEndCalls(t('ui.watch.restart')))) return false;
-  changeWatch.begin();
+  const [waiting, last] = await Promise.all([
+    valuesBack(daemon, 'running'),
+    valuesBack(daemon, 'previous'),
+  ]);
+  changeWatch.begin(undefined, fingerprint(waiting) === fingerprint(last) ? undefined : '');
+  changeWatch.restarted = reversed(waiting).map((value) => ({ ...value, wasDefault: false }));
+  await changeWatch.version;
   const done = await (isOurs
     ? carryOut(desktop.restart({}), t, () => t('ui.watch.restarting'))
     : perform(restartAction(), daemon));
@@ -75,36 +88,46 @@ export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   return done;
 }
 
-/** Undoes the last change, and restarts the syncer if necessary. */
-export async function goBack(host: Host): Promise<void> {
-  const { daemon } = host;
-  const { t } = language;
-  const outcome = { needsRestart: false };
-  const order = daemon.config({}).then(async ({ version }) => {
-    const { restartKeys } = await daemon.rollBackConfig({ expectedVersion: version });
-    for (const one of changeWatch.applied?.version === version ? changeWatch.applied.replicas : [])
-      await one.daemon.rollBackConfig({ expectedVersion: one.version });
-    outcome.needsRestart = restartKeys.length > 0;
-  });
-  const done = await carryOut(order, t, () => t('ui.watch.rolled-back'));
-  if (done && outcome.needsRestart) await restart(host);
-  if (done) changeWatch.end();
+export interface EarlierChange {
+  readonly change: RecordedChange;
+  readonly node: string | undefined;
 }
 
-/** The same for the watched change. If another one has followed, only the history can undo the right one. */
-export async function undoWatched(host: Host): Promise<void> {
-  const [watched, present] = [changeWatch.version, await versionNow(host)];
-  if (watched === undefined || present === undefined || watched === present) {
-    await goBack(host);
-    return;
+/** Undoes the watched change. If another one has followed, it returns the watched one, whose undo needs a plan. */
+export async function undoWatched(host: Host): Promise<EarlierChange | undefined> {
+  const { daemon } = host;
+  const { restarted } = changeWatch;
+  const [version = '', present = version] = [await changeWatch.version, await versionNow(daemon)];
+  if (version !== '' && version === present) {
+    if (!(await perform(rollBack(version), daemon))) return undefined;
+    if (restarted !== undefined) await restart(host);
+    changeWatch.end();
+    return undefined;
   }
+  if (restarted !== undefined) {
+    const change = { id: '', source: 'request', values: restarted, valueCount: restarted.length };
+    return { change: { ...change, version: '' }, node: undefined };
+  }
+  const filter = { cluster: '', service: '', instance: '', action: 'configured', limit: 100 };
+  const { entries = [] } = (await daemon.activity(filter).catch(() => undefined)) ?? {};
+  const { change, node } = entries.find((one) => version && one.change?.version === version) ?? {};
+  if (change !== undefined) return { change, node };
   toasts.failed(language.t('ui.watch.not-last'), language.t('ui.watch.not-last-remedy'));
   changeWatch.end();
   router.go('activity');
+  return undefined;
+}
+
+/** What a rollback would change. Empty if the daemon does not say. */
+function valuesBack(daemon: DaemonClient, backTo: BackTo): Promise<ValueChange[]> {
+  return daemon.validateConfig({ changes: [], backTo, withValues: true }).then(
+    ({ values }) => values,
+    () => [],
+  );
 }
 
 /** `undefined` while the daemon does not answer. */
-export function versionNow({ daemon }: Host): Promise<string | undefined> {
+function versionNow(daemon: DaemonClient): Promise<string | undefined> {
   return daemon.config({}).then(
     ({ version }) => version,
     () => undefined,

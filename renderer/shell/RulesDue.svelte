@@ -1,6 +1,7 @@
 <!-- Asks for confirmation if changed rules in the file would remove many copies. -->
 <script lang="ts">
-  import { changeSettings, type SettingsPlan } from '../../proto/actions/settings.ts';
+  import type { SettingsPlan } from '../../proto/actions/settings-plan.ts';
+  import { changeSettings } from '../../proto/actions/settings.ts';
   import ActionDialog from '../actions/ActionDialog.svelte';
   import Button from '../components/Button.svelte';
   import Counts from '../components/Counts.svelte';

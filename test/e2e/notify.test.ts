@@ -108,3 +108,31 @@ it(
     expect(paths.toSorted()).toEqual(['/own-1', '/own-2', '/own-3', '/shared']);
   },
 );
+
+it(
+  'sends to a new webhook without a restart, and keeps it out of the log',
+  { timeout: 240_000 },
+  async () => {
+    const paths: string[] = [];
+    const server = createServer((request, response) => {
+      const isHook = request.url?.startsWith('/hook/') === true;
+      if (isHook) paths.push(request.url ?? '');
+      response.writeHead(isHook ? 200 : 500).end();
+    });
+    await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+    onTestFinished(() => server.close().closeAllConnections());
+    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const daemon = await startDaemon({ cluster: 'beijing', registries: [origin] });
+    onTestFinished(async () => {
+      await daemon.stop();
+    });
+    for (const path of ['/hook/hunter2-first', '/hook/hunter2-second']) {
+      const assignments = ['notify.afterSeconds=0', `notify.urls=${origin}${path}`];
+      expect(await syncer(daemon.dataDir, 'config', 'set', ...assignments)).toContain(
+        'No restart is needed',
+      );
+      await poll(() => paths.find((one) => one === path), 100_000);
+    }
+    expect(JSON.stringify(daemon.log)).not.toContain('hunter2');
+  },
+);

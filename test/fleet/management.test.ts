@@ -138,6 +138,11 @@ it('decides at several sites after one plan, and says where it has not', async (
     (await json(site, 'config show')).entries.find(({ key }: any) => key === 'guard.count').value;
   expect([await count(shanghai), await count(lab)]).toEqual([7, 7]);
   expect(await count(beijing)).not.toBe(7);
+  const { entries } = await json(beijing, 'activity --action managed --site lab-1');
+  expect(entries.map(({ reason }: any) => reason)).toEqual([
+    'change settings (guard.count) at lab-1: done',
+    'resume at lab-1: not done (manage.role)',
+  ]);
 });
 
 it('applies held removals and dismisses their service at all sites', async () => {

@@ -81,6 +81,63 @@ it('checks a setting while it is typed, applies it, and undoes it', async ({ ope
   await eventually(() => field.inputValue()).toBe('50');
 });
 
+/** Changes a setting as another person would. */
+async function setElsewhere(page: Page, key: string, value: unknown): Promise<void> {
+  const changes = JSON.stringify([{ key, valueJson: JSON.stringify(value) }]);
+  await page.evaluate(`(async () => {
+    const call = async (name, body) => (await fetch('api/' + name, {
+      method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body),
+    })).json();
+    const config = await call('config', {});
+    await call('applyConfig', { expectedVersion: config.version, changes: ${changes} });
+  })()`);
+}
+
+it('shows the plan again after a change by somebody else, and keeps the edits', async ({
+  open,
+}) => {
+  const { page } = await open('calm', 'settings?key=guard.count');
+  const dialog = page.getByRole('dialog');
+  await page.getByLabel('Number of copies').fill('80');
+  await page.getByLabel('Share of copies').fill('35');
+  await page.getByRole('button', { name: 'Review and apply' }).click();
+  await dialog.getByText('Number of copies').waitFor();
+  await setElsewhere(page, 'guard.count', 66);
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await dialog.getByText('changed in the meantime').waitFor();
+  await dialog.getByText('66').waitFor();
+  await dialog.getByRole('button', { name: 'Apply' }).click();
+  await page.getByText(/^Applied\./).waitFor();
+  expect(await page.getByLabel('Number of copies').inputValue()).toBe('80');
+});
+
+it('undoes the change beside the button, and not a later one', async ({ open }) => {
+  const { page, visit } = await open('calm', 'settings?key=guard.count');
+  const count = page.getByLabel('Number of copies');
+  const undo = page.getByRole('button', { name: 'Undo', exact: true });
+  const sent: string[] = [];
+  page.on('request', (request) => sent.push(request.url()));
+  await count.fill('80');
+  await page.getByRole('button', { name: 'Apply', exact: true }).click();
+  await undo.waitFor();
+  await setElsewhere(page, 'guard.share', 0.9);
+  await undo.click();
+  await page.getByRole('dialog').getByText('Later changes stay').waitFor();
+  await page.getByRole('dialog').getByRole('button', { name: 'Undo' }).click();
+  await eventually(() => count.inputValue()).toBe('50');
+
+  await setElsewhere(page, 'registry.pollMinMs', 77);
+  await setElsewhere(page, 'guard.count', 70);
+  const banner = page.locator('.pinned', { hasText: 'waiting for a restart' });
+  await banner.getByRole('button', { name: 'Undo' }).click();
+  await page.getByText('What waited for a restart is undone').waitFor();
+  await eventually(() => count.inputValue()).toBe('70');
+  expect(await page.getByLabel('Share of copies').inputValue()).toBe('90');
+  await visit('settings?key=registry.pollMinMs');
+  expect(await page.locator('[data-key="registry.pollMinMs"] input').inputValue()).not.toBe('77');
+  expect(sent.join()).not.toContain('api/restart');
+});
+
 it('finds settings, offers a control that suits each, and reviews them in words', async ({
   open,
 }) => {

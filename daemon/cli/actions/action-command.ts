@@ -12,7 +12,7 @@ export interface ActionCommand<Plan = unknown, Result = unknown> {
   /** Takes the place of the summary's `lines`. */
   printPlan?(plan: Plan): void;
   /** Takes the place of the report. */
-  printResult?(result: Result): Promise<void> | void;
+  printResult?(result: Result, plan: Plan): Promise<void> | void;
   /** Prints why a plan is refused, and returns the exit code. */
   refuse?(plan: Plan): number;
   /** For a result that is incomplete. */

@@ -3,6 +3,7 @@
 import type { Replicas, Site } from '../../../proto/actions/action.ts';
 import {
   applyAt,
+  applyOrPlanAgain,
   grownPlan,
   isFeasible,
   planAt,
@@ -18,6 +19,9 @@ import type { Session } from '../session.ts';
 import type { ActionCommand } from './action-command.ts';
 import { wrap } from '../width.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
+
+/** Without a person, a plan that is outdated again and again ends as a failure. */
+export const maxRounds = 5;
 
 export function atOneSite(actionOf: ActionOf): Pick<CommandSpec, 'run' | 'actionOf'> {
   return {
@@ -37,18 +41,19 @@ export async function runAction(
   session: Session,
   command: ActionCommand,
   options: OptionValues,
+  givenSite?: Site,
 ): Promise<number> {
   const { action } = command;
-  const { t, json, target } = session;
-  await session.connect();
-  const managed = target && (await fetchManagedSites(session.at(undefined)));
-  const site = await siteFor(session, managed ?? []);
+  const { t, json } = session;
+  const site = givenSite ?? (await connectedSite(session));
   const isDryRun = options.dryRun === true;
   const goesAhead = options.yes === true || action.asks !== true;
-  if (goesAhead && !isDryRun && action.unplanned !== undefined)
-    return carryOut(session, command, site, action.unplanned);
-
-  for (let planned = await planAt(action, site, t); ;) {
+  const isUnplanned = goesAhead && !isDryRun && action.unplanned !== undefined;
+  let next = isUnplanned
+    ? await carryOut(session, command, site, action.unplanned)
+    : await planAt(action, site, t);
+  for (let round = 1; typeof next !== 'number'; round += 1) {
+    const planned = next;
     const { plan, summary } = planned;
     const isHarmless =
       summary.kind === 'harmless' && !(action.asks === true && summary.warnings?.length);
@@ -59,18 +64,22 @@ export async function runAction(
       return exitCode;
     }
     if (!json) printPlan(session, command, planned);
-    if (!asks) return carryOut(session, command, site, plan);
     const { text = t('action.ask'), answers } = command.question ?? {};
-    if (!(await isConfirmed(session, text, answers))) {
+    if (asks && !(await isConfirmed(session, text, answers))) {
       if (command.unconfirmed !== undefined) throw command.unconfirmed;
       if (json) session.printJson(command.planJson(plan, false));
       else session.paragraph(t('action.needs-yes'));
       return exitCodes.failure;
     }
-    const grown = await grownPlan(action, site, plan, t);
-    if (grown === undefined) return carryOut(session, command, site, plan);
-    planned = grown;
+    const grown = asks ? await grownPlan(action, site, plan, t) : undefined;
+    next = grown ?? (await carryOut(session, command, site, plan, !asks && round >= maxRounds));
   }
+  return next;
+}
+
+export async function connectedSite(session: Session): Promise<Site> {
+  await session.connect();
+  return siteFor(session, session.target ? await fetchManagedSites(session.at(undefined)) : []);
 }
 
 /** Returns the site of a session. Only a manager reaches all its syncers. */
@@ -114,14 +123,14 @@ export function endProgress({ io, json }: Session): void {
 export function printPlan(
   session: Session,
   command: ActionCommand,
-  { plan, summary, hasGrown }: Planned<unknown>,
+  { plan, summary, again }: Planned<unknown>,
   isDryRun = true,
 ): number {
   const { lines, notes = [], warnings = [], kind } = summary;
   if (kind === 'refused' && command.refuse !== undefined) return command.refuse(plan);
   if (session.json) session.printJson(command.planJson(plan, isDryRun));
   else {
-    if (hasGrown) session.paragraph(session.t('action.grown'), '  ', '! ');
+    if (again) session.paragraph(session.t(`action.${again}`), '  ', '! ');
     if (command.printPlan !== undefined) command.printPlan(plan);
     for (const text of command.printPlan ? notes : [...notes, ...lines]) session.paragraph(text);
     for (const text of warnings) session.paragraph(text, '  ', '! ');
@@ -129,18 +138,21 @@ export function printPlan(
   return kind === 'refused' ? exitCodes.failure : exitCodes.ok;
 }
 
+/** Returns the exit code, or a new plan if this one is outdated. With `isLast`, that is an error. */
 export async function carryOut(
   session: Session,
   command: ActionCommand,
   site: Site,
   plan: unknown,
-): Promise<number> {
+  isLast = false,
+): Promise<number | Planned<unknown>> {
   const { json, t } = session;
-  const { result, report } = await applyAt(command.action, site, plan, t).finally(() =>
-    endProgress(session),
-  );
+  const apply = isLast ? applyAt : applyOrPlanAgain;
+  const outcome = await apply(command.action, site, plan, t).finally(() => endProgress(session));
+  if (outcome.state === 'planned') return outcome;
+  const { result, report } = outcome;
   if (json) session.printJson(command.resultJson(result, plan));
-  else if (command.printResult !== undefined) await command.printResult(result);
+  else if (command.printResult !== undefined) await command.printResult(result, plan);
   else for (const text of report.lines) session.paragraph(text);
   if (report.isIncomplete !== true) return exitCodes.ok;
   return command.failure?.(result) ?? exitCodes.failure;

@@ -20,16 +20,11 @@ import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
 import { configInput, configOptions, loadFrom } from '../config-options.ts';
 import { problemsJson, printNotices, printConfigProblems, refused } from '../problem-list.ts';
-import {
-  runningConfig,
-  runningValue,
-  fetchChangeVerdict,
-  type RunningConfig,
-} from '../running-config.ts';
+import { runningConfig, runningValue, errorsFrom, type RunningConfig } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';
 import type { Session } from '../session.ts';
 import { applyCommand, backCommand, setCommand } from '../config/config-change.ts';
-import { accessTo } from '../config/send-settings.ts';
+import { accessTo } from '../config/settings-site.ts';
 
 const checkCommand: CommandSpec = {
   name: 'check',
@@ -242,7 +237,10 @@ async function fetchProblems(
   { problems }: LoadedConfig,
 ): Promise<readonly ConfigProblem[]> {
   if (daemon === undefined) return problems;
-  return (await fetchChangeVerdict(session, daemon.client, [])).problems;
+  return errorsFrom(
+    session,
+    (await daemon.client.call('validateConfig', { changes: [] })).problems,
+  );
 }
 
 function viewOf(session: Session, { options, daemon }: RunningConfig): ConfigView {

@@ -1,28 +1,18 @@
-// `syncer config set`, `back` and `apply`. The running daemon judges a change, because it knows its flags and variables.
-// Without one, the file is changed as it is: this is how the desktop program repairs a daemon that cannot start.
+// `syncer config set`, `rollback` and `apply`. Without a daemon they change the file, which is how the desktop program repairs
+// a daemon that cannot start.
 
+import type { Action } from '../../../proto/actions/action.ts';
+import type { SettingsPlan } from '../../../proto/actions/settings-plan.ts';
 import {
   changeSettings,
-  type SettingsChange,
-  type SettingsPlan,
+  syncerLines,
   type SettingsResult,
 } from '../../../proto/actions/settings.ts';
-import { isRemoved } from '../../../proto/actions/syncers.ts';
-import { undoChange } from '../../../proto/actions/undo.ts';
-import { exitCodes, SyncerError, wrongArgument } from '../../../proto/errors.ts';
-import type {
-  ApplyConfigResponse,
-  ValidateConfigResponse,
-} from '../../../proto/gen/syncer/control/v1/control.ts';
+import { rollBack, undoChange } from '../../../proto/actions/undo.ts';
+import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { reversed } from '../../../proto/rules/undo.ts';
-import { isSiteKey } from '../../../proto/setup/site-keys.ts';
-import { refuse, viewApplyResult } from '../../api/control/config-view.ts';
-import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
-import { retiredKeys } from '../../config/layers.ts';
-import { lockedKeyError } from '../../config/live/errors.ts';
-import type { ConfigEdit, ConfigResult } from '../../config/live/types.ts';
-import { isOfRules } from '../../config/rule-values.ts';
-import { actionCommand, type ActionCommand } from '../actions/action-command.ts';
+import type { ActionCommand } from '../actions/action-command.ts';
 import { atOneSite, runAction } from '../actions/run-action.ts';
 import {
   dryRunOption,
@@ -32,23 +22,17 @@ import {
   type OptionSpec,
   type OptionValues,
 } from '../command.ts';
-import { configOptions } from '../config-options.ts';
-import { canAsk } from '../confirm.ts';
+import { configInput, configOptions } from '../config-options.ts';
 import { printLosses } from '../losses.ts';
-import { errorsJson, printErrors, printProblems } from '../problem-list.ts';
-import { readGiven } from '../read-file.ts';
+import { errorsJson, printErrors } from '../problem-list.ts';
 import { printValues, warnOfMissing } from '../recorded-change.ts';
 import { printEffects } from '../rule-effects.ts';
-import {
-  changesOf,
-  errorsFrom,
-  fetchChangeVerdict,
-  runningConfig,
-  type RunningConfig,
-} from '../running-config.ts';
+import { changesOf, errorsFrom, refuseLocalFlags } from '../running-config.ts';
 import type { Session } from '../session.ts';
-import { warnOfUnusedParameters } from '../unused-parameters.ts';
-import { accessTo, sendConfirmed, viaDaemon } from './send-settings.ts';
+import { editsFrom } from './assignments.ts';
+import { settingsSite } from './settings-site.ts';
+
+type SettingsCommand = ActionCommand<SettingsPlan, SettingsResult>;
 
 const expectOption: OptionSpec = { flags: '--expect <version>', about: 'cli.option.expect' };
 
@@ -72,97 +56,21 @@ export const setCommand: CommandSpec = {
   ownDataDir: true,
   allowsAt: true,
   exits: ['config', 'temporary', 'io'],
-  async run(session, args, given) {
-    const edits = editsFrom(session, args, given);
-    const running = await runningConfig(session, given);
-    if (running.daemon !== undefined)
-      return runAction(session, setAt(session, edits, given, running), given);
-    const access = accessTo(session, running.options);
-    const { version, file } = access.view();
-    if (given.dryRun !== true)
-      return report(
-        session,
-        file,
-        await access.apply(textOption(given, 'expect') ?? version, edits),
-      );
-    const verdict = { ...access.validate(edits, { withValues: true }), version };
-    if (session.json || verdict.problems.length > 0) return report(session, file, verdict);
-    printValues(session, verdict.values ?? []);
-    session.line(session.t('cli.say.config-dry-run', restartFacts(file, verdict)));
-    return exitCodes.ok;
-  },
+  run: (session, args, given) => runAtSettings(session, setOf(session, args, given), given),
   allowsSeveralSites: true,
-  actionOf: async (session, args, given) =>
-    setAt(session, editsFrom(session, args, given), given, await runningConfig(session, given)),
+  actionOf(session, args, given) {
+    refuseLocalFlags(configInput(given, session.io));
+    return setOf(session, args, given);
+  },
 };
 
-function setAt(
-  session: Session,
-  edits: Edits,
-  given: OptionValues,
-  { options, daemon }: RunningConfig,
-): ActionCommand {
-  const file = daemon?.state.file ?? '';
-  const expectedVersion = textOption(given, 'expect');
-  const send: SettingsChange['send'] = async (
-    { daemon: at, changes, config, verdict },
-    version,
-  ) => {
-    const isSeen = given.yes === true || (verdict.losses.length > 0 && canAsk(session));
-    const request = { expectedVersion: version, changes };
-    if (session.isElsewhere || isSeen) return at.applyConfig(request);
-    // Nobody has agreed to removals, so the daemon holds back rules that remove too much.
-    const count = verdict.losses.reduce((sum, loss) => sum + loss.count, 0);
-    if (count > 0) session.io.error(`! ${session.t('cli.say.config-removes', { count })}\n`);
-    if (config.sharesRules === true && edits.some(({ key }) => isOfRules(`${key}.`)))
-      return sendConfirmed(session, { unconfirmed: true })(at, request);
-    const access = accessTo(session, options, async () => ({ ...verdict, problems: [] }));
-    return viewApplyResult(await access.apply(expectedVersion ?? access.view().version, edits));
-  };
-  const withChecks = session.target !== undefined;
-  const action = changeSettings({ changes: changesOf(edits), expectedVersion, withChecks, send });
-  const verdictOf = ({ machines }: SettingsPlan): PlannedResult => {
-    const { verdict, config } =
-      machines.find((one) => one.verdict.problems.length > 0) ?? machines[0];
-    const problems = errorsFrom(session, verdict.problems);
-    const locked = edits.flatMap(({ key }) => {
-      const entry = daemon?.entries.get(key);
-      return entry?.locked === true && entry.localOnly === undefined
-        ? [lockedKeyError(key, entry.source)]
-        : [];
-    });
-    // Changing the flag would not rename a member either.
-    const isLocked =
-      locked.length > 0 && !problems.some(({ code }) => code === 'config.member-name');
-    return { ...verdict, version: config.version, problems: isLocked ? locked : problems };
-  };
-  return actionCommand({
-    action: {
-      ...action,
-      asks: true,
-      describe: (plan: SettingsPlan, t) =>
-        verdictOf(plan).problems.length > 0
-          ? { lines: [], kind: 'refused' }
-          : action.describe(plan, t),
-    },
-    planJson(plan, isDryRun) {
-      const json = asJson(session, verdictOf(plan));
-      return isDryRun ? json : { ...json, ok: false, restartKeys: [], losses: plan.losses };
-    },
-    resultJson: (result, { machines: [{ verdict }] }) => ({
-      ...resultJson(session, result),
-      trial: verdict.trial,
-    }),
-    printPlan({ machines: [{ verdict }], losses }) {
-      printValues(session, verdict.values);
-      printLosses(session, losses);
-      if (given.dryRun === true)
-        session.line(session.t('cli.say.config-dry-run', restartFacts(file, verdict)));
-    },
-    printResult: (result) => printResult(session, file, result),
-    refuse: (plan) => report(session, file, verdictOf(plan)),
-    failure: (result) => exitCodeOf(outcomeOf(session, result)) || exitCodes.failure,
+function setOf(session: Session, args: readonly string[], given: OptionValues): SettingsCommand {
+  const action = changeSettings({
+    changes: changesOf(editsFrom(session, args, given)),
+    expectedVersion: textOption(given, 'expect'),
+    withChecks: session.target !== undefined,
   });
+  return settingsCommand(session, action, given);
 }
 
 export const backCommand: CommandSpec = {
@@ -184,43 +92,15 @@ export const backCommand: CommandSpec = {
   allowsAt: true,
   exits: ['config', 'temporary', 'io', 'notFound'],
   async run(session, _args, given) {
-    if (typeof given.change === 'string')
-      return runAction(session, await undoOf(session, given.change, given), given);
-    if (given.dryRun === true)
-      throw new SyncerError('request.missing-argument', {
-        argument: '--change <id>',
-        command: 'syncer config rollback',
-      });
-    const { options, daemon } = await runningConfig(session, given);
-    const expected = textOption(given, 'expect');
-    const validateRemotely =
-      daemon && ((edits: Edits) => fetchChangeVerdict(session, daemon.client, edits));
-    if (daemon !== undefined && (session.isElsewhere || daemon.state.sharesRules)) {
-      const { client, state } = daemon;
-      const back = client.call('rollBackConfig', { expectedVersion: expected ?? state.version });
-      const outcome = await (session.isElsewhere
-        ? back
-        : viaDaemon(client, back, async () => {
-            await accessTo(session, options, validateRemotely).rollBack(expected ?? state.version);
-            return { changes: [], unconfirmed: true };
-          }));
-      const exitCode = report(session, state.file, outcomeOf(session, outcome));
-      // Each syncer has its own previous file.
-      const isOfSite =
-        session.target && !session.target.node && outcome.restartKeys.some(isSiteKey);
-      const { replicas = [] } = isOfSite ? await client.call('getCluster', {}) : {};
-      const left = replicas.flatMap((one) => (one.self || isRemoved(one) ? [] : one.node));
-      if (left.length > 0)
-        session.io.error(`! ${session.t('action.left', { nodes: left.join(', ') })}\n`);
-      return exitCode || (left.length > 0 ? exitCodes.failure : exitCodes.ok);
-    }
-    const access = accessTo(session, options, validateRemotely);
-    const { version, file } = access.view();
-    return report(session, file, await access.rollBack(expected ?? version));
+    const command =
+      typeof given.change === 'string'
+        ? await undoOf(session, given.change, given)
+        : settingsCommand(session, rollBack(textOption(given, 'expect')), given);
+    return runAtSettings(session, command, given);
   },
 };
 
-async function undoOf(session: Session, id: string, given: OptionValues): Promise<ActionCommand> {
+async function undoOf(session: Session, id: string, given: OptionValues): Promise<SettingsCommand> {
   const client = await session.connect();
   const { entries, missingReplicas } = await client.call('listActivity', {
     cluster: '',
@@ -235,25 +115,19 @@ async function undoOf(session: Session, id: string, given: OptionValues): Promis
     warnOfMissing(session, missingReplicas);
     throw new SyncerError('request.not-found', { kind: 'change', name: id });
   }
-  const { file } = await client.call('getConfig', {});
-  return actionCommand({
-    action: undoChange({ change, node }, textOption(given, 'expect'), sendConfirmed(session)),
+  return {
+    ...settingsCommand(session, undoChange({ change, node }, textOption(given, 'expect')), given),
     planJson: ({ machines: [{ verdict, config, changes }], effects }, ok) => {
       const { values: _values, ...rest } = verdict;
       return { ok, ...rest, changes, effects, version: config.version };
     },
-    resultJson: (answer) => resultJson(session, answer),
     printPlan({ effects, losses }) {
       printValues(session, reversed(change.values));
       if (effects === undefined) printLosses(session, losses);
       else printEffects(session, effects);
       session.line();
     },
-    printResult: (answer) => printResult(session, file, answer),
-    refuse: ({ machines: [{ verdict, config }] }) =>
-      report(session, file, outcomeOf(session, { ...verdict, version: config.version })),
-    failure: (answer) => exitCodeOf(outcomeOf(session, answer)) || exitCodes.failure,
-  });
+  };
 }
 
 /** Puts into force the rules that the running daemon has read from the file but holds back. */
@@ -264,146 +138,81 @@ export const applyCommand: CommandSpec = {
   examples: ['syncer config apply', 'syncer config apply --overwrite'],
   options: [{ flags: '--overwrite', about: 'cli.option.overwrite' }, yesOption, dryRunOption],
   exits: ['config', 'temporary'],
-  ...atOneSite(async (session, _args, given) => {
-    const client = await session.connect();
-    const { file } = await client.call('getConfig', {});
-    const overwrite = given.overwrite === true;
-    const send: SettingsChange['send'] = (_machine, expectedVersion) =>
-      client.call('applyConfig', { expectedVersion, changes: [], overwrite });
-    const show = ({ version, restartKeys, problems }: ApplyConfigResponse): number => {
-      if (session.json)
-        session.printJson({ ok: problems.length === 0, version, restartKeys, problems });
-      else if (problems.length > 0) printProblems(session, problems);
-      else session.line(session.t('cli.say.config-set', restartFacts(file, { restartKeys })));
-      return exitCodes.config;
-    };
-    return actionCommand({
-      action: { ...changeSettings({ changes: [], send }), asks: true },
-      planJson: ({ machines: [{ config }], losses }, ok) => ({
-        ok,
-        version: config.version,
-        restartKeys: [],
-        problems: [],
-        losses,
-      }),
-      resultJson: ({ version, restartKeys, problems }) => ({
-        ok: problems.length === 0,
-        version,
-        restartKeys,
-        problems,
-      }),
-      printPlan: ({ losses }) => printLosses(session, losses),
-      printResult: (answer) => void show(answer),
-      refuse: ({ machines: [{ config, verdict }] }) =>
-        show({ ...verdict, version: config.version }),
-      failure: () => exitCodes.config,
-    });
+  ...atOneSite((session, _args, given) => {
+    const action = changeSettings({ changes: [], overwrite: given.overwrite === true });
+    return settingsCommand(session, action, given);
   }),
 };
 
-type Edits = readonly ConfigEdit[];
-type PlannedResult = ConfigResult & Pick<ValidateConfigResponse, 'trial'>;
-
-function outcomeOf(session: Session, outcome: ApplyConfigResponse): ConfigResult {
-  return { ...outcome, problems: errorsFrom(session, outcome.problems) };
+async function runAtSettings(session: Session, command: SettingsCommand, given: OptionValues) {
+  const { site, isRunning } = await settingsSite(session, given);
+  // Only a daemon knows what a change removes. At its next start, it holds back rules that remove too much.
+  return runAction(session, command, isRunning ? given : { ...given, yes: true }, site);
 }
 
-function editsFrom(session: Session, args: readonly string[], given: OptionValues): Edits {
-  if (args.length === 0 && given.changes === undefined) {
-    const parameters = { argument: '[assignments...]', command: 'syncer config set' };
-    throw new SyncerError('request.missing-argument', parameters);
-  }
-  const edits = [...args.map(editOf), ...editsIn(given)];
-  refuse(editCountProblem(edits.length, 'config set'));
-  for (const { key, value } of edits) {
-    if (key === 'registry.addresses') warnOfUnusedParameters(session, String(value));
-    if (retiredKeys.has(key) && value !== undefined)
-      session.io.error(session.t('cli.say.retired-flag', { flag: key }) + '\n');
-  }
-  return edits;
-}
-
-/** `key=value`. The value is JSON if it parses as such, else text; `key=` restores the default. */
-function editOf(assignment: string): ConfigEdit {
-  const at = assignment.search(/[=＝]/);
-  if (at < 1) throw wrongArgument('assignments', assignment, 'key=value');
-  const key = assignment.slice(0, at);
-  const text = assignment.slice(at + 1);
-  const value = text === '' ? undefined : valueOf(text);
-  refuse(jsonLimitProblem(typeof value === 'object' ? text : 'null', 'config set', key));
-  return { key, value };
-}
-
-function valueOf(text: string): unknown {
-  try {
-    const value: unknown = JSON.parse(text);
-    // `1.10` may be a version, and a long number an id.
-    return typeof value === 'number' && String(value) !== text ? text : value;
-  } catch {
-    return text;
-  }
-}
-
-/** Reads `{ "guard.count": 80, "gossip.join": null }` from a file, because a command line is visible to others. */
-function editsIn(options: OptionValues): readonly ConfigEdit[] {
-  const file = textOption(options, 'changes');
-  if (file === undefined) return [];
-  const text = readGiven(file);
-  refuse(jsonLimitProblem(text, file));
-  const changes = valueOf(text);
-  if (typeof changes !== 'object' || changes === null || Array.isArray(changes)) {
-    throw wrongArgument('--changes', file, '{ "key": value }');
-  }
-  for (const key of Object.keys(changes)) refuse(jsonLimitProblem('null', file, key));
-  return Object.entries(changes).map(([key, value]: [string, unknown]) => ({
-    key,
-    value: value ?? undefined,
-  }));
-}
-
-function resultJson(session: Session, { changed, missing, ...answer }: SettingsResult) {
-  return {
-    ...asJson(session, outcomeOf(session, answer)),
-    ok: answer.problems.length + missing.length === 0,
-    ...(changed.length + missing.length > 1 && { nodes: changed, left: missing }),
-  };
-}
-
-function printResult(
+function settingsCommand(
   session: Session,
-  file: string,
-  { changed, missing, ...answer }: SettingsResult,
-): void {
-  if (report(session, file, outcomeOf(session, answer)) !== exitCodes.ok) return;
-  if (changed.length + missing.length > 1)
-    session.line(session.t('action.settings.done', { nodes: changed.join(', ') }));
-  if (missing.length > 0) session.line(session.t('action.left', { nodes: missing.join(', ') }));
-}
-
-function restartFacts(file: string, { restartKeys }: Pick<ConfigResult, 'restartKeys'>) {
-  return { file, count: restartKeys.length, keys: restartKeys.join(', ') };
-}
-
-function exitCodeOf({ problems }: ConfigResult): number {
-  if (problems.length === 0) return exitCodes.ok;
-  return problems.some(({ code }) => code === 'config.local-only')
-    ? exitCodes.permission
-    : exitCodes.config;
-}
-
-function asJson(session: Session, { problems, restartKeys, version, trial }: PlannedResult) {
-  return {
+  action: Action<SettingsPlan, SettingsResult>,
+  { dryRun }: OptionValues,
+): SettingsCommand {
+  const { t } = session;
+  const jsonOf = ({ version, restartKeys, problems }: ApplyConfigResponse) => ({
     ok: problems.length === 0,
     version,
     restartKeys,
-    problems: errorsJson(session, problems),
-    trial,
+    problems: errorsJson(session, errorsFrom(session, problems)),
+  });
+  const verdictJson = ({ machines }: SettingsPlan) => {
+    const { verdict, config } = machines.find(hasProblems) ?? machines[0];
+    return { ...jsonOf({ ...verdict, version: config.version }), trial: verdict.trial };
+  };
+  const facts = ({ machines: [{ config }] }: SettingsPlan, restartKeys: readonly string[]) => ({
+    file: config.file,
+    count: restartKeys.length,
+    keys: restartKeys.join(', '),
+  });
+  return {
+    action,
+    planJson: (plan, isDryRun) => ({
+      ...verdictJson(plan),
+      losses: plan.losses,
+      ...(!isDryRun && { ok: false, restartKeys: [] }),
+    }),
+    resultJson: ({ changed, missing, ...answer }, { machines: [{ verdict }] }) => ({
+      ...jsonOf(answer),
+      ok: answer.problems.length + missing.length === 0,
+      ...(changed.length + missing.length > 1 && { nodes: changed, left: missing }),
+      trial: verdict.trial,
+    }),
+    printPlan(plan) {
+      const [{ verdict }] = plan.machines;
+      printValues(session, verdict.values);
+      printLosses(session, plan.losses);
+      if (dryRun === true)
+        session.line(t('cli.say.config-dry-run', facts(plan, verdict.restartKeys)));
+    },
+    printResult(result, plan) {
+      if (result.problems.length > 0) printErrors(session, errorsFrom(session, result.problems));
+      else session.line(t('cli.say.config-set', facts(plan, result.restartKeys)));
+      for (const text of syncerLines(result, t)) session.paragraph(text);
+    },
+    refuse(plan) {
+      const { verdict } = plan.machines.find(hasProblems) ?? plan.machines[0];
+      if (session.json) session.printJson(verdictJson(plan));
+      else printErrors(session, errorsFrom(session, verdict.problems));
+      return exitCodeOf(verdict);
+    },
+    failure: exitCodeOf,
   };
 }
 
-function report(session: Session, file: string, result: PlannedResult): number {
-  if (session.json) session.printJson(asJson(session, result));
-  else if (result.problems.length > 0) printErrors(session, result.problems);
-  else session.line(session.t('cli.say.config-set', restartFacts(file, result)));
-  return exitCodeOf(result);
+function hasProblems({ verdict }: SettingsPlan['machines'][number]): boolean {
+  return verdict.problems.length > 0;
+}
+
+function exitCodeOf({ problems }: Pick<ApplyConfigResponse, 'problems'>): number {
+  if (problems.length === 0) return exitCodes.failure;
+  return problems.some(({ code }) => code === 'config.local-only')
+    ? exitCodes.permission
+    : exitCodes.config;
 }

@@ -90,7 +90,7 @@ async function decide(
   options: OptionValues,
 ): Promise<number> {
   const { t, json, io } = session;
-  const { carryOut, endProgress, printPlan, progressOf, siteFor } =
+  const { carryOut, endProgress, maxRounds, printPlan, progressOf, siteFor } =
     await import('../actions/run-action.ts');
   const rows = await Promise.all(
     outputs.map(async (output) => {
@@ -135,10 +135,12 @@ async function decide(
       const next: { of: 'planned' | 'result' } = { of: 'result' };
       const outcome = await row.attempt(async () => {
         const grown = isFinal ? undefined : await grownPlan(command.action, site, plan, t);
-        if (grown === undefined) return carryOut(row.session, command, site, plan);
+        const end =
+          grown ?? (await carryOut(row.session, command, site, plan, rounds >= maxRounds));
+        if (typeof end === 'number') return end;
         next.of = 'planned';
-        if (isFeasible(grown)) row.open = { command, plan: grown.plan };
-        return printPlan(row.session, command, grown);
+        if (isFeasible(end)) row.open = { command, plan: end.plan };
+        return printPlan(row.session, command, end);
       });
       row[next.of] = outcome;
       const mark = outcome.exitCode === exitCodes.ok ? '✓ ' : '✗ ';

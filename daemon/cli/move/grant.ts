@@ -1,12 +1,11 @@
 // `syncer move grant`: gives the successor of a site the services, and on request the calls, that export rules give to that site by name.
 
-import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { textArgument } from '../../../proto/status/health.ts';
 import { exportKey, parseRuleValues } from '../../config/rule-values.ts';
 import { awaitsCalls, awaitsGrant, callersOf } from '../../sync/rules/audience.ts';
 import type { OptionValues } from '../command.ts';
-import { sendConfirmed } from '../config/send-settings.ts';
+import { settingsSite } from '../config/settings-site.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { changesOf, errorsFrom } from '../running-config.ts';
 import type { Session } from '../session.ts';
@@ -52,10 +51,8 @@ export async function runGrant(
     expectedVersion: version,
     changes: changesOf([{ key: exportKey, value: rules }]),
   };
-  const daemon = contractHandlers(session.link, session.version);
-  const problems = isDry
-    ? []
-    : errorsFrom(session, (await sendConfirmed(session)(daemon, request)).problems);
+  const { daemon } = (await settingsSite(session, {})).site;
+  const problems = isDry ? [] : errorsFrom(session, (await daemon.applyConfig(request)).problems);
   const ok = problems.length === 0;
   if (session.json)
     session.printJson({ ok, rules: changed, problems: errorsJson(session, problems) });

@@ -13,7 +13,7 @@ import { hasUnusedPool } from '../../mesh/closed-by-default.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
 import { hasPool } from '../../mesh/trust/pool-file.ts';
 import { hasDataFile } from '../../store/data-dir/files.ts';
-import { accessTo } from '../config/send-settings.ts';
+import { accessTo } from '../config/settings-site.ts';
 import { changesOf, errorsFrom } from '../running-config.ts';
 import type { Session } from '../session.ts';
 import type { LocalDaemon } from './local-daemon.ts';

@@ -232,6 +232,40 @@ describe('the configuration file', () => {
     expect((await config.rollBack(second.version)).restartKeys).not.toContain('rpc.bind');
   });
 
+  it('takes back what waits for a restart, with its secret, and keeps a later change', async () => {
+    const config = access(
+      'registry: { pollMinMs: 600, credentials: { account: a, password: 0123 } }\n',
+    );
+    const set = (key: string, value: unknown) =>
+      config.apply(config.view().version, [{ key, value }]);
+    await set('registry.credentials.password', 'new');
+    await set('registry.pollMinMs', 700);
+    await set('rpc.bind', '127.0.0.1:1');
+    await set('guard.count', 80);
+    const { values = [] } = config.validate([], { backTo: 'running', withValues: true });
+    expect(values.map(({ key }) => key).sort()).toEqual(config.status().restartKeys.toSorted());
+    const back = await config.rollBack(config.view().version, undefined, 'running');
+    expect(back).toMatchObject({ problems: [], restartKeys: [] });
+    expect(config.withEdits([])).toMatchObject({
+      guard: { count: 80 },
+      registry: { pollMinMs: 600, credentials: { password: '0123' } },
+    });
+  });
+
+  it.each<[string, unknown]>([
+    ['urls', ['https://chat.test/hook']],
+    ['receivers', [{ url: 'https://chat.test/hook' }]],
+    ['form', 'slack'],
+    ['secret', 'hunter2'],
+    ['language', 'zh-CN'],
+    ['afterSeconds', 5],
+  ])('applies notify.%s without a restart', async (name, value) => {
+    const config = access(own);
+    const outcome = await config.apply(config.view().version, [{ key: `notify.${name}`, value }]);
+    expect(outcome).toMatchObject({ problems: [], restartKeys: [] });
+    expect(applied).toMatchObject([{ notify: { [name]: value } }]);
+  });
+
   it('changes a key that an option of the driver hides', async () => {
     const options = 'registry:\n  options: { addresses: [http://old:30100], pollMinMs: 50 }\n';
     const config = access(options);

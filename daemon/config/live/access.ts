@@ -47,13 +47,13 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     rulesText: () => viewer.rulesText(),
     withEdits,
     tryStart,
-    validate: (edits, how) => writer.validate({ ...how, edits }),
+    validate: (edits, how) => writer.validate(edits, how),
     async apply(version, edits, how) {
       const problems = await tryStart(edits, how);
       if (problems.length > 0) return { problems, restartKeys: [], version };
       return writer.apply(version, { ...how, edits });
     },
-    rollBack: (expected, requester) => writer.rollBack(expected, requester),
+    rollBack: (expected, requester, to) => writer.rollBack(expected, requester, to),
   };
   return access;
 }

@@ -8,7 +8,7 @@ import { isOfRules } from '../rule-values.ts';
 
 /** Keys that take effect at once. All others need a restart. */
 export function isLive(key: string): boolean {
-  return key === 'log.level' || isOfRules(key);
+  return key === 'log.level' || key.startsWith('notify.') || isOfRules(key);
 }
 
 /** Whether a key decides how the site is reached. A site without a registry is no relay. */

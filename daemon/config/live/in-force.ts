@@ -1,5 +1,6 @@
 // Brings a loaded configuration into force as far as that needs no restart, and reports the rest.
 
+import { isDeepStrictEqual } from 'node:util';
 import { SyncerError } from '../../../proto/errors.ts';
 import { areSettingsNamed, type LoadedConfig } from '../load.ts';
 import type { ConfigProblem } from '../problems.ts';
@@ -119,9 +120,9 @@ export class ConfigInForce {
     this.#fileProblems = [];
     this.#restartKeys = restartKeysOf(this.#options.loaded, after);
     const [before, now] = [this.#config, after.config];
-    if (before === undefined || now === undefined || now.log.level === before.log.level) return;
-    this.#config = { ...before, log: { ...before.log, level: now.log.level } };
-    this.#announce();
+    if (before === undefined || now === undefined) return;
+    this.#config = { ...before, log: { ...before.log, level: now.log.level }, notify: now.notify };
+    if (!isDeepStrictEqual(this.#config, before)) this.#announce();
   }
 
   /** Applies the rules and returns that step, or lets them wait for a person. Rejects with `cluster.rules-unshared`. */

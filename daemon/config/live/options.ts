@@ -7,7 +7,7 @@ import type { RuleConfig } from '../rule-values.ts';
 import type { Config } from '../schema.ts';
 import type { ActiveRules } from './active-rules.ts';
 import type { Trials } from './trials.ts';
-import type { ConfigEdit, ConfigValidation, RuleLoss } from './types.ts';
+import type { RuleLoss } from './types.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -25,8 +25,6 @@ export interface ConfigAccessOptions {
   readonly rules?: ActiveRules;
   /** The copies that these rules would remove, by service. */
   readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
-  /** Judges changes in place of `input`: the daemon that reads the file, which has flags and variables of its own. */
-  readonly validateRemotely?: (edits: readonly ConfigEdit[]) => Promise<ConfigValidation>;
   /** Who writes the file, if this process is not its daemon. */
   readonly author?: Person;
   /** Only a daemon has them. With their `failure`, `loaded` is the configuration that ran before. */

@@ -26,11 +26,14 @@ export interface ChangeRequest extends ApplyOptions {
   readonly edits: readonly ConfigEdit[];
   /** The text that a rollback restores. */
   readonly previous?: string;
-  /** The verdict of the daemon, if this is another process. */
-  readonly remoteValidation?: ConfigValidation | undefined;
 }
 
 export type PlannedChange = NonNullable<ReturnType<typeof planChange>['change']>;
+
+/** A request without edits brings the rules that wait into force. A rollback of secrets has no edits either. */
+export function confirmsRules({ edits, previous }: ChangeRequest): boolean {
+  return edits.length === 0 && previous === undefined;
+}
 
 /** Returns the problems of a text that a manager must not write. Call it before anything else loads that text. */
 export function managerProblems(input: PlanInput, candidate: string, request: ChangeRequest) {
@@ -52,11 +55,10 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
   const candidate = plain === undefined ? undefined : file.sealed(plain);
   const after = file.load(candidate);
   const settings = ruleSettingsOf(after, file.path, candidate ?? '');
-  // The rules that the person wants exactly as they are in `after`. A request without edits confirms those that wait.
-  const editedKeys =
-    edits.length === 0
-      ? rules.editedKeys(settings)
-      : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
+  // The rules that the person wants exactly as they are in `after`.
+  const editedKeys = confirmsRules(request)
+    ? rules.editedKeys(settings)
+    : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   const ruleChange = rules.changeOf(settings, editedKeys);
   const triedKeysFrom = (former: string | undefined): readonly string[] =>
     requester === undefined
@@ -84,7 +86,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
       losses: mayRemove ? (input.losses?.(rules.configAfter(ruleChange)) ?? []) : [],
     };
   };
-  const verdict = request.remoteValidation ?? judge();
+  const verdict = judge();
   if (text === undefined || candidate === undefined || verdict.problems.length > 0)
     return { verdict };
 

@@ -152,6 +152,9 @@ export interface ConfigObserver {
   changed(event: ConfigEvent): void;
 }
 
+/** What a rollback returns to: the file before the last change, or the running values of the keys that wait for a restart. */
+export type RollBackTo = 'previous' | 'running';
+
 export interface ApplyOptions {
   /** Missing if the syncer changes its own configuration. */
   readonly requester?: Requester | undefined;
@@ -163,6 +166,12 @@ export interface ApplyOptions {
   readonly changesMembership?: boolean;
 }
 
+export interface ValidateOptions extends ApplyOptions {
+  readonly withValues?: boolean | undefined;
+  /** Judges that rollback in place of the edits. */
+  readonly backTo?: RollBackTo | undefined;
+}
+
 /** The configuration as the control API reads and changes it. */
 export interface ConfigAccess {
   status(): ConfigStatus;
@@ -171,10 +180,7 @@ export interface ConfigAccess {
   rulesText(): string;
   /** What a start would load after these edits, secrets included; `undefined` if it has problems. `validate` those of a manager first. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
-  validate(
-    edits: readonly ConfigEdit[],
-    how?: ApplyOptions & { readonly withValues?: boolean | undefined },
-  ): ConfigValidation;
+  validate(edits: readonly ConfigEdit[], how?: ValidateOptions): ConfigValidation;
   /** Returns why this machine could not start after valid edits. `apply` refuses those. */
   tryStart(edits: readonly ConfigEdit[], how?: ApplyOptions): Promise<readonly ConfigError[]>;
   /** Rejects with `config.changed-meanwhile` if `expectedVersion` is not the present one. */
@@ -183,8 +189,8 @@ export interface ConfigAccess {
     edits: readonly ConfigEdit[],
     how?: ApplyOptions,
   ): Promise<ConfigResult>;
-  /** Restores the previous version. Rejects like `apply`. */
-  rollBack(expectedVersion: string, requester?: Requester): Promise<ConfigResult>;
+  /** Rejects like `apply`. */
+  rollBack(expectedVersion: string, requester?: Requester, to?: RollBackTo): Promise<ConfigResult>;
   /** Ends `undone` and `missing` of the status. */
   dismissTrial(): void;
   /** Reports the configuration of the start, and every later change that is made at this syncer. */

@@ -4,17 +4,32 @@
 import { SyncerError } from '../../../proto/errors.ts';
 import { redacted } from '../../../proto/text/redact.ts';
 import { isManager } from '../../model/person.ts';
+import { readYaml } from '../layers.ts';
 import type { LoadedConfig } from '../load.ts';
 import { exportKey, isOfRules, pickValues } from '../rule-values.ts';
 import { ruleSettingsOf, type ActiveRules, type RuleChange } from './active-rules.ts';
 import { readAuthors, writeAuthors } from './authors.ts';
-import { affectsReach, changedKeys } from './diff.ts';
+import { affectsReach, changedKeys, isLive, writtenChanges } from './diff.ts';
+import { editedText } from './edit.ts';
 import type { ConfigFile } from './file.ts';
 import type { ConfigInForce } from './in-force.ts';
 import type { ConfigAccessOptions } from './options.ts';
-import { managerProblems, planChange, type ChangeRequest, type PlannedChange } from './plan.ts';
+import {
+  confirmsRules,
+  managerProblems,
+  planChange,
+  type ChangeRequest,
+  type PlannedChange,
+} from './plan.ts';
 import { shownValues } from './trial-report.ts';
-import type { ConfigEdit, ConfigResult, ConfigValidation, Requester } from './types.ts';
+import type {
+  ConfigEdit,
+  ConfigResult,
+  ConfigValidation,
+  Requester,
+  RollBackTo,
+  ValidateOptions,
+} from './types.ts';
 import { ruleChanges, settingChanges, snapshotOf } from './value-changes.ts';
 import type { ConfigViewer } from './view.ts';
 
@@ -28,18 +43,22 @@ interface WriterParts {
 export class ConfigWriter {
   readonly #options: ConfigAccessOptions;
   readonly #parts: WriterParts;
+  readonly #textAtStart: string | undefined;
 
   constructor(options: ConfigAccessOptions, parts: WriterParts) {
     this.#options = options;
     this.#parts = parts;
+    // After a failed start, the file still has the change that made it fail.
+    this.#textAtStart = options.trials?.failure ? parts.file.previous() : parts.file.read();
   }
 
-  validate(
-    request: ChangeRequest & { readonly withValues?: boolean | undefined },
-  ): ConfigValidation {
+  validate(edits: readonly ConfigEdit[], how: ValidateOptions = {}): ConfigValidation {
     const { file, rules } = this.#parts;
+    const request = how.backTo
+      ? this.#rollBackRequest(how.backTo, how.requester)
+      : { ...how, edits };
     const { verdict, change } = planChange(this.#planInput(), request);
-    if (request.withValues !== true || change === undefined) return verdict;
+    if (how.withValues !== true || change === undefined) return verdict;
     const after = { ...rules.values, ...change.ruleChange.values };
     const before = snapshotOf(file.load(file.read()));
     const own = settingChanges(before, snapshotOf(change.after, before.salt));
@@ -48,31 +67,54 @@ export class ConfigWriter {
 
   async apply(expected: string, request: ChangeRequest): Promise<ConfigResult> {
     const { rules, viewer } = this.#parts;
-    const remoteValidation = await this.#options.validateRemotely?.(request.edits);
+    const editsRules = request.edits.some(({ key }) => isOfRules(`${key}.`));
     // Before anything is written, so that a change that cannot be shared leaves nothing behind.
-    if (request.edits.some(({ key }) => isOfRules(`${key}.`))) await rules.refresh();
+    if (editsRules) await rules.refresh();
     const present = this.#planInput();
     const version = viewer.versionWith(present.text);
-    // Another process does not know the rules of the site.
-    if (version !== (this.#options.rules === undefined ? expected.split('-')[0] : expected))
+    // Only a daemon knows the rules of its site, and they are no obstacle to a change of other keys.
+    const countsRules = this.#options.rules && (editsRules || confirmsRules(request));
+    if (countsRules ? version !== expected : ofFile(version) !== ofFile(expected))
       throw new SyncerError('config.changed-meanwhile', { expected, found: version });
-    const { verdict, change } = planChange(present, { ...request, remoteValidation });
+    const { verdict, change } = planChange(present, request);
     if (change === undefined) return { ...verdict, version };
     this.#write(change, request);
     await this.#bringIntoForce(change, request);
     return { ...verdict, version: viewer.versionWith(change.candidate) };
   }
 
-  async rollBack(expected: string, requester?: Requester): Promise<ConfigResult> {
-    const { file, viewer } = this.#parts;
-    const previous = file.previous();
+  async rollBack(
+    expected: string,
+    requester?: Requester,
+    to: RollBackTo = 'previous',
+  ): Promise<ConfigResult> {
+    return this.apply(expected, this.#rollBackRequest(to, requester));
+  }
+
+  #rollBackRequest(to: RollBackTo, requester: Requester | undefined): ChangeRequest {
+    const { file } = this.#parts;
+    const previous = to === 'running' ? this.#withRunningValues() : file.previous();
     if (previous === undefined)
-      throw new SyncerError('config.changed-meanwhile', { expected, found: 'none' });
+      throw new SyncerError('config.changed-meanwhile', { expected: '', found: 'none' });
     const request = { previous, requester, edits: [] };
-    const problems = managerProblems(this.#planInput(), previous, request);
-    if (problems.length > 0)
-      return { problems, restartKeys: [], version: viewer.versionWith(file.read()) };
-    return this.apply(expected, { ...request, edits: this.#editsTo(file.load(previous)) });
+    // A text that a manager must not write is not loaded, and its plan will refuse it.
+    if (managerProblems(this.#planInput(), previous, request).length > 0) return request;
+    const edits = this.#editsTo(file.load(previous));
+    // Rules that wait for a person go on waiting, unless they are what is rolled back.
+    return { ...request, edits, isUnconfirmed: !edits.some(({ key }) => isOfRules(key)) };
+  }
+
+  /** Returns the text of the file without the changes that wait for a restart. */
+  #withRunningValues(): string | undefined {
+    const { file } = this.#parts;
+    const [text, atStart] = [file.read(), this.#textAtStart];
+    if (text === undefined || atStart === undefined) return undefined;
+    const then = readYaml(atStart, file.path);
+    const keys = writtenChanges(readYaml(text, file.path), then).filter((key) => !isLive(key));
+    return editedText(
+      text,
+      keys.map((key) => ({ key, value: then.values.get(key)?.value })),
+    );
   }
 
   #planInput() {
@@ -107,7 +149,12 @@ export class ConfigWriter {
       ...readAuthors(file.path),
       ...Object.fromEntries(changedKeys(file.load(former), after).map((key) => [key, author])),
     };
-    file.write(candidate, former);
+    try {
+      file.write(candidate, former);
+    } catch (error) {
+      // `syncer config` has written the file in place of a daemon that may not, and only the way back is missing.
+      if (change.isEdited) throw error;
+    }
     if (authors !== undefined) writeAuthors(file.path, authors);
   }
 
@@ -118,7 +165,7 @@ export class ConfigWriter {
     if (requester !== undefined) inForce.dismissTrial();
     inForce.accept(after);
     const settings = ruleSettingsOf(after, file.path, candidate);
-    const isRelease = request.edits.length === 0 && rules.status().withheld !== undefined;
+    const isRelease = confirmsRules(request) && rules.status().withheld !== undefined;
     const changeOf = (): RuleChange => {
       const requested = rules.changeOf(settings, requestedKeys);
       const released = isRelease ? pickValues(rules.values, [exportKey]) : {};
@@ -139,4 +186,8 @@ export class ConfigWriter {
       rules: step,
     });
   }
+}
+
+function ofFile(version: string): string {
+  return version.replace(/-.*/, '');
 }

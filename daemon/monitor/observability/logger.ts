@@ -25,6 +25,8 @@ export interface LogSettings {
 /** A logger whose level also applies to its existing children. */
 export interface LeveledLogger extends Logger {
   setLevel(level: LogSettings['level']): void;
+  /** Adds to the values that must never appear. */
+  hide(secrets: readonly string[]): void;
 }
 
 /**
@@ -33,8 +35,7 @@ export interface LeveledLogger extends Logger {
  */
 export function createLogger(settings: LogSettings): LeveledLogger {
   const children = new Set<WeakRef<{ level: string }>>();
-  // As they appear inside a JSON line.
-  const secrets = settings.secrets.map((secret) => JSON.stringify(secret).slice(1, -1));
+  let secrets = settings.secrets.map(asInJson);
   const terminal = settings.output.isTTY === true;
   const readable =
     settings.format === 'pretty' || (settings.format === 'auto' && terminal)
@@ -65,6 +66,9 @@ export function createLogger(settings: LogSettings): LeveledLogger {
     },
   );
   return Object.assign(logger, {
+    hide(more: readonly string[]): void {
+      secrets = [...new Set([...secrets, ...more.map(asInJson)])];
+    },
     setLevel(level: LogSettings['level']): void {
       logger.level = level;
       for (const child of children) {
@@ -74,4 +78,8 @@ export function createLogger(settings: LogSettings): LeveledLogger {
       }
     },
   });
+}
+
+function asInJson(text: string): string {
+  return JSON.stringify(text).slice(1, -1);
 }

@@ -122,7 +122,7 @@ it('switches to three syncers and back from afar', { tags: 'etcd', timeout: 600_
   await expect(remote.call('revokeInvitation', { id })).rejects.toMatchObject({
     code: 'invite.replica-away',
   });
-  await setAndRestart(remote, first, 'notify.language', 'zh-CN');
+  await setAndRestart(remote, first, 'canary.everySeconds', '78');
   await expect.poll(cluster, patience).toMatchObject({ mode: 'cluster', oneMayFail: false });
   await setAndRestart(remote, first, 'mode', 'single');
   await expect.poll(cluster, patience).toMatchObject({ mode: 'single' });

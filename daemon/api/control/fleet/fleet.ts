@@ -3,13 +3,14 @@
 import { buffer } from 'node:stream/consumers';
 import { asSyncerError } from '../../../../proto/errors.ts';
 import type { MemberChannels } from '../../../mesh/member-channels.ts';
-import type { StateStore } from '../../../store/ports.ts';
+import type { AuditLog, StateStore } from '../../../store/ports.ts';
 import { every } from '../../../support/clock.ts';
 import { expiringMap } from '../../../support/expiring-map.ts';
 import type { Auth } from '../../auth/auth.ts';
 import { Forwarder } from './forwarder.ts';
 import { ManagedSites } from './managed-sites.ts';
 import { Managers } from './managers.ts';
+import { RemoteActivity } from './remote-activity.ts';
 import { serveReports } from './report-server.ts';
 import { Reporter, type ReporterOptions } from './reporter.ts';
 
@@ -31,6 +32,7 @@ interface FleetOptions extends Pick<
   readonly channels: MemberChannels;
   readonly auth: Auth;
   readonly store: StateStore;
+  readonly audit: AuditLog;
 }
 
 const reviewMs = 2_000;
@@ -46,7 +48,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       roster.siteOf(root) === site ? roster.untrustedBy(root) : [],
     );
   });
-  const forwarder = new Forwarder({ ...options, sites });
+  const activity = new RemoteActivity(options.audit, clock);
+  const forwarder = new Forwarder({ ...options, sites, activity });
   const closing = new AbortController();
   const asked = expiringMap<string, true>(clock, questions);
   const asking = new Set<string>();
@@ -106,6 +109,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
         reporter.stop();
         sites.endAll();
         forwarder.close();
+        activity.close();
       };
     },
   };

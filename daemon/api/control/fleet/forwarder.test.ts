@@ -25,6 +25,7 @@ async function sendTo(version: string, failure: object, node = ''): Promise<unkn
     site: 'ops',
     version: '0.4.0',
     clock: systemClock,
+    activity: { answered: () => undefined, failed: () => undefined },
     sites: { reporters: () => [], forget: () => undefined, noteRequest: () => undefined },
     channels: {
       roster: { has: () => true } as never,

@@ -16,6 +16,7 @@ import type { Clock } from '../../../support/clock.ts';
 import { isHandshakeFailure } from '../../../support/handshake.ts';
 import { Connections } from './connections.ts';
 import type { ManagedSites } from './managed-sites.ts';
+import type { RemoteActivity } from './remote-activity.ts';
 import { decodeUntrusted, withoutControls } from './untrusted.ts';
 
 const longestTimeoutMs = 3_600_000;
@@ -26,6 +27,7 @@ export interface ForwarderOptions {
   readonly version: string;
   readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'presentName' | 'connect'>;
   readonly sites: Pick<ManagedSites, 'reporters' | 'forget' | 'noteRequest'>;
+  readonly activity: Pick<RemoteActivity, 'answered' | 'failed'>;
   readonly clock: Clock;
 }
 
@@ -41,11 +43,35 @@ export class Forwarder {
   /** Yields the encoded answers. A request is sent once, and never queued. */
   async *send(
     method: ControlMethod,
-    { site, node, request, timeoutMs }: Omit<ForwardRequest, 'path'>,
+    order: Omit<ForwardRequest, 'path'>,
     person: Person,
     signal: AbortSignal,
   ): AsyncIterable<Buffer> {
+    const { activity } = this.#options;
     const rpc = ControlServiceService[method] as MethodDefinition<unknown, unknown>;
+    const request = rpc.requestDeserialize(Buffer.from(order.request));
+    const sent = { method, site: order.site, node: order.node, person, request };
+    try {
+      for await (const answer of this.#answers(rpc, order, person, signal)) {
+        activity.answered(sent, answer);
+        yield rpc.responseSerialize(answer);
+      }
+    } catch (error) {
+      activity.failed(sent, error);
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  async *#answers(
+    rpc: MethodDefinition<unknown, unknown>,
+    { site, node, request, timeoutMs }: Omit<ForwardRequest, 'path'>,
+    person: Person,
+    signal: AbortSignal,
+  ): AsyncIterable<unknown> {
     const { to, connection } = await this.#connect(this.#options.channels.presentName(site), node);
     const waitMs = timeoutMs > 0 ? Math.min(timeoutMs, longestTimeoutMs) : defaultTimeoutMs;
     const late = new AbortController();
@@ -61,7 +87,7 @@ export class Forwarder {
         open,
       )) {
         this.#options.sites.noteRequest(to.site);
-        yield rpc.responseSerialize(decodeUntrusted(rpc.responseDeserialize, answer));
+        yield decodeUntrusted(rpc.responseDeserialize, answer);
         if (!rpc.responseStream) return;
       }
     } catch (error) {
@@ -73,10 +99,6 @@ export class Forwarder {
     if (rpc.responseStream) return;
     const code = late.signal.aborted ? 'manage.timeout' : 'manage.interrupted';
     throw new SyncerError(code, { site, seconds: waitMs / 1_000 });
-  }
-
-  close(): void {
-    this.#connections.close();
   }
 
   async #connect(

@@ -27,7 +27,7 @@ import type { ControlBackend } from '../ports.ts';
 import { type Serve } from '../serve.ts';
 import { audit } from './audit.ts';
 import { reservedProblem } from '../../../config/live/remote-change.ts';
-import type { Requester } from '../../../config/live/types.ts';
+import type { Requester, RollBackTo } from '../../../config/live/types.ts';
 import { isManager, type Person } from '../../../model/person.ts';
 import { prepareRestart } from '../durability-check.ts';
 import { checkAddresses, takenRegistry } from '../fleet/address-checks.ts';
@@ -68,9 +68,14 @@ export function daemonHandlers(
       const state = viewConfig(config.view());
       return isManager(by) ? forManager(state) : state;
     }),
-    validateConfig: serve.unary(async ({ changes, withValues, withChecks }, _signal, by) => {
-      const edits = editsOf(changes);
-      const verdict = config.validate(edits, { withValues, requester: requesterOf(by, edits) });
+    validateConfig: serve.unary(async (request, _signal, by) => {
+      const { changes, withValues, withChecks } = request;
+      const [edits, backTo] = [editsOf(changes), rollBackTo(request)];
+      const verdict = config.validate(edits, {
+        withValues,
+        backTo,
+        requester: requesterOf(by, edits),
+      });
       const isPlan = withChecks === true || withValues === true;
       const taken = isPlan ? await takenRegistry(backend, edits, requesterOf(by, edits)) : [];
       if (taken.length > 0) return viewValidation({ ...verdict, problems: taken });
@@ -90,9 +95,11 @@ export function daemonHandlers(
       const how = { isUnconfirmed: unconfirmed, overwrites: overwrite, requester };
       return viewApplyResult(await config.apply(expectedVersion, editsOf(changes), how));
     }),
-    rollBackConfig: serve.unary(async ({ expectedVersion }, _signal, by) => {
+    rollBackConfig: serve.unary(async (request, _signal, by) => {
       const requester = { by, reason: because('configured-back') };
-      return viewApplyResult(await config.rollBack(expectedVersion, requester));
+      return viewApplyResult(
+        await config.rollBack(request.expectedVersion, requester, rollBackTo(request)),
+      );
     }),
     dismissTrial: serve.unary(() => {
       config.dismissTrial();
@@ -188,6 +195,11 @@ export function daemonHandlers(
 function requesterOf(by: Person, changes: readonly { readonly key: string }[]): Requester {
   const keys = changes.map(({ key }) => key).join(', ');
   return { by, reason: because('configured', { keys: keys || 'none' }) };
+}
+
+function rollBackTo({ backTo }: { readonly backTo?: string | undefined }): RollBackTo | undefined {
+  if (backTo === undefined || backTo === 'previous' || backTo === 'running') return backTo;
+  throw wrongArgument('backTo', backTo, 'previous, running');
 }
 
 function probeOf(kind: string): (address: string) => Promise<ProbeResult> {

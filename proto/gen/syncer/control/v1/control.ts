@@ -1660,7 +1660,11 @@ export interface ValidateConfigRequest {
     | boolean
     | undefined;
   /** Tries a changed registry and new addresses to join, which takes up to 15 s. */
-  withChecks?: boolean | undefined;
+  withChecks?:
+    | boolean
+    | undefined;
+  /** Judges that rollback in place of `changes`. Version 0.5.0 ignores it, and then names no `values`. */
+  backTo?: string | undefined;
 }
 
 export interface ValidateConfigResponse {
@@ -1705,6 +1709,8 @@ export interface DismissTrialResponse {
 
 export interface RollBackConfigRequest {
   expectedVersion: string;
+  /** `previous`, the default: undoes the last change. `running`: undoes the changes that wait for a restart, and no others. */
+  backTo?: string | undefined;
 }
 
 export interface ApplyConfigResponse {
@@ -16541,7 +16547,7 @@ export const TestWebhooksResponse: MessageFns<TestWebhooksResponse> = {
 };
 
 function createBaseValidateConfigRequest(): ValidateConfigRequest {
-  return { changes: [], withValues: undefined, withChecks: undefined };
+  return { changes: [], withValues: undefined, withChecks: undefined, backTo: undefined };
 }
 
 export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
@@ -16554,6 +16560,9 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
     }
     if (message.withChecks !== undefined) {
       writer.uint32(24).bool(message.withChecks);
+    }
+    if (message.backTo !== undefined) {
+      writer.uint32(34).string(message.backTo);
     }
     return writer;
   },
@@ -16595,6 +16604,14 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
             message.withChecks = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.backTo = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16615,6 +16632,7 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
     message.withValues = object.withValues ?? undefined;
     message.withChecks = object.withChecks ?? undefined;
+    message.backTo = object.backTo ?? undefined;
     return message;
   },
 };
@@ -16993,13 +17011,16 @@ export const DismissTrialResponse: MessageFns<DismissTrialResponse> = {
 };
 
 function createBaseRollBackConfigRequest(): RollBackConfigRequest {
-  return { expectedVersion: "" };
+  return { expectedVersion: "", backTo: undefined };
 }
 
 export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
   encode(message: RollBackConfigRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.expectedVersion !== "") {
       writer.uint32(10).string(message.expectedVersion);
+    }
+    if (message.backTo !== undefined) {
+      writer.uint32(18).string(message.backTo);
     }
     return writer;
   },
@@ -17025,6 +17046,14 @@ export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
             message.expectedVersion = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.backTo = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17043,6 +17072,7 @@ export const RollBackConfigRequest: MessageFns<RollBackConfigRequest> = {
   fromPartial(object: DeepPartial<RollBackConfigRequest>): RollBackConfigRequest {
     const message = createBaseRollBackConfigRequest();
     message.expectedVersion = object.expectedVersion ?? "";
+    message.backTo = object.backTo ?? undefined;
     return message;
   },
 };
