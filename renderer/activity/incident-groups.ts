@@ -1,12 +1,12 @@
 // Folds the history: the same trouble at many sites at the same time is one entry, and so is a run of changes of leader.
 
+import { isOpen } from '../../proto/status/open-incident.ts';
 import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
 import { groupMany, nameSites, type Group } from '../../proto/status/causes.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import {
   describeIncident,
   isOfEndedSite,
-  isOpen,
   isTrouble,
   type IncidentWords,
 } from './incident-words.ts';
