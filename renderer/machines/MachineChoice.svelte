@@ -41,10 +41,12 @@
   ];
 </script>
 
-<Choice
-  label={t('ui.machines.machine')}
-  value={String(machines.findIndex((one) => one.site === site && one.node === node))}
-  {options}
-  onchange={(at: string) => ({ site, node } = machines[Number(at)] ?? { site: '', node: '' })}
-  shown
-/>
+<div class="tools">
+  <Choice
+    label={t('ui.machines.machine')}
+    value={String(machines.findIndex((one) => one.site === site && one.node === node))}
+    {options}
+    onchange={(at: string) => ({ site, node } = machines[Number(at)] ?? { site: '', node: '' })}
+    shown
+  />
+</div>

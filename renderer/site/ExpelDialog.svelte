@@ -24,11 +24,13 @@
 </script>
 
 <ActionDialog action={expel(site, fate === 'go', wholeFleet)} {ondone} {onclose}>
-  <Choice
-    label={t('ui.expel.copies')}
-    value={fate}
-    options={(['go', 'stay'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
-    onchange={(value: typeof fate) => (fate = value)}
-    shown
-  />
+  <div class="tools">
+    <Choice
+      label={t('ui.expel.copies')}
+      value={fate}
+      options={(['go', 'stay'] as const).map((value) => ({ value, text: t(`ui.expel.${value}`) }))}
+      onchange={(value: typeof fate) => (fate = value)}
+      shown
+    />
+  </div>
 </ActionDialog>

@@ -18,6 +18,14 @@ import type { Session } from '../session.ts';
 import { lineMaker, lineOptions } from './machine-line.ts';
 import { fleetOf, parseTargets, targetName } from './targets.ts';
 
+interface PlanJson extends Partial<ReturnType<typeof copiesJson>> {
+  readonly via: string;
+  readonly registry?: string;
+  readonly settings?: readonly string[];
+  readonly missing?: readonly string[];
+  readonly edges?: readonly string[];
+}
+
 export const removeCommand: CommandSpec = {
   name: 'remove',
   arguments: '<site>',
@@ -78,7 +86,7 @@ export const replaceCommand: CommandSpec = {
       registry: textOption(options, 'registryAddr'),
     };
     const lineOf = await lineMaker(session, options);
-    const withLine = <Plan>(action: Action<Plan, Invited>, planJson: (plan: Plan) => object) =>
+    const withLine = <Plan>(action: Action<Plan, Invited>, planJson: (plan: Plan) => PlanJson) =>
       actionCommand<Plan, Invited & { line: string }>({
         action: {
           ...action,
