@@ -228,6 +228,7 @@ function createPlanning(options: SyncEngineOptions, changed: () => void, observe
     dirty,
     peers: peers.all,
     servicesOf: (site) => state.keysOf(site),
+    pausedCopiesIn: (keyText) => state.pausedCopiesIn(keyText),
     contested: state.alternatives.contested,
     placeOf(site) {
       const place = options.placeOf?.(site);

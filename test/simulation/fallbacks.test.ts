@@ -152,6 +152,22 @@ describe('a silent site', () => {
     expect([site.offered(), site.differences()]).toEqual([[], []]);
   });
 
+  it('yields to a new local instance of another protocol, also after our restart', async () => {
+    const site = await besideSite(0, { kind: 'consul' });
+    site.own.status = undefined;
+    await site.pass(2);
+    site.change(0, { endpoints: ['grpc://10.0.0.0:9090'] });
+    await site.pass(2);
+    await site.restart();
+    expect(site.offered()).toEqual(['10.0.0.0']);
+    site.own.status = 'UP';
+    await site.pass(5);
+    expect(site.offered()).toEqual(['own']);
+    site.own.status = undefined;
+    await site.pass(40);
+    expect(site.offered()).toEqual(['10.0.0.0']);
+  });
+
   it('is withheld during a pause, and comes back as it was', async () => {
     const site = await besideSite(2);
     site.engine.pause('b');
@@ -168,6 +184,21 @@ describe('a silent site', () => {
 });
 
 describe('one dead address', () => {
+  it.each(['servicecenter', 'consul'])(
+    'stays withheld during a pause, although its instance has a new one: %s',
+    async (kind) => {
+      const site = await besideSite(2, { kind });
+      site.engine.pause('b');
+      site.change(1, { endpoints: ['rest://10.0.0.9:80'] });
+      site.network.answer = (host) => (host === '10.0.0.1' ? 'refused' : 'open');
+      await site.pass(45);
+      for (let second = 0; second < 60; second++) {
+        await site.pass(1);
+        expect(site.offered()).toEqual(['10.0.0.0', 'own']);
+      }
+    },
+  );
+
   it.each(['silent', 'refused'] as const)('is found among 100 within a minute: %s', async (how) => {
     const site = await besideSite(100);
     for (const dead of ['10.0.0.3', '10.0.0.57', '10.0.0.99']) {
@@ -353,6 +384,7 @@ describe('a status', () => {
       site.engine.quarantine('b', true);
       await site.pass(2);
       expect(site.offered()).toEqual(['own']);
+      expect(JSON.stringify([...site.engine.differences('b')])).not.toContain('not-up');
       site.own.status = 'DOWN';
       await site.pass(5);
       expect(site.offered()).toEqual(['10.0.0.0 DOWN', '10.0.0.1 DOWN', 'own DOWN']);

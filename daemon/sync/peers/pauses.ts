@@ -81,6 +81,10 @@ export class Pauses {
     return this.#awaitsReview ? reviewPause : this.#shown(undefined);
   }
 
+  get isEmpty(): boolean {
+    return !this.#awaitsReview && this.#pauses.size === 0;
+  }
+
   /** Returns the pause that applies to a peer. */
   of(site: string): Pause | undefined {
     if (this.#awaitsReview) return reviewPause;

@@ -13,6 +13,7 @@ import type { Clock } from '../../support/clock.ts';
 import type { LocalCopy, LocalService, LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { reconnectMs } from '../rules/absence.ts';
 import { isDubbo, roughName } from '../rules/dubbo-names.ts';
 import { isNamed } from '../rules/rules.ts';
 import type { Contributions } from './contributions.ts';
@@ -117,6 +118,30 @@ export class Bars {
       const port = reason && tellingPortOf(instance);
       return port !== undefined && ports?.has(port) === true ? undefined : reason;
     };
+  }
+
+  /** Returns why a copy must leave although its site has not sent its export: natives of another protocol have taken its name. */
+  ofUnheard({ instance, stamp }: LocalCopy, local: LocalService): Reason | undefined {
+    const { driver, peers } = this.#options;
+    const { service, keyText } = local;
+    const { originCluster: cluster } = stamp;
+    const peer = peers.originOf(cluster);
+    const rules = this.#contributions.rules.source;
+    // The export, which knows more, usually arrives a moment after our start.
+    if (peer === undefined || peer.heardHere || peer.listeningForMs < reconnectMs) return undefined;
+    const mayBeWanted =
+      rules.import.some(({ merge }) => merge === true) || cluster === rules.moves?.successor?.site;
+    const { protocols: all, port } = speakerOf(instance);
+    const protocols = protocolsAt(driver.kind, all);
+    if (mayBeWanted || isDubbo(service) || protocols.length === 0) return undefined;
+    const home = { cluster, kind: undefined, ignoresCase: undefined };
+    const family = withoutVersion(keyText);
+    const own = { service, here: service, family, local, home, isNative: false };
+    const natives = this.#membersBeside(own).filter(({ isNative }) => isNative);
+    const rival = this.#rivalOf(protocols, natives);
+    if (rival === undefined || (port !== undefined && rival.ports.has(port))) return undefined;
+    const barred = { protocol: protocols[0] ?? '', original: instance, isWhole: true };
+    return barredByProtocol(own, barred, rival, rules, (name) => this.isTaken(name, service.name));
   }
 
   /** Returns the services whose natives callers get together with a contribution. */

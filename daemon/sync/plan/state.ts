@@ -13,7 +13,12 @@ import { mayRemove, type RemovalCause } from './guard.ts';
 import { HostNames } from './host-names.ts';
 import { lowersCase } from './lookup-names.ts';
 import { Moves } from './moves.ts';
-import { LocalView, type CopyName, type LocalService } from '../local/local-view.ts';
+import {
+  LocalView,
+  type CopyName,
+  type LocalCopy,
+  type LocalService,
+} from '../local/local-view.ts';
 import { LostCopies } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { compileRules, type CompiledRules } from '../rules/rules.ts';
@@ -90,6 +95,15 @@ export class SyncState {
       const contribution = this.#desired.contributionOf(source);
       if (contribution !== undefined) yield* this.#desired.keysAround(contribution);
     }
+  }
+
+  /** Returns the registered and the parked copies of a service whose sites are paused. */
+  pausedCopiesIn(keyText: string): readonly LocalCopy[] {
+    if (this.peers.pauses.isEmpty) return [];
+    const parked = this.lost.parkedOf(keyText).map(({ copy }) => copy);
+    return [...(this.view.byKey(keyText)?.copies.values() ?? []), ...parked].filter(({ stamp }) =>
+      this.peers.isPaused(stamp.originCluster),
+    );
   }
 
   /** Returns a service with its parked copies. Those are down, because no caller gets them. */

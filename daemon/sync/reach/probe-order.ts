@@ -2,6 +2,7 @@
 
 import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { LocalCopy } from '../local/local-view.ts';
 import type { Prober } from '../peers/prober.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { RouteProber } from '../routes/route-prober.ts';
@@ -28,6 +29,7 @@ export interface OrderOptions {
   };
   /** Returns the services in which a site has copies, registered or not. */
   readonly servicesOf: (site: string) => Iterable<string>;
+  readonly pausedCopiesIn: (keyText: string) => readonly LocalCopy[];
   /** See `Alternatives`. */
   readonly contested: ReadonlySet<string>;
 }
@@ -94,7 +96,7 @@ export class ProbeOrder {
 
   /** Returns a copy as it is planned now. */
   find(site: string, keyText: string, copyId: string): Candidate | undefined {
-    for (const each of candidatesIn(this.#options.plans.of(keyText)?.plan, site)) {
+    for (const each of this.#candidatesIn(keyText, site)) {
       if (each.copy.copyId === copyId) return each;
     }
     return undefined;
@@ -129,10 +131,15 @@ export class ProbeOrder {
     return { list, isContested: keys.some((keyText) => contested.has(keyText)) };
   }
 
+  #candidatesIn(keyText: string, site?: string): Iterable<Candidate> {
+    const { plans, pausedCopiesIn } = this.#options;
+    return candidatesIn(plans.of(keyText)?.plan, pausedCopiesIn(keyText), site);
+  }
+
   /** Also yields `undefined` for each service, so that a walk can stop amid services without copies. */
   *#candidatesOf(keys: Iterable<string>, site?: string): Iterable<Candidate | undefined> {
     for (const keyText of keys) {
-      yield* candidatesIn(this.#options.plans.of(keyText)?.plan, site);
+      yield* this.#candidatesIn(keyText, site);
       yield undefined;
     }
   }

@@ -16,10 +16,18 @@ export interface Candidate {
   readonly copy: ProbedCopy;
 }
 
-/** Yields the copies of a service whose originals are up, registered or withheld. Held ones are among them. */
-export function* candidatesIn(plan: ServicePlan | undefined, only?: string): Iterable<Candidate> {
+/**
+ * Yields the copies of a service whose originals are up, registered or withheld. Held ones are among them. Those of paused sites
+ * come first, because callers get their former addresses, whatever the plan wants.
+ */
+export function* candidatesIn(
+  plan: ServicePlan | undefined,
+  paused: readonly LocalCopy[],
+  only?: string,
+): Iterable<Candidate> {
   if (plan === undefined) return;
   const { keyText, desired, unwanted } = plan;
+  yield* asTheyAre(paused, keyText, only);
   const withheld = desired.leftOut.filter(
     ({ code }) => code === 'fallback' || code === 'unreachable',
   );
@@ -27,9 +35,18 @@ export function* candidatesIn(plan: ServicePlan | undefined, only?: string): Ite
     const site = copy.contribution.peer.cluster;
     if (copy.status === 'UP' && (only ?? site) === site) yield { site, keyText, copy };
   }
-  for (const { copy, cause } of unwanted) {
+  const staying = unwanted.flatMap(({ copy, cause }) => (cause.kind === 'decision' ? [] : copy));
+  yield* asTheyAre(staying, keyText, only);
+}
+
+function* asTheyAre(
+  copies: readonly LocalCopy[],
+  keyText: string,
+  only?: string,
+): Iterable<Candidate> {
+  for (const copy of copies) {
     const site = copy.stamp.originCluster;
-    if (cause.kind !== 'decision' && isProbed(copy) && (only ?? site) === site) {
+    if (isProbed(copy) && (only ?? site) === site) {
       const { instanceId: copyId, endpoints } = copy.instance;
       yield { site, keyText, copy: { copyId, endpoints } };
     }

@@ -10,6 +10,7 @@ import { hostLocalReason } from '../rules/address-scope.ts';
 import { heedsStatus } from '../rules/copy-status.ts';
 import { isRouted } from '../rules/routed-copy.ts';
 import { isCallable } from '../plan/alternatives.ts';
+import { isInQuarantine } from '../plan/copy-policy.ts';
 import { findRemovalCause } from '../plan/evidence.ts';
 import { offerOf, withheldBeside, type Fallback } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
@@ -72,7 +73,10 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
   const withheld = new Map<LocalCopy, Reason>();
   for (const [index, each] of standing.entries()) {
     const fallback = fallbacks[index];
-    const reason = barred.get(idOf(each)) ?? (fallback && withheldBeside(fallback, better));
+    const reason =
+      barred.get(idOf(each)) ??
+      state.desired.bars.ofUnheard(each.copy, each.local) ??
+      (fallback && withheldBeside(fallback, better));
     if (reason === undefined) continue;
     state.lost.park(each, reason);
     parked.add(idOf(each));
@@ -145,9 +149,15 @@ function fallbackOf(
 ): Fallback | undefined {
   const { instanceId: copyId, endpoints } = copy.instance;
   const isDirect = !isRouted(copy.instance);
+  const site = state.peers.presentNameOf(copy.stamp.originCluster);
+  const status = writer.statusFor(copy, local.service);
+  const isQuarantined =
+    state.peers.all.get(site)?.isQuarantined === true || isInQuarantine(state, copy, local.service);
   const offer = offerOf({
-    status: writer.statusFor(copy, local.service),
-    address: state.addressFacts(state.peers.presentNameOf(copy.stamp.originCluster), {
+    quarantine:
+      isQuarantined && status !== 'UP' ? because('in-quarantine', { cluster: site }) : undefined,
+    status,
+    address: state.addressFacts(site, {
       copyId,
       endpoints,
       isHostLocal: isDirect && hostLocalReason(endpoints) !== undefined,
