@@ -1,5 +1,6 @@
 // Connects upgrades from afar, and the installers of invitations, to a running syncer.
 
+import { stillRevoked } from '../api/auth/revoked-keys.ts';
 import { measureHealth, partsOfProgram, type Examined } from '../upgrade/health.ts';
 import { Installers } from '../upgrade/installers.ts';
 import { trialLimits } from '../upgrade/trial.ts';
@@ -20,7 +21,8 @@ export function createUpgrades(context: StartContext, parts: ControlParts, exami
     node: site.node,
     version,
     environment: process.env,
-    revokedKeys: () => site.auth.tokens.revokedKeys,
+    revokedKeys: () =>
+      stillRevoked(site.auth.tokens.revokedKeys, site.security.pool?.roster.pastUses() ?? []),
     areKeysSuspended: () => site.suspension.holdsKeys,
     clock,
     logger,

@@ -57,6 +57,8 @@ export function hasUnusedPool(dataDir: string, hasReplicas = false): boolean {
   if (!hasDataFile(dataDir, 'default-pool')) return false;
   try {
     const { roster, content } = readPool(dataDir);
+    // A recovery file names this pool.
+    if (roster.recoveryKeys.length > 0) return false;
     const isAlone = roster.siteNames.length === 1 && roster.expelled.size === 0;
     return (
       isAlone && (hasReplicas || (roster.rootIds.length === 1 && content.invitations.length === 0))

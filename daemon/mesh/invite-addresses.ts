@@ -65,7 +65,7 @@ async function ownAddresses({ rpc, gossip }: Settings, port: number): Promise<re
 }
 
 /** Throws `request.wrong-argument` for what nobody could dial. */
-function withPort(text: string, port: number): string {
+export function withPort(text: string, port: number): string {
   const hasPort = /^(\[.*\]|[^:]*):\d+$/.test(text);
   const address = hasPort ? text : hostPort(text.replace(/^\[(.*)\]$/, '$1'), port);
   const { host, port: given } = readAddress(address);

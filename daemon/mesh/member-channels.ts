@@ -34,6 +34,8 @@ export interface MemberChannels {
     | 'lineageOf'
     | 'namesOf'
     | 'isNamesake'
+    | 'pastUses'
+    | 'recoveryKeysOf'
     | 'rootIds'
     | 'siteOf'
     | 'untrustedBy'

@@ -21,6 +21,7 @@ import type { Member } from './directory/types.ts';
 import type { GossipPool } from './gossip/pool.ts';
 import type { Links } from './links/links.ts';
 import type { MemberCalls } from './member-calls.ts';
+import { createPoolRecovery, viewRecovery, type PoolRecovery } from './pool-recovery.ts';
 import type { ReplicaQueries } from './replica-queries.ts';
 import { serveInvitations, type SiteInvitations } from './site-invitations.ts';
 import type { Transport } from './transport/transport.ts';
@@ -44,6 +45,7 @@ import { inviteAddresses } from './invite-addresses.ts';
 /** The members of the pool, and everything that changes them (docs/concepts/security.md). */
 export interface PoolAdmin {
   readonly invitations: SiteInvitations;
+  readonly recovery: PoolRecovery;
   view(): Pool;
   /** Rejects with `invite.…`, or `pool.…` if there is no pool to invite to. */
   invite(request: InviteRequest, kind?: InvitationKind): Promise<InviteResponse>;
@@ -52,7 +54,8 @@ export interface PoolAdmin {
     request: JoinPoolRequest,
     asReplica?: { readonly site: string; readonly adopt: AdoptSettings },
   ): Promise<JoinPoolResponse>;
-  expel(request: ExpelRequest): Promise<ExpelResponse>;
+  /** `isAtMachine`: no manager has ordered it. */
+  expel(request: ExpelRequest, isAtMachine?: boolean): Promise<ExpelResponse>;
   /** Throws `pool.not-closed` or `request.not-found`. */
   signReplacement(request: SignReplacementRequest): string;
   secure(request: SecureRequest): Promise<SecureResponse>;
@@ -224,7 +227,11 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
     used: pool && { invitations: [...pool.inviter.usedInvitations] },
     ...(pool && limitsOf(pool)),
     ...(pool && renamesOf(pool)),
+    ...(pool && viewRecovery(pool)),
   });
+  const nameToJoinWith = (): string => parts.nameToJoinWith?.() ?? self.site;
+  const recovery = createPoolRecovery({ ...parts, pool, current, nameToJoinWith, restart });
+  stops.push(() => recovery.stop());
 
   if (pool !== undefined && ring !== undefined) {
     exchange = startExchange(pool, acquaintances, { ...parts, paths: parts.transport.paths });
@@ -257,6 +264,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
 
   return {
     view,
+    recovery,
     invitations: serveInvitations(() => pool ?? begun, directory.node, parts.queries),
     async invite(request, kind) {
       const {
@@ -302,7 +310,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
         code,
         {
           ...self,
-          site: parts.nameToJoinWith?.() ?? self.site,
+          site: nameToJoinWith(),
           ...asReplica,
           isReplica,
           isWorkstation: isWorkstation(config),
@@ -314,12 +322,13 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       restart();
       return { site, sites: [...sites], ...(asReplica && { replica: true }) };
     },
-    async expel({ site, removeCopies, dismiss }) {
+    async expel({ site, removeCopies, dismiss }, isAtMachine) {
       const known = current();
       if (known?.roster.isClosed !== true || exchange === undefined) {
         throw new SyncerError('pool.not-closed');
       }
-      const invited = known.expel(site, removeCopies, dismiss === true ? 'removed' : undefined);
+      const dismissal = dismiss === true ? 'removed' : undefined;
+      const invited = known.expel(site, removeCopies, dismissal, isAtMachine);
       const told = await exchange.broadcast();
       known.confirm();
       return { invited: [...invited], ...told };

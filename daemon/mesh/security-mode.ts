@@ -2,6 +2,7 @@
 // that. Only without one do the settings count.
 
 import { createTranslator } from '../../proto/text/translate.ts';
+import { compareVersions } from '../../proto/versions.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Directory } from './directory/directory.ts';
@@ -52,6 +53,7 @@ export interface PoolSetup {
   readonly gossip: Pick<PoolSettings, 'keys' | 'plain' | 'keyringFile' | 'snapshotFile'>;
 }
 
+const firstWithRecovery = '0.6.0';
 const english = createTranslator('en');
 
 interface SecurityModeOptions {
@@ -183,7 +185,10 @@ function waitingSetup(
 export function createTransport(
   { trusted: pool, tls }: PoolSetup,
   parts: SecurityModeOptions &
-    Pick<TransportOptions, 'random' | 'hosts'> & { readonly directory: Directory },
+    Pick<TransportOptions, 'random' | 'hosts'> & {
+      readonly directory: Directory;
+      readonly tokens: { readonly grants: readonly { readonly name: string }[] };
+    },
 ): Transport {
   if (pool === undefined) return new Transport({ ...parts, tls });
   const closed = {
@@ -193,7 +198,16 @@ export function createTransport(
     protocols: [linkProtocol, subscribeProtocol],
   };
   const transport = new Transport({ ...parts, closed });
-  servePool({ ...parts, pool, transport });
+  const facts = () => {
+    const older = parts.directory
+      .syncers()
+      .filter(({ info }) => compareVersions(info.version ?? '0', firstWithRecovery) < 0);
+    return {
+      managers: [...new Set(parts.tokens.grants.map(({ name }) => name))],
+      older: [...new Set(older.map(({ info }) => info.cluster))],
+    };
+  };
+  servePool({ ...parts, pool, transport, facts });
   return transport;
 }
 

@@ -315,6 +315,10 @@ export const requests = {
     ...local('administrator'),
     routes: { joinPool: body({ code: name, leavePool: flag }) },
   },
+  // These carry the recovery key, so the HTTP API does not offer them.
+  createRecoveryKey: { ...local('administrator') },
+  announceRecoveryKey: { ...local('administrator') },
+  takeOver: { ...local('administrator') },
   expel: {
     ...managed('administrator'),
     routes: { expel: body({ site: name, removeCopies: z.boolean(), dismiss: flag }) },

@@ -34,6 +34,7 @@ const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Metho
   listInvitations: slow,
   revokeInvitation: slow,
   joinPool: slow,
+  takeOver: slow,
   expel: slow,
   renameSite: slow,
   secure: slow,

@@ -15,6 +15,7 @@ import {
 import * as z from 'zod';
 import { SyncerError, wrongArgument } from '../errors.ts';
 import type { ManifestSignature } from '../gen/syncer/control/v1/upgrade.ts';
+import { encodingOf } from '../text/decode-text.ts';
 import { parseJson, readSmallFile, writeText } from './files.ts';
 import { largestFileBytes } from './manifest.ts';
 
@@ -31,15 +32,21 @@ const format = 'servicecenter-syncer upgrade key 1';
 /** PKCS #8 has its own encryption, but Node derives its key with only 2,048 rounds of PBKDF2. */
 const scryptCost = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
 
-const bytes = z.base64().transform((text) => Buffer.from(text, 'base64'));
+const bytes = z.base64().transform((text): Buffer => Buffer.from(text, 'base64'));
+const sealed = z.object({ nonce: bytes, encrypted: bytes, tag: bytes });
 const keyFile = z.object({
   format: z.literal(format),
   publicKey: z.string().regex(publicKeyPattern),
   salt: bytes,
-  nonce: bytes,
-  encrypted: bytes,
-  tag: bytes,
+  ...sealed.shape,
+  /** Only in a recovery file. */
+  recovery: sealed.optional(),
 });
+/** A recovery file has the statements of its pool. */
+const largestKeyFileBytes = 4 * 1024 * 1024;
+
+type Sealed = z.output<typeof sealed>;
+type KeyFile = z.output<typeof keyFile>;
 
 export function isPublicKey(text: string): boolean {
   return publicKeyPattern.test(text);
@@ -62,14 +69,15 @@ export async function createKeyFile(file: string, passphrase: string): Promise<s
   if (passphrase.length < shortestPassphrase)
     throw new SyncerError('upgrade.passphrase', { why: 'short', count: shortestPassphrase });
   const { privateKey } = generateKeyPairSync('ed25519');
-  const [salt, nonce] = [randomBytes(16), randomBytes(12)];
-  const cipher = createCipheriv('aes-256-gcm', derive(passphrase, salt), nonce);
+  const salt = randomBytes(16);
   const plain = privateKey.export({ type: 'pkcs8', format: 'der' });
-  const encrypted = Buffer.concat([cipher.update(plain), cipher.final()]);
-  const parts = Object.entries({ salt, nonce, encrypted, tag: cipher.getAuthTag() });
   const publicKey = publicKeyOf(privateKey);
-  const encoded = Object.fromEntries(parts.map(([name, part]) => [name, part.toString('base64')]));
-  const text = `${JSON.stringify({ format, publicKey, ...encoded }, undefined, 2)}\n`;
+  const text = keyFileText({
+    format,
+    publicKey,
+    salt,
+    ...seal(cipherKeyOf(passphrase, salt), plain),
+  });
   await writeText(file, text, { mode: 0o600, flag: 'wx', flush: true });
   return publicKey;
 }
@@ -81,35 +89,57 @@ export async function readPublicKey(file: string): Promise<string> {
 
 /** Also rejects with `upgrade.passphrase`. */
 export async function unlockKeyFile(file: string, passphrase: string): Promise<SigningKey> {
-  const { salt, nonce, encrypted, tag } = await readKeyFile(file);
-  try {
-    const cipher = createDecipheriv('aes-256-gcm', derive(passphrase, salt), nonce).setAuthTag(tag);
-    const key = Buffer.concat([cipher.update(encrypted), cipher.final()]);
-    const privateKey = createPrivateKey({ key, type: 'pkcs8', format: 'der' });
-    const publicKey = publicKeyOf(privateKey);
-    return {
-      publicKey,
-      sign: (manifest) => ({
-        key: publicKey,
-        signature: sign(null, Buffer.from(manifest), privateKey).toString('base64'),
-      }),
-    };
-  } catch (cause) {
-    throw new SyncerError('upgrade.passphrase', { why: 'wrong', count: 0 }, cause);
-  }
+  const content = await readKeyFile(file);
+  const key = unseal(cipherKeyOf(passphrase, content.salt), content);
+  const privateKey = createPrivateKey({ key, type: 'pkcs8', format: 'der' });
+  const publicKey = publicKeyOf(privateKey);
+  return {
+    publicKey,
+    sign: (manifest) => ({
+      key: publicKey,
+      signature: sign(null, Buffer.from(manifest), privateKey).toString('base64'),
+    }),
+  };
 }
 
-async function readKeyFile(file: string) {
+export async function readKeyFile(file: string): Promise<KeyFile> {
   // It may be the server file, by mistake.
-  const start = (await readSmallFile(file, largestFileBytes)).toString('utf8', 0, 65_536);
-  const { data } = keyFile.safeParse(parseJson(start));
+  const start = (await readSmallFile(file, largestFileBytes)).subarray(0, largestKeyFileBytes);
+  const text = new TextDecoder(encodingOf(start)).decode(start);
+  // A mail or a password manager may have broken its lines, and added others.
+  const json = text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1).replaceAll(/[\r\n]/g, '');
+  const { data } = keyFile.safeParse(parseJson(json));
   if (data === undefined) throw new SyncerError('upgrade.no-key-file', { file });
   return data;
 }
 
+export function keyFileText(content: KeyFile): string {
+  function encode(this: Record<string, unknown>, name: string, value: unknown): unknown {
+    return Buffer.isBuffer(this[name]) ? this[name].toString('base64') : value;
+  }
+  return `${JSON.stringify(content, encode, 2)}\n`;
+}
+
 /** Systems differ in how they compose accented letters. */
-function derive(passphrase: string, salt: Buffer): Buffer {
+export function cipherKeyOf(passphrase: string, salt: Buffer): Buffer {
   return scryptSync(passphrase.normalize('NFC'), salt, 32, scryptCost);
+}
+
+export function seal(cipherKey: Buffer, plain: Buffer): Sealed {
+  const nonce = randomBytes(12);
+  const cipher = createCipheriv('aes-256-gcm', cipherKey, nonce);
+  const encrypted = Buffer.concat([cipher.update(plain), cipher.final()]);
+  return { nonce, encrypted, tag: cipher.getAuthTag() };
+}
+
+/** Throws `upgrade.passphrase`. */
+export function unseal(cipherKey: Buffer, { nonce, encrypted, tag }: Sealed): Buffer {
+  try {
+    const cipher = createDecipheriv('aes-256-gcm', cipherKey, nonce).setAuthTag(tag);
+    return Buffer.concat([cipher.update(encrypted), cipher.final()]);
+  } catch (cause) {
+    throw new SyncerError('upgrade.passphrase', { why: 'wrong', count: 0 }, cause);
+  }
 }
 
 function publicKeyOf(privateKey: KeyObject): string {

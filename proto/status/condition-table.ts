@@ -175,6 +175,8 @@ export const conditionTable = {
     'pool-flood':          ['warning', 'degrades', _,         _,       _,     ['diagnose']],
     'member-waits':        ['warning', 'degrades', _,         _,       'own', ['accept-key'], { needsPerson: true }],
     'member-cloned':       ['warning', _,          _,         _,       _,     ['sites']],
+    'takeover-waits':      ['warning', 'degrades', _,         _,       _,     ['diagnose']],
+    'no-recovery-file':    ['info',    _,          _,         _,       _,     []],
     'pool-local':          ['info',    _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
     'pool-garbage':        ['info',    _,          _,         _,       _,     []],
   }),

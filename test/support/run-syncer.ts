@@ -14,13 +14,22 @@ export interface SyncerRun {
 }
 
 /** Runs a command in a process, as people do. Never rejects. */
-export function runSyncer(dataDir: string, words: readonly string[]): Promise<SyncerRun> {
+export function runSyncer(
+  dataDir: string,
+  words: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<SyncerRun> {
   const argv = [syncerProgram, ...words, '--lang', 'en', '--data-dir', dataDir];
   return new Promise((resolve) => {
-    execFile(process.execPath, argv, { env: cleanEnvironment() }, (failure, out, error) => {
-      const code = typeof failure?.code === 'number' ? failure.code : failure === null ? 0 : -1;
-      resolve({ code, out, error });
-    });
+    execFile(
+      process.execPath,
+      argv,
+      { env: { ...cleanEnvironment(), ...variables } },
+      (failure, out, error) => {
+        const code = typeof failure?.code === 'number' ? failure.code : failure === null ? 0 : -1;
+        resolve({ code, out, error });
+      },
+    );
   });
 }
 

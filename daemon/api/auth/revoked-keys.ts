@@ -42,3 +42,34 @@ export class RevokedKeys {
     this.file.save(`${JSON.stringify(this.#content)}\n`);
   }
 }
+
+// A manager may be a thief, so its revocation of the key in a recovery file ends when that file is used. Such a term is a
+// further entry, `KEY until USE,USE`: a version that does not know it keeps the key revoked.
+
+/** Returns the entries to add. No term ends a revocation that had none. */
+export function revocationOf(
+  entries: readonly string[],
+  key: string,
+  until: readonly string[],
+): readonly string[] {
+  const hasTerms = termsOf(entries, key).length > 0;
+  const isForGood = until.length === 0 || (entries.includes(key) && !hasTerms);
+  if (isForGood && !hasTerms) return [key];
+  return [key, `${key} until ${isForGood ? 'never' : until.join()}`];
+}
+
+/** Returns the keys that are revoked after these uses of recovery files. */
+export function stillRevoked(entries: readonly string[], uses: readonly string[]): string[] {
+  const hasEnded = (term: readonly string[]): boolean => term.some((use) => uses.includes(use));
+  return entries.filter((key) => {
+    const terms = termsOf(entries, key);
+    return terms.length === 0 || !terms.every(hasEnded);
+  });
+}
+
+function termsOf(entries: readonly string[], key: string): readonly (readonly string[])[] {
+  const head = `${key} until `;
+  return entries
+    .filter((one) => one.startsWith(head))
+    .map((one) => one.slice(head.length).split(','));
+}

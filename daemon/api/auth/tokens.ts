@@ -15,7 +15,7 @@ import { dataPath } from '../../store/data-dir/table.ts';
 import type { Clock } from '../../support/clock.ts';
 import { Expiry } from '../../support/expiry.ts';
 import type { Logger } from '../../support/logger.ts';
-import { RevokedKeys } from './revoked-keys.ts';
+import { revocationOf, RevokedKeys } from './revoked-keys.ts';
 
 export interface Token {
   /** A unique name for people. */
@@ -168,10 +168,18 @@ export class Tokens {
   /** Stores a grant in place of others. Throws `store.unwritable`, after which nothing has changed. */
   grant(grant: Grant, replaced: readonly Token[]): void {
     const { tokens, withdrawn } = this.#without((token) => replaced.includes(token));
-    tokens.set(randomBytes(16).toString('base64url'), grant);
+    tokens.set(newId(), grant);
     this.#file.write(textOf(tokens, withdrawn));
     this.#save(tokens, withdrawn);
     this.#tell();
+  }
+
+  /** Adds grants that are part of a withdrawal, which a full disk must not delay. */
+  keep(grants: readonly Grant[]): void {
+    const isNew = ({ key, role }: Grant): boolean =>
+      !this.grants.some((one) => one.key === key && one.role === role);
+    const added = grants.filter(isNew).map((one) => [newId(), one] as const);
+    if (added.length > 0) this.#save(new Map([...this.#tokens, ...added]));
   }
 
   /** Like `withdraw`, for the grants of a site. Throws `manage.no-manager` if there are none. */
@@ -181,15 +189,18 @@ export class Tokens {
     }
   }
 
+  /** With their terms: `stillRevoked` reads them. */
   get revokedKeys(): readonly string[] {
     return [...this.#withdrawn.keys()].flatMap((id) =>
       id.startsWith(keyPrefix) ? id.slice(keyPrefix.length) : [],
     );
   }
 
-  /** Throws `store.not-durable`, after which it is revoked, too. */
-  revokeKey(key: string): void {
-    this.#save(this.#tokens, new Map(this.#withdrawn).set(keyPrefix + key, {}));
+  /** It ends with any of these uses of a recovery file. Throws `store.not-durable`, after which it is revoked, too. */
+  revokeKey(key: string, until: readonly string[] = []): void {
+    const entries = revocationOf(this.revokedKeys, key, until);
+    const added = entries.map((entry) => [keyPrefix + entry, {}] as const);
+    this.#save(this.#tokens, new Map([...this.#withdrawn, ...added]));
     this.#tell();
     this.#file.confirm();
     this.keyCopy.file.confirm();
@@ -310,6 +321,10 @@ export class Tokens {
     this.#file.save(textOf(this.#tokens, this.#withdrawn));
     this.keyCopy.keys = this.revokedKeys;
   }
+}
+
+function newId(): string {
+  return randomBytes(16).toString('base64url');
 }
 
 function confirmed({ isSuspended: _, ...token }: Token): Token {

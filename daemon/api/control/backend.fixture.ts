@@ -105,6 +105,12 @@ export function fixtureBackend(
     },
     poolAdmin: {
       view: () => ({ standing: 'open', sites: [], waiting: [], expelledBy: '', expelled: [] }),
+      recovery: {
+        create: () => ({ site: 'beijing', workstation: false, secret: '', announcement: '' }),
+        announce: () => order('announce'),
+        takeOver: () => Promise.reject(new Error('no pool')),
+        nextUses: () => [],
+      },
       invitations: { openAt: async () => [], revokeAt: async () => [] },
       invite: async () => ({ code: 'ABCDE', expiresMs: 1, addresses: [], restarts: false }),
       join: async ({ code }) => {

@@ -24,6 +24,7 @@ import {
   type SigningKey,
 } from '../../../proto/program/keys.ts';
 import { orderText } from '../../../proto/program/order.ts';
+import { saveRecoveryFile } from '../../../proto/program/recovery-file.ts';
 import { ServerFile } from '../../../proto/program/server-file.ts';
 import { actionCommand } from '../actions/action-command.ts';
 import { atAnySites } from '../actions/run-action.ts';
@@ -36,8 +37,8 @@ import {
   type OptionSpec,
   type OptionValues,
 } from '../command.ts';
-import { canAsk, readAnswer } from '../confirm.ts';
 import { durationOption } from '../duration.ts';
+import { newPassphrase, passphraseOf } from '../passphrase.ts';
 import type { Session } from '../session.ts';
 
 const example = 'servicecenter-syncer-server-0.6.0-linux-x64.run';
@@ -119,19 +120,32 @@ const keyCommand: CommandSpec = {
   name: 'key',
   arguments: '<key-file>',
   about: 'cli.about.upgrade-key',
-  examples: ['syncer upgrade key ops.key'],
-  local: true,
-  exits: ['io'],
-  async run(session, [file = '']) {
+  examples: [
+    'syncer upgrade key ops.key',
+    'syncer upgrade key ops.key --recovery /media/usb/ops.recovery',
+  ],
+  options: [{ flags: '--recovery <file>', about: 'cli.option.upgrade-recovery' }],
+  oneDaemon: true,
+  exits: ['io', 'permission'],
+  async run(session, [file = ''], options) {
+    const recovery = textOption(options, 'recovery');
     const created = !existsSync(file);
-    const publicKey = created
-      ? await createKeyFile(file, await newPassphrase(session))
-      : await readPublicKey(file);
-    if (session.json) session.printJson({ file, publicKey, created });
+    const chosen = created ? await newPassphrase(session) : undefined;
+    const publicKey = await (chosen === undefined
+      ? readPublicKey(file)
+      : createKeyFile(file, chosen));
+    if (recovery !== undefined) {
+      const passphrase = chosen ?? (await passphraseOf(session, 'known'));
+      const where = async () => ({ file: recovery, flag: 'wx' }) as const;
+      await saveRecoveryFile(await session.connect(), { keyFile: file, passphrase }, where);
+    }
+    if (session.json) session.printJson({ file, publicKey, created, recovery });
     else session.line(publicKey);
     // Not on the output, which a script may pass to `--upgrade-key`.
     if (created && !session.json)
       session.io.error(`${session.t('cli.say.upgrade-key-created', { file })}\n`);
+    if (recovery !== undefined && !session.json)
+      session.io.error(`${session.t('recovery.cli.saved', { file: recovery })}\n`);
   },
 };
 
@@ -245,19 +259,4 @@ async function unlock(session: Session, file: string): Promise<SigningKey> {
   // A wrong path should not cost a passphrase.
   await readPublicKey(file);
   return unlockKeyFile(file, await passphraseOf(session, 'known'));
-}
-
-async function newPassphrase(session: Session): Promise<string> {
-  const passphrase = await passphraseOf(session, 'new');
-  if (passphrase === (await passphraseOf(session, 'again'))) return passphrase;
-  throw new SyncerError('upgrade.passphrase', { why: 'differs', count: 0 });
-}
-
-async function passphraseOf(session: Session, which: 'known' | 'new' | 'again'): Promise<string> {
-  const question = `${session.t('ui.upgrade.passphrase', { which })}: `;
-  const passphrase =
-    session.io.environment.SYNCER_KEY_PASSPHRASE ??
-    (canAsk(session) ? await readAnswer(session, question, true) : undefined);
-  if (passphrase !== undefined) return passphrase;
-  throw new SyncerError('upgrade.passphrase', { why: 'missing', count: 0 });
 }

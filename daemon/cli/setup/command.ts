@@ -2,6 +2,7 @@
 
 import { roles } from '../../../proto/control/roles.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import type { TakeoverPlan } from '../../../proto/gen/syncer/control/v1/recovery.ts';
 import { checkPublicKey } from '../../../proto/program/keys.ts';
 import { installedService } from '../../../proto/service/service.ts';
 import { connectedNames } from '../../../proto/status/workstation.ts';
@@ -24,6 +25,7 @@ import { awaitFirstSync, type Progress } from './first-sync.ts';
 import { hasCode, LocalDaemon } from './local-daemon.ts';
 import { planSetup, type Plan } from './plan.ts';
 import { planProxy } from './proxy.ts';
+import { readRecovery, recover, recoverOptions } from './recover.ts';
 import { openSiteFile } from './site-file.ts';
 import { findTarget, makeDataDir, requireOwnDirectory, start, type Target } from './target.ts';
 import { readAhead } from '../read-file.ts';
@@ -35,7 +37,15 @@ import {
 } from './root-helper.ts';
 import { becomeUserOf } from '../../config/service-user.ts';
 
-type Change = 'configured' | 'proxy' | 'enabled' | 'started' | 'joined' | 'granted' | 'pinned';
+type Change =
+  | 'configured'
+  | 'proxy'
+  | 'enabled'
+  | 'started'
+  | 'joined'
+  | 'granted'
+  | 'pinned'
+  | 'recovered';
 
 export const setupCommand: CommandSpec = {
   name: 'setup',
@@ -46,6 +56,7 @@ export const setupCommand: CommandSpec = {
     'syncer setup --cluster-name lab-3 --registry-addr 10.3.0.5 \\',
     '  --invitation @invitation.txt --managed-by ops',
     'syncer setup --cluster-name ops --registry-kind none --invitation 44DG8-…',
+    'syncer setup --recover ops.recovery --via hub.example.com',
   ],
   options: [
     { flags: '--invitation <code>', about: 'cli.setup.option.invitation' },
@@ -55,10 +66,11 @@ export const setupCommand: CommandSpec = {
     { flags: '--set <key=json>', about: 'cli.setup.option.set', repeats: true },
     { flags: '--proxy <url>', about: 'cli.setup.option.proxy' },
     { flags: '--wait <duration>', about: 'cli.setup.option.wait' },
+    ...recoverOptions,
     ...configOptions,
   ],
   ownDataDir: true,
-  exits: ['config', 'notFound', 'system', 'io', 'temporary'],
+  exits: ['config', 'notFound', 'system', 'io', 'temporary', 'permission'],
   async run(session, _args, options): Promise<number> {
     const { environment, ownsProcess } = session.io;
     const service = installedService(session.version);
@@ -101,6 +113,7 @@ async function setUp(
   const files = [/^@(.+)/.exec(enrolment.invitation ?? '')?.[1], installed?.environmentFile];
   for (const file of files) if (file !== undefined) readAhead(file);
   const settings = readSettings(options, io.environment);
+  const recovery = await readRecovery(session, options, settings);
   const wait = textOption(options, 'wait');
   const waitMs = wait === undefined ? undefined : durationFrom('--wait', wait);
   const target = findTarget(options, io.environment, installed);
@@ -121,7 +134,8 @@ async function setUp(
   const daemon = new LocalDaemon(session, dataDir);
   const wasRunning = await daemon.isRunning();
   const file = await openSiteFile(session, target, wasRunning ? daemon : undefined);
-  const plan = await planSetup({ dialogue, target, file, settings, enrolment });
+  const recovers = recovery !== undefined;
+  const plan = await planSetup({ dialogue, target, file, settings, enrolment, recovers });
   if (io.interrupt.aborted) throw new SyncerError('setup.interrupted');
   const done = (change: Change, name = ''): void => {
     changes.push(change);
@@ -155,16 +169,27 @@ async function setUp(
   if (inviter !== undefined) done('joined', inviter);
   if (dismissed?.why === 'removed')
     await daemon.call('closeSite', { cluster: '', action: 'reopen' });
+  const takeover = recovery && (await recover(dialogue, daemon, recovery, waitMs));
+  if (takeover?.outcome === 'done') done('recovered', takeover.plan.lost);
+  else if (takeover !== undefined) {
+    const { outcome, plan: planned } = takeover;
+    const changed = changes.length > 0;
+    if (session.json)
+      session.printJson({ ok: false, changed, changes, takeover: planned, outcome });
+    else session.paragraph(t(`recovery.cli.${outcome}`));
+    return outcome === 'waiting' ? exitCodes.unavailable : exitCodes.failure;
+  }
   const { manager, role } = enrolment;
   if (manager !== undefined && (await grant(daemon, manager, role))) done('granted', manager);
   await requireTrust(daemon, upgradeKeys(options));
 
   const { mode } = await daemon.call('getCluster', {});
-  const isFounder = plan.code === undefined && !settings.has('gossip.join');
+  const isAlone = (takeover?.plan.sites.length ?? 0) === 0;
+  const isFounder = isAlone && plan.code === undefined && !settings.has('gossip.join');
   const isReplica = mode === 'cluster' && !settings.has('mode');
   const part = isFounder ? 'founder' : isReplica ? 'replica' : 'joiner';
   const progress = await awaitFirstSync(dialogue, daemon, part, waitMs);
-  report(dialogue, { ...target, file: file.path }, progress, changes);
+  report(dialogue, { ...target, file: file.path }, progress, changes, takeover?.plan);
   return progress.isDone ? exitCodes.ok : exitCodes.unavailable;
 }
 
@@ -206,6 +231,7 @@ function report(
   { dataDir, config, service, file }: Target & { readonly file: string },
   { state, ticks, isDone, verdict }: Progress,
   changes: readonly Change[],
+  takeover: TakeoverPlan | undefined,
 ): void {
   const { session } = dialogue;
   const { t } = session;
@@ -223,6 +249,7 @@ function report(
       file,
       dataDir,
       service: service?.name,
+      takeover,
     });
     return;
   }
@@ -237,6 +264,7 @@ function report(
   else if (verdict === 'alone' && (state.pool?.sites.length ?? 0) < 2)
     session.paragraph(t('cli.setup.invite-next'));
   else if (verdict === 'replica') session.paragraph(t('cli.say.joined-replica-next'));
+  if (takeover !== undefined) session.paragraph(t('recovery.cli.next'));
   if (service === undefined && changes.includes('started')) {
     const flags = ['--data-dir', dataDir, ...(config === undefined ? [] : ['--config', config])];
     session.paragraph(t('cli.setup.no-service'));

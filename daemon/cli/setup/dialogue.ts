@@ -12,6 +12,7 @@ type Question = 'invitation' | 'name' | 'registry' | 'account' | 'password' | 't
 const passing: readonly ErrorCode[] = [
   'setup.no-registry',
   'invite.unreachable',
+  'recovery.unreachable',
   'invite.unconfirmed',
   'invite.clock',
   'invite.clocks-apart',

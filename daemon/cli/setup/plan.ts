@@ -43,6 +43,8 @@ export interface Situation {
   /** It also receives the answers to questions. */
   readonly settings: Settings;
   readonly enrolment: Enrolment;
+  /** A recovery file takes the place of an invitation. */
+  readonly recovers?: boolean;
 }
 
 interface Invitation {
@@ -55,7 +57,7 @@ interface Invitation {
 }
 
 export async function planSetup(situation: Situation): Promise<Plan> {
-  const { dialogue, target, file, settings, enrolment } = situation;
+  const { dialogue, target, file, settings, enrolment, recovers = false } = situation;
   const known = knownSite(file, target.dataDir);
   requireSameSite(file, known, settings);
   const lacksName = known.name === undefined && !settings.has('clusterName');
@@ -68,7 +70,7 @@ export async function planSetup(situation: Situation): Promise<Plan> {
   let invitation: Invitation | undefined;
   if (enrolment.invitation !== undefined) {
     invitation = await tryInvitation(situation, enrolment.invitation, lacksRegistry);
-  } else if (dialogue.canAsk && (lacksName || lacksRegistry) && !file.wasInPool) {
+  } else if (dialogue.canAsk && (lacksName || lacksRegistry) && !file.wasInPool && !recovers) {
     invitation = await dialogue.ask('invitation', '', async (typed) =>
       typed === '' ? undefined : tryInvitation(situation, typed, lacksRegistry),
     );

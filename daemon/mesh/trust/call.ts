@@ -10,6 +10,8 @@ import {
 import { errorMessage } from '../../../proto/error-message.ts';
 import {
   PoolServiceService,
+  type DescribeRequest,
+  type DescribeResponse,
   type DismissRequest,
   type DismissResponse,
   type HandOverRequest,
@@ -34,6 +36,7 @@ import { forwardLocally, type LocalForward } from '../transport/local-forward.ts
 interface Methods {
   readonly join: readonly [JoinRequest, JoinResponse];
   readonly preview: readonly [PreviewRequest, PreviewResponse];
+  readonly describe: readonly [DescribeRequest, DescribeResponse];
   readonly exchange: readonly [PoolState, PoolState];
   readonly query: readonly [QueryRequest, QueryResponse];
   readonly queryReplica: readonly [QueryReplicaRequest, QueryResponse];

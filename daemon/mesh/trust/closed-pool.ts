@@ -8,7 +8,7 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
-import { expellableReplicas, expulsions, type Dismissal } from './dismissal.ts';
+import { expellableReplicas, expulsions, type Dismissal, type ExpulsionTerms } from './dismissal.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import {
@@ -33,8 +33,10 @@ import {
   successionText,
   type Admission,
   type Expulsion,
+  type SignedText,
   type Statement,
 } from './statement.ts';
+import { completeTakeover, makeRecoveryKey, requireEffect } from './takeover.ts';
 
 /** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
 const renewAfterMs = 86_400_000;
@@ -96,7 +98,7 @@ export class ClosedPool {
           knowledge: this.sharedState,
           founder: roster.founder,
           site: this.site,
-          neighbours: [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours],
+          neighbours: this.allNeighbours,
         }),
         write: (changes) => this.#file?.write(this.#text(changes)),
         save: () => this.#save(),
@@ -148,6 +150,11 @@ export class ClosedPool {
     if (JSON.stringify(neighbours) === JSON.stringify(this.#neighbours)) return;
     this.#neighbours = neighbours;
     this.#save();
+  }
+
+  /** Also this member. */
+  get allNeighbours(): Neighbour[] {
+    return [...(this.#own === undefined ? [] : [this.#own]), ...this.#neighbours];
   }
 
   /** Whether other sites could not dial this syncer when they last tried. */
@@ -224,9 +231,15 @@ export class ClosedPool {
 
   /**
    * Expels all syncers of a site, and changes the gossip key. That takes effect even if the disk refuses it: see
-   * `confirm`. Returns the sites that it had invited. Throws `request.not-found`, `pool.expel-itself` or `pool.limited`.
+   * `confirm`. Returns the sites that it had invited. Throws `request.not-found`, `pool.expel-itself`, `pool.limited` or
+   * `recovery.heir`.
    */
-  expel(site: string, removesCopies: boolean, dismissal?: Dismissal): readonly string[] {
+  expel(
+    site: string,
+    removesCopies: boolean,
+    dismissal?: Dismissal,
+    isAtMachine = false,
+  ): readonly string[] {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
     const { sites } = this.roster;
     const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
@@ -237,7 +250,7 @@ export class ClosedPool {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     if (!roots.every((root) => this.roster.rights.mayExpel(this.root, root)))
       throw new SyncerError('pool.limited', { site: this.site });
-    this.#expel(roots, { removesCopies, dismissal });
+    this.#expel(roots, { removesCopies, dismissal, ...(isAtMachine && { isAtMachine }) });
     const invited = sites
       .filter(({ name }) => name !== site && name !== this.site)
       .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
@@ -252,10 +265,14 @@ export class ClosedPool {
     if (roots.length > 0) this.#expel(roots, { removesCopies: false, dismissal: 'replica' });
   }
 
-  #expel(roots: readonly RootId[], terms: Pick<Expulsion, 'removesCopies' | 'dismissal'>): void {
-    const atMs = this.#clock.nowMs();
+  #expel(roots: readonly RootId[], terms: Omit<ExpulsionTerms, 'atMs'>): void {
+    const signed = expulsions(this.#key, this.roster, roots, {
+      ...terms,
+      atMs: this.#clock.nowMs(),
+    });
+    requireEffect(this.roster, roots, signed);
     this.#keys = rotated(this.#keys);
-    this.#sign(...expulsions(this.#key, this.roster, roots, { ...terms, atMs }));
+    this.#sign(...signed);
   }
 
   /** Throws `request.not-found`. */
@@ -296,6 +313,23 @@ export class ClosedPool {
     return true;
   }
 
+  makeRecoveryKey(upgradeKey: string): ReturnType<typeof makeRecoveryKey> {
+    return makeRecoveryKey(this.roster, this.#key, { upgradeKey, atMs: this.#clock.nowMs() });
+  }
+
+  /** Puts statements into effect that this member has signed earlier. */
+  publish(texts: readonly SignedText[]): void {
+    this.#changed(this.roster.merge(texts), true);
+  }
+
+  /** Expels the roots that this heir replaces, now that it knows whom they have admitted. */
+  finishTakeover(): void {
+    const choices = { readmit: [], expel: [] };
+    const { statements } = completeTakeover(this.roster, this.#key, choices, this.#clock.nowMs());
+    this.#keys = rotated(this.#keys);
+    this.publish(statements);
+  }
+
   /** Stores the membership under another name, for the next start. Throws `store.unwritable`, and then changes nothing. */
   rename(dataDir: string, site: string): void {
     completeRename(dataDir, this.site);
@@ -334,7 +368,7 @@ export class ClosedPool {
   }
 
   #sign(...statements: readonly Statement[]): void {
-    this.#changed(this.roster.merge(statements.map(({ signed }) => signed)), true);
+    this.publish(statements.map(({ signed }) => signed));
   }
 
   #changed(added: readonly Statement[], isOurs: boolean): void {
@@ -343,6 +377,11 @@ export class ClosedPool {
       const { invitation = '', site, admits } = one;
       this.#invitations.kept = this.#invitations.usedBy(invitation, site, admits?.id ?? '');
     }
+    // A thief may have made them through the lost manager.
+    if (
+      this.roster.recoveryKeys.some(({ takeovers }) => takeovers.some((one) => added.includes(one)))
+    )
+      this.#invitations.revokeOfManagers();
     this.#save();
     this.sinceStart.push(...added);
     this.#changes.emit({ added, isOurs });

@@ -7,16 +7,20 @@ import { signStatement, type Expulsion, type Statement } from './statement.ts';
 
 export type Dismissal = NonNullable<Expulsion['dismissal']>;
 
+export type ExpulsionTerms = Pick<Expulsion, 'atMs' | 'removesCopies' | 'dismissal' | 'isAtMachine'>;
+
 /** Signs the expulsion of each root. The signer may be one of them, and `alongside` then stays valid. */
 export function expulsions(
   key: SiteKey,
   roster: Roster,
   roots: readonly RootId[],
-  terms: Pick<Expulsion, 'atMs' | 'removesCopies' | 'dismissal'>,
+  terms: ExpulsionTerms,
   alongside: readonly Statement[] = [],
 ): readonly Statement[] {
   const sign = (root: RootId, later: readonly Statement[] = []): Statement => {
-    const known = [...roster.signedBy(root), ...later.map(({ id }) => id)];
+    // If this ends a recovery key, what its heirs have done so far stays.
+    const takeovers = roster.recoveryKeysOf(root).flatMap((one) => one.takeovers);
+    const known = [...roster.signedBy(root), ...[...takeovers, ...later].map(({ id }) => id)];
     return signStatement<'expel'>(key, { kind: 'expel', ...terms, root, known });
   };
   const others = roots.filter((root) => root !== key.id).map((root) => sign(root));

@@ -24,6 +24,8 @@ const retryIntervalMs = 500;
 /** Once an address has answered, a better one gets this long to answer too. */
 const graceMs = 300;
 
+type Wanted = Pick<Invitation, 'addresses' | 'root'>;
+
 export interface Inviter {
   readonly address: string;
   readonly root: Root;
@@ -33,7 +35,7 @@ export interface Inviter {
 
 /** Returns the best address at which the expected root answers. Throws `invite.…`. */
 export async function findInviter(
-  invitation: Invitation,
+  invitation: Wanted,
   nowMs: number,
   retryForMs: number,
 ): Promise<Inviter> {
@@ -52,7 +54,7 @@ export async function findInviter(
 }
 
 /** Prefers a direct answer, then the order of the invitation. Rejects with an `AggregateError`. */
-async function tryAddresses({ addresses, root }: Invitation, nowMs: number): Promise<Inviter> {
+async function tryAddresses({ addresses, root }: Wanted, nowMs: number): Promise<Inviter> {
   const decided = new AbortController();
   const { signal } = decided;
   const limit = setTimeout(() => decided.abort(), timeoutMs);

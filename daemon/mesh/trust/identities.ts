@@ -70,13 +70,16 @@ export function identitiesOf(
 /** Returns a root, and all that have passed their site on to it: as to a replica, by a rename or by a move. */
 export function lineageOf(counted: readonly Statement[], root: RootId): ReadonlySet<RootId> {
   const admissions = counted.filter((one) => one.kind === 'admit');
-  const siteOf = (id: RootId) => admissions.find(({ admits }) => admits?.id === id)?.site;
+  const firstOf = (id: RootId) => admissions.find(({ admits }) => admits?.id === id);
   const lineage = new Set([root]);
   for (const id of lineage) {
-    for (const { admits, site, succession, by, isByManager } of admissions) {
+    for (const one of admissions) {
+      const { admits, site, succession, by, isByManager } = one;
       // Otherwise a manager of this site could manage the sites that this one manages.
-      if (isByManager === true) continue;
-      if (admits?.id === id && (succession !== undefined || siteOf(by) === site)) lineage.add(by);
+      if (isByManager === true || admits?.id !== id) continue;
+      // Anybody can claim the name of a site and admit its root again, so only a first admission makes a replica.
+      const isReplica = firstOf(id) === one && firstOf(by)?.site === site;
+      if (succession !== undefined || isReplica) lineage.add(by);
     }
   }
   return lineage;

@@ -134,11 +134,12 @@ export class Invitations {
   /** Returns those with this id, also if they had ended before. */
   revoke(id: string, node: string): OpenInvitation[] {
     const isMeant = (one: StoredInvitation): boolean => shortId(one.hash) === id;
-    const ended = { endsMs: this.#clock.nowMs(), isOver: true, isRevoked: true };
-    this.kept = this.kept.map((one) =>
-      isMeant(one) && this.#isOpen(one) ? { ...one, ...ended } : one,
-    );
+    this.#end(isMeant);
     return this.kept.filter(isMeant).map((one) => viewOf(one, node));
+  }
+
+  revokeOfManagers(): void {
+    this.#end(({ isByManager }) => isByManager === true);
   }
 
   /** Returns the ids of the invitations for replicas that can still be used, and the nodes that have used the others. */
@@ -171,6 +172,13 @@ export class Invitations {
     const due = this.kept.filter((one) => one.isOver !== true && this.#isExpired(one));
     this.kept = this.kept.map((one) => (due.includes(one) ? { ...one, isOver: true } : one));
     return due.length > 0;
+  }
+
+  #end(isMeant: (one: StoredInvitation) => boolean): void {
+    const ended = { endsMs: this.#clock.nowMs(), isOver: true, isRevoked: true };
+    this.kept = this.kept.map((one) =>
+      isMeant(one) && this.#isOpen(one) ? { ...one, ...ended } : one,
+    );
   }
 
   #isOpen(invitation: StoredInvitation): boolean {

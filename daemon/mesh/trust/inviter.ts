@@ -293,7 +293,7 @@ function requireSimilarClock(joinerMs: number, ownMs: number): void {
 }
 
 /** Returns `wanted`, followed by a number if it is taken. */
-function freeName(wanted: string, taken: readonly string[]): string {
+export function freeName(wanted: string, taken: readonly string[]): string {
   const short = wanted.slice(0, maxNodeNameLength);
   const others = taken.map((_, at) => `${short}-${at + 2}`);
   return [short, ...others].find((name) => !taken.includes(name)) ?? short;

@@ -77,23 +77,22 @@ export async function joinPool(
   if (answer.siteSettings !== undefined) {
     await place.adopt?.(answer.siteSettings, readAddress(address).host);
   }
-  // We can reach the address that answered, whatever address the other side knows of itself.
-  const isOuter = answer.neighbours.every(({ rpc }) => rpc !== address);
-  const reached = answer.neighbours.flatMap(({ site: name, gossip }) =>
-    name === answer.site
-      ? [
-          {
-            site: name,
-            rpc: address,
-            gossip: otherPort(address, gossip),
-            ...(isOuter && { isReached: true }),
-          },
-        ]
-      : [],
-  );
-  const neighbours = [...reached.slice(0, 1), ...answer.neighbours];
+  const neighbours = withReachedAddress(answer.neighbours, answer.site, address);
   const sites = enterPool(place, key, { ...answer, neighbours });
   return { site: answer.site, sites };
+}
+
+/** We can reach the address at which a site has answered, whatever address it knows of itself. */
+export function withReachedAddress(
+  neighbours: readonly Neighbour[],
+  site: string,
+  address: string,
+): Neighbour[] {
+  const isOuter = neighbours.every(({ rpc }) => rpc !== address);
+  const { gossip } = neighbours.find((one) => one.site === site) ?? {};
+  if (gossip === undefined) return [...neighbours];
+  const reached = { site, rpc: address, gossip: otherPort(address, gossip) };
+  return [{ ...reached, ...(isOuter && { isReached: true }) }, ...neighbours];
 }
 
 /** Neither is set if the inviter is in another pool. */
@@ -156,7 +155,10 @@ export async function previewInvitation(
 }
 
 /** The inviter has just shown its certificate, so its port is open, and a call without an answer has stalled. */
-function callError(error: ServiceError, to: { address: string; timeoutMs: number }): SyncerError {
+export function callError(
+  error: ServiceError,
+  to: { address: string; timeoutMs: number },
+): SyncerError {
   const reasons =
     error.code === status.DEADLINE_EXCEEDED
       ? stalledAt(to.address)
@@ -167,7 +169,7 @@ function callError(error: ServiceError, to: { address: string; timeoutMs: number
     : new SyncerError('invite.unreachable', { reasons, cause }, error);
 }
 
-function credentialsOf(root: Root): ChannelCredentials {
+export function credentialsOf(root: Root): ChannelCredentials {
   const context = createSecureContext({ ca: pemOf(root.bytes), minVersion: 'TLSv1.3' });
   return ChannelCredentials.createFromSecureContext(context, {
     checkServerIdentity: () => undefined,

@@ -21,14 +21,18 @@ type Counting = Pick<MemberList, 'counted' | 'rights'>;
 /**
  * A statement counts if its signer has the right to it, in a chain back to the founder, and if no valid expulsion of the
  * signer excludes it. An expelled root cannot void its own expulsion. If expulsions void each other in a circle, all
- * of them count: in doubt, a member is out.
+ * of them count: in doubt, a member is out. The `given` admissions count in any case, and without a limit.
  */
-export function evaluateStatements(founder: RootId, heard: readonly Statement[]): MemberList {
+export function evaluateStatements(
+  founder: RootId,
+  heard: readonly Statement[],
+  given: readonly Admission[] = [],
+): MemberList {
   let possible = heard;
   let certain: Counting;
   for (;;) {
-    certain = counting(founder, heard, expulsionsOf(possible));
-    const next = counting(founder, heard, expulsionsOf(certain.counted)).counted;
+    certain = counting(founder, heard, given, expulsionsOf(possible));
+    const next = counting(founder, heard, given, expulsionsOf(certain.counted)).counted;
     if (next.length === possible.length) break;
     possible = next;
   }
@@ -36,15 +40,17 @@ export function evaluateStatements(founder: RootId, heard: readonly Statement[])
   const admissions = certain.counted
     .filter((one) => one.kind === 'admit')
     .filter(({ admits }) => admits !== undefined && !expelled.has(admits.id));
+  const closes = ({ counted }: Counting): boolean => counted.some(({ kind }) => kind === 'close');
   return {
     admissions,
     expelled,
     ...certain,
-    isClosed: certain.counted.some(({ kind }) => kind === 'close'),
+    // No expulsion opens the pool again.
+    isClosed: closes(certain) || closes(counting(founder, heard, given, [])),
   };
 }
 
-function expulsionsOf(heard: readonly Statement[]): readonly Expulsion[] {
+export function expulsionsOf(heard: readonly Statement[]): readonly Expulsion[] {
   return heard.filter((one) => one.kind === 'expel');
 }
 
@@ -52,10 +58,13 @@ function expulsionsOf(heard: readonly Statement[]): readonly Expulsion[] {
 function counting(
   founder: RootId,
   heard: readonly Statement[],
+  given: readonly Admission[],
   expulsions: readonly Expulsion[],
 ): Counting {
-  const rights = new Rights(founder);
-  const counted = new Set<Statement>();
+  const heirs = given.flatMap(({ admits, isTakeover }) => (isTakeover && admits?.id) ?? []);
+  const rights = new Rights(founder, ...heirs);
+  const counted = new Set<Statement>(given);
+  for (const one of given) rights.add(one);
   const isVoid = (statement: Statement): boolean =>
     expulsions.some(
       ({ root, known, by }) =>

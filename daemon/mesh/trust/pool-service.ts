@@ -6,6 +6,8 @@ import { Buffer } from 'node:buffer';
 import { toServiceError } from '../../../proto/control/error-transport.ts';
 import {
   PoolServiceService,
+  type DescribeRequest,
+  type DescribeResponse,
   type DismissRequest,
   type HandOverRequest,
   type JoinRequest,
@@ -21,7 +23,8 @@ import { endStatus, replicationService } from '../replication/grpc-service.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Identity } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
-import { takeProof } from './proof.ts';
+import { describePool, type SiteFacts } from './describe.ts';
+import { ownProof, takeProof } from './proof.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 import type { StandbyService } from './site-service.ts';
 
@@ -32,6 +35,7 @@ interface PoolServiceOptions {
   readonly pool: ClosedPool;
   readonly transport: Transport;
   readonly tokens: TokenList;
+  readonly facts: () => SiteFacts;
   readonly logger: Logger;
 }
 
@@ -46,7 +50,8 @@ export function servePool(options: PoolServiceOptions): void {
 }
 
 /** Accepts invitations, and tells all other callers why they are refused. */
-function serveOutsiders(server: Server, { pool, transport, logger }: PoolServiceOptions): void {
+function serveOutsiders(server: Server, options: PoolServiceOptions): void {
+  const { pool, transport, facts, logger } = options;
   server.addService(PoolServiceService, {
     join: ((call, callback) => {
       const { site } = call.request;
@@ -68,9 +73,20 @@ function serveOutsiders(server: Server, { pool, transport, logger }: PoolService
         callback(toServiceError(error));
       }
     }) satisfies handleUnaryCall<PreviewRequest, PreviewResponse>,
+    describe: ((call, callback) => {
+      pool.located
+        .then(() => describePool(pool, call.request, facts))
+        .then(
+          (answer) => callback(null, answer),
+          (error: unknown) => callback(toServiceError(error)),
+        );
+    }) satisfies handleUnaryCall<DescribeRequest, DescribeResponse>,
     exchange: ((call, callback) => {
       takeProof(pool, call.request.statements);
-      callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
+      // The caller may be a member that this heir does not know yet, and that expects the lost one here.
+      if (pool.roster.isTakingOver(pool.root))
+        callback(null, { statements: ownProof(pool), keys: [], digest: '' });
+      else callback(refusal(pool, transport.callerAt(call.getPeer()).identity));
     }) satisfies handleUnaryCall<PoolState, PoolState>,
     shareTokens: ((call, callback) => {
       callback(refusal(pool, transport.callerAt(call.getPeer()).identity));

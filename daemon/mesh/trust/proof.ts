@@ -16,6 +16,7 @@ export function ownProof({ roster, root }: ClosedPool): SignedText[] {
     proof.add(statement);
     if (statement.by !== roster.founder) add(roster.admissionOf(statement.by));
     if (statement.kind !== 'admit') return;
+    add(roster.recoveryKeys.find(({ id }) => id === statement.by)?.announcement);
     // A name is only free once its earlier owner is known to be expelled, and a rename ends the signer's name.
     const names = [statement.site, statement.isRename && roster.admissionOf(statement.by)?.site];
     for (const [earlier, expulsion] of roster.expelled) {
@@ -26,20 +27,38 @@ export function ownProof({ roster, root }: ClosedPool): SignedText[] {
   return [...proof].slice(0, maxStatements).map(({ signed }) => signed);
 }
 
-/** Takes in the statements that go back to a present member, who could have told us itself. An expelled one could not. */
+/**
+ * Takes in the statements that go back to a present member, who could have told us itself, or to a recovery key. An expelled
+ * member could not.
+ */
 export function takeProof(pool: ClosedPool, texts: readonly SignedText[]): void {
   const { roster } = pool;
   const known = new Set(roster.texts.map(({ text }) => text));
-  const fresh = texts.filter(({ text }) => !known.has(text)).slice(0, maxStatements);
-  const bySigner = Map.groupBy(
-    fresh.flatMap((text) => readStatement(text) ?? []),
-    ({ by }) => by,
-  );
+  const { recoveryKeys } = roster;
+  // A takeover comes first, because the rest may only count with it.
+  const rank = ({ text }: SignedText) => (recoveryKeys.some(({ id }) => text.includes(id)) ? 0 : 1);
+  const fresh = texts
+    .filter(({ text }) => !known.has(text))
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(0, maxStatements)
+    .flatMap((text) => readStatement(text) ?? []);
+  const bySigner = Map.groupBy(fresh, ({ by }) => by);
   const signers = new Map<RootId, Root>();
   for (const { admits } of roster.sites.flatMap(({ members }) => members)) {
     if (admits !== undefined) signers.set(admits.id, admits);
   }
   const statements: SignedText[] = [];
+  for (const { id, announcement } of recoveryKeys) {
+    const admission = bySigner.get(announcement.by)?.find(({ admits }) => admits?.id === id);
+    const root = roster.rootOf(id) ?? admission?.admits;
+    if (admission !== undefined) statements.push(admission.signed);
+    if (root !== undefined) signers.set(id, root);
+  }
+  // An heir that has only its file learns from the others whom the lost member has admitted.
+  for (const id of roster.isTakingOver(pool.root) ? roster.lost : []) {
+    const root = roster.rootOf(id);
+    if (root !== undefined) signers.set(id, root);
+  }
   // The loop also visits the signers that it adds.
   for (const signer of signers.values()) {
     for (const statement of bySigner.get(signer.id) ?? []) {

@@ -8,8 +8,9 @@ export class Rights {
   readonly #related = new Map<RootId, ReadonlySet<RootId>>();
   readonly #unlimited: Set<RootId>;
 
-  constructor(founder: RootId) {
-    this.#unlimited = new Set([founder]);
+  /** Takes the founder, and the heirs of recovery keys. */
+  constructor(...unlimited: readonly RootId[]) {
+    this.#unlimited = new Set(unlimited);
   }
 
   /** Takes an admission that counts. */

@@ -2,7 +2,15 @@
 
 import type { SiteIdentities } from '../../model/succession.ts';
 import { identitiesOf, lineageOf } from './identities.ts';
-import { evaluateStatements, type MemberList } from './member-list.ts';
+import type { MemberList } from './member-list.ts';
+import {
+  completionOf,
+  evaluatePool,
+  isCovered,
+  nextUseOf,
+  type RecoveredList,
+  type RecoveryKey,
+} from './recovery.ts';
 import type { Root, RootId } from './site-key.ts';
 import {
   isGenuine,
@@ -26,7 +34,7 @@ export class Roster {
   readonly #heard = new Map<string, Statement>();
   readonly #roots = new Map<RootId, Root>();
   readonly #firstAdmissions = new Map<RootId, Admission>();
-  #list: MemberList;
+  #list: RecoveredList;
   /** By root: the site that it represents. */
   #sites: ReadonlyMap<RootId, string> = new Map();
   #names: ReadonlySet<string> = new Set();
@@ -37,8 +45,13 @@ export class Roster {
   /** `founder` is the root that all others go back to. */
   constructor(founder: RootId, texts: readonly SignedText[] = []) {
     this.founder = founder;
-    this.#list = evaluateStatements(founder, []);
+    this.#list = evaluatePool(founder, []);
     this.merge(texts);
+  }
+
+  /** In the order of their arrival. */
+  get heard(): readonly Statement[] {
+    return [...this.#heard.values()];
   }
 
   get texts(): readonly SignedText[] {
@@ -62,6 +75,44 @@ export class Roster {
 
   get rights(): MemberList['rights'] {
     return this.#list.rights;
+  }
+
+  get recoveryKeys(): readonly RecoveryKey[] {
+    return this.#list.recoveryKeys;
+  }
+
+  /** The roots that a takeover has replaced. */
+  get lost(): ReadonlySet<RootId> {
+    return this.#list.lost;
+  }
+
+  /** The statements that a takeover has overruled. */
+  get ignored(): ReadonlySet<Statement> {
+    return this.#list.ignored;
+  }
+
+  /** Returns the keys that can replace a root. */
+  recoveryKeysOf(root: RootId): readonly RecoveryKey[] {
+    return this.recoveryKeys.filter((key) => isCovered(this.heard, key, root));
+  }
+
+  /** Returns the marks of the uses that keys have had (`nextUseOf`): all, or those that `heir` goes back to. */
+  pastUses(heir?: RootId): readonly string[] {
+    const lineage = heir === undefined ? undefined : this.lineageOf(heir);
+    return this.recoveryKeys.flatMap((key) => {
+      const at = key.takeovers.findLastIndex(
+        ({ admits }) => lineage?.has(admits?.id ?? '') ?? true,
+      );
+      return Array.from({ length: at + 1 }, (_, count) => nextUseOf(key, count));
+    });
+  }
+
+  /** Whether a root is an heir that has not yet expelled those that it replaces. */
+  isTakingOver(root: RootId): boolean {
+    const takeover = this.recoveryKeys
+      .map(({ takeovers }) => takeovers.at(-1))
+      .find((one) => one?.admits?.id === root);
+    return takeover !== undefined && completionOf(this.heard, takeover) === undefined;
   }
 
   get limitedSites(): readonly string[] {
@@ -262,7 +313,7 @@ export class Roster {
       taken.push(...fresh.filter((statement) => this.#take(statement)));
     }
     if (taken.length === 0) return taken;
-    this.#list = evaluateStatements(this.founder, [...this.#heard.values()]);
+    this.#list = evaluatePool(this.founder, this.heard);
     this.#sites = this.#namesOf();
     this.#names = new Set(this.#sites.values());
     this.#identities = identitiesOf(this.#list.counted, this.#sites);
@@ -273,13 +324,19 @@ export class Roster {
     const { by, admits } = statement;
     const root = admits?.id === by ? admits : this.#roots.get(by);
     if (root === undefined || this.#heard.has(statement.id)) return false;
-    if (!isGenuine(statement, root) || this.signedBy(statement.by).length >= maxStatementsPerRoot)
-      return false;
+    if (!isGenuine(statement, root) || this.#isFlood(statement)) return false;
     this.#heard.set(statement.id, statement);
     if (admits === undefined) return true;
     this.#roots.set(admits.id, admits);
     if (statement.kind === 'admit') this.#noteAdmission(admits.id, statement);
     return true;
+  }
+
+  /** A thief's flood must not keep out the root of a recovery key. */
+  #isFlood({ by, admits }: Statement): boolean {
+    if (this.signedBy(by).length < maxStatementsPerRoot) return false;
+    if (admits === undefined || this.#roots.has(admits.id)) return true;
+    return !this.#admissions().some((one) => one.recoveryKey === admits.id);
   }
 
   #noteAdmission(root: RootId, admission: Admission): void {
@@ -303,7 +360,7 @@ export class Roster {
     for (let before = -1; sites.size > before;) {
       before = sites.size;
       for (const { admits, site, by } of claims) {
-        if (admits === undefined) continue;
+        if (admits === undefined || this.lost.has(admits.id)) continue;
         const isTaken = [...sites.values()].includes(site);
         if (!sites.has(admits.id) && (!isTaken || sites.get(by) === site)) {
           sites.set(admits.id, site);

@@ -8,6 +8,8 @@ const rootId = z.string().regex(/^[0-9a-f]{32}$/);
 /** Of a site or a syncer. */
 export const maxNameLength = 256;
 const name = z.string().min(1).max(maxNameLength);
+/** Of the statements that an expulsion lists. */
+export const maxListed = 1_000;
 const common = { by: rootId, atMs: z.number() };
 
 const payloadSchema = z.discriminatedUnion('kind', [
@@ -40,6 +42,12 @@ const payloadSchema = z.discriminatedUnion('kind', [
     knowsLimits: z.literal(true).optional(),
     /** Who has ordered that it takes the place of the site's former machine (`replacement.ts`). */
     replacement: z.string().max(2_000).optional(),
+    /** A member that admits itself again announces this key, which can replace it (`recovery.ts`). */
+    recoveryKey: rootId.optional(),
+    /** With `recoveryKey`: the public key for upgrades in the same file. */
+    upgradeKey: z.string().max(100).optional(),
+    /** A recovery key has signed it, and the root is its heir. */
+    isTakeover: z.literal(true).optional(),
   }),
   /**
    * This root no longer belongs to the pool. Of its own statements only those in `known` still count, whatever date
@@ -49,7 +57,11 @@ const payloadSchema = z.discriminatedUnion('kind', [
     kind: z.literal('expel'),
     ...common,
     root: rootId,
-    known: z.array(rootId).max(1_000),
+    known: z.array(rootId).max(maxListed),
+    /** No manager has ordered it. Only such an expulsion can end a recovery key. */
+    isAtMachine: z.literal(true).optional(),
+    /** The expulsions that an heir undoes with its takeover. */
+    voids: z.array(rootId).max(maxListed).optional(),
     /** Whether the copies of its instances are removed everywhere at once. */
     removesCopies: z.boolean(),
     /** Why the machine stops for good once it learns of this (`dismissal.ts`). */

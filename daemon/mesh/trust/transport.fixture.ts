@@ -17,6 +17,6 @@ export function transportOf(
 ): Transport {
   const closed = { trust: trustIn(pool, clock), protocols };
   const transport = new Transport({ closed, clock, random, logger });
-  servePool({ pool, transport, tokens, logger });
+  servePool({ pool, transport, tokens, facts: () => ({ managers: [], older: [] }), logger });
   return transport;
 }

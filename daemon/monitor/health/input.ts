@@ -60,7 +60,7 @@ export interface HealthInput {
   readonly config?: ConfigStatus;
   /** Who may take part in the pool, if known. */
   readonly pool?: Pick<Pool, 'standing' | 'expelled' | 'expelledBy'> &
-    Partial<Pick<Pool, 'sites' | 'workstations' | 'limited'>>;
+    Partial<Pick<Pool, 'sites' | 'workstations' | 'limited' | 'recovery'>>;
   readonly storage?: StorageState;
   readonly upgrade?: Pick<UpgradeState, 'trial' | 'undone'>;
   readonly webhooks?: readonly FailingWebhook[];

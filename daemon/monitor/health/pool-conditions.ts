@@ -37,6 +37,7 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
     ...replicaConditions(input),
     ...(isWorkstation(input.sync) ? [] : goConditions(input)),
     ...expulsion(input),
+    ...recoveryConditions(input),
     ...input.problems
       // A closed pool is supposed to keep out members without its key.
       .filter(({ code }) => code !== 'key-mismatch' || input.pool?.standing !== 'closed')
@@ -86,6 +87,12 @@ function waitingConditions({ waiting = [], sync }: HealthInput): readonly Condit
 function expulsion({ pool }: HealthInput): readonly Condition[] {
   const by = pool?.expelledBy ?? '';
   return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
+}
+
+function recoveryConditions({ pool }: HealthInput): readonly Condition[] {
+  const { state } = pool?.recovery ?? {};
+  if (state === 'waiting') return [condition('takeover-waits', { subject: '' })];
+  return state === 'needed' ? [condition('no-recovery-file', { subject: '' })] : [];
 }
 
 function joinConditions({

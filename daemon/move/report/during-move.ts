@@ -31,6 +31,7 @@ const checks: { readonly [Method in ControlMethod]?: Check<RequestOf<Method>> } 
     const isOfOurPool = [other, ...sites, ...sitesAlive(backend)].includes(site);
     return (replica === true || !isOfOurPool) && 'join';
   },
+  takeOver: () => 'setup --recover',
   invite: (_, other, backend) => closesAlone(other, backend) && 'invite',
   secure({ finish }, other, backend) {
     if (finish && !backend.poolAdmin.view().sites.includes(other)) return 'secure --finish';

@@ -25,6 +25,12 @@ export function poolAdminOf(
   const open = new Map<string, OpenInvitation>();
   return {
     view: () => pool,
+    recovery: {
+      create: () => ({ site: ownSiteName, workstation: false, secret: '', announcement: '' }),
+      announce: () => undefined,
+      takeOver: () => Promise.reject(new Error('there is no second daemon')),
+      nextUses: () => [],
+    },
     invitations: {
       openAt: async (node) => (node === maker ? [...open.values()] : []),
       async revokeAt(_node, id) {

@@ -11,6 +11,8 @@ import type {
 import { namesakeError } from '../../../../proto/setup/earlier-manager.ts';
 import { harmless } from '../../../../proto/text/harmless.ts';
 import type { MemberChannels } from '../../../mesh/member-channels.ts';
+import { nextUseOf } from '../../../mesh/trust/recovery.ts';
+import { isManager } from '../../../model/person.ts';
 import type { Clock } from '../../../support/clock.ts';
 import type { Access } from '../../auth/auth.ts';
 import type { Grant, Tokens } from '../../auth/tokens.ts';
@@ -34,7 +36,7 @@ export class Managers {
 
   /** A manager that is moving to another registry is listed under both of its names. */
   list(): Manager[] {
-    return this.#tokens.grants.flatMap(({ name, ...grant }): Manager[] => {
+    return this.#inEffect(this.#tokens.grants).flatMap(({ name, ...grant }): Manager[] => {
       const holders = this.#holdersOf(grant.key);
       const present = holders.length === 0 ? [name] : holders;
       const formerNames = this.#pool.roster
@@ -69,12 +71,13 @@ export class Managers {
     if (dryRun) return { ...manager, isNamesake: roster.isNamesake(site, this.#site) };
     const refusal = shownKey === '' ? namesakeError(this.list(), manager) : undefined;
     if (refusal !== undefined) throw refusal;
-    this.#tokens.grant({ ...grant, name: site }, this.#grantsOf(site));
+    const lowered = roles.slice(roles.indexOf(role) + 1);
+    this.#tokens.grant({ ...grant, name: site }, this.#takeAway(site, by, lowered));
     return manager;
   }
 
-  revoke(site: string): void {
-    this.#tokens.revoke(site, this.#grantsOf(site));
+  revoke(site: string, by?: Person): void {
+    this.#tokens.revoke(site, this.#takeAway(site, by, roles));
   }
 
   /** Only `root` is proven. The person and their role are what that member claims. Throws `manage.refused`. */
@@ -95,7 +98,7 @@ export class Managers {
   }
 
   get #valid(): readonly Grant[] {
-    return this.#tokens.grants.filter((grant) => this.#tokens.counts(grant));
+    return this.#inEffect(this.#tokens.grants.filter((grant) => this.#tokens.counts(grant)));
   }
 
   #roleOf(root: string): Role | undefined {
@@ -104,17 +107,56 @@ export class Managers {
     return roles.find((role) => granted.some((grant) => grant.role === role));
   }
 
-  /** Returns what `list` shows under that name. */
-  #grantsOf(site: string): readonly Grant[] {
-    return this.#tokens.grants.filter(({ name, key }) => {
+  /**
+   * Returns the grants of a site, for their withdrawal. A manager may be a thief, so if it takes one of `kept` from a member
+   * with a recovery file, that role is stored for the next heir. At the machine, that ends too.
+   */
+  #takeAway(site: string, by: Person | undefined, kept: readonly Role[]): readonly Grant[] {
+    const { roster } = this.#pool;
+    const root = roster.rootIds.find((one) => roster.siteOf(one) === site) ?? '';
+    const nextUses = roster.recoveryKeysOf(root).map((key) => nextUseOf(key));
+    const role = this.#roleOf(root);
+    const grants = this.#tokens.grants.filter(({ name, key }) => {
       const holders = this.#holdersOf(key);
-      return holders.length === 0 ? name === site : holders.includes(site);
+      if (holders.length > 0) return holders.includes(site);
+      if (!isForHeir(key)) return name === site;
+      return !isManager(by) && (name === site || nextUses.includes(key));
     });
+    if (isManager(by) && role !== undefined && kept.includes(role)) {
+      const grant = { name: site, role, createdMs: this.#clock.nowMs(), by };
+      this.#tokens.keep(nextUses.map((key) => ({ ...grant, key })));
+    }
+    return grants;
+  }
+
+  /** Leaves out what waits for an heir. Once that has come, the highest such role replaces its other grants. */
+  #inEffect(grants: readonly Grant[]): readonly Grant[] {
+    const { forHeirs = [], plain = [] } = Object.groupBy(grants, ({ key }) =>
+      isForHeir(key) ? 'forHeirs' : 'plain',
+    );
+    const byHeir = new Map<string, Grant>();
+    for (const grant of forHeirs.toSorted(
+      (a, b) => roles.indexOf(a.role) - roles.indexOf(b.role),
+    )) {
+      const [site = ''] = this.#holdersOf(grant.key);
+      const key = this.#pool.roster.identities.get(site)?.firstKey;
+      if (key !== undefined) byHeir.set(site, { ...grant, key });
+    }
+    const isReplaced = ({ key }: Grant): boolean =>
+      byHeir.size > 0 && this.#holdersOf(key).some((site) => byHeir.has(site));
+    return [...plain.filter((grant) => !isReplaced(grant)), ...byHeir.values()];
   }
 
   #holdersOf(key: string): readonly string[] {
     const { roster } = this.#pool;
-    const roots = roster.rootIds.filter((root) => roster.lineageOf(root).has(key));
+    const roots = roster.rootIds.filter((root) =>
+      isForHeir(key) ? roster.pastUses(root).includes(key) : roster.lineageOf(root).has(key),
+    );
     return [...new Set(roots.flatMap((root) => roster.siteOf(root) ?? []))];
   }
+}
+
+/** Such a grant has the mark of a recovery key's use in place of a key. */
+function isForHeir(key: string): boolean {
+  return key.includes('@');
 }

@@ -13,6 +13,7 @@ const refused = new Set<ControlMethod>([
   'restart',
   'accept',
   'joinPool',
+  'takeOver',
   'secure',
   'renameSite',
   'startMove',

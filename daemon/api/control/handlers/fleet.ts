@@ -35,7 +35,7 @@ export function fleetHandlers(
     revokeManager: serve.unary(async ({ site }, _signal, by) => {
       const reason = because('manager-revoked', { site });
       await auditRestriction(backend, by, 'manager-revoked', reason, () =>
-        inPool().managers.revoke(site),
+        inPool().managers.revoke(site, by),
       );
       return {};
     }),

@@ -8,6 +8,7 @@ import { heldHandlers } from './held.ts';
 import { invitationHandlers } from './invitations.ts';
 import { moveHandlers } from './move.ts';
 import { poolHandlers } from './pool.ts';
+import { recoveryHandlers } from './recovery.ts';
 import { siteHandlers } from './site.ts';
 import { rulesHandlers } from './rules.ts';
 import { stateHandlers } from './state.ts';
@@ -26,6 +27,7 @@ export function createHandlers(backend: ControlBackend, serve: Serve): ControlSe
     ...moveHandlers(backend, serve),
     ...invitationHandlers(backend, serve),
     ...poolHandlers(backend, serve),
+    ...recoveryHandlers(backend, serve),
     ...accessHandlers(backend, serve),
     ...fleetHandlers(backend, serve),
     ...upgradeHandlers(backend, serve),

@@ -107,7 +107,7 @@ export function poolHandlers(
         by,
         'expelled',
         because('expelled', { site: request.site }),
-        () => backend.poolAdmin.expel(request),
+        () => backend.poolAdmin.expel(request, !isManager(by)),
       );
       if (request.removeCopies) await storage.confirmOverrides();
       return outcome;

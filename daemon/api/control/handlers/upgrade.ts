@@ -2,6 +2,7 @@
 
 import { SyncerError } from '../../../../proto/errors.ts';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import { isManager } from '../../../model/person.ts';
 import { because } from '../../../model/reason.ts';
 import { viewTolerance } from '../cluster-view.ts';
 import { prepareRestart } from '../durability-check.ts';
@@ -63,7 +64,11 @@ export function upgradeHandlers(backend: ControlBackend, serve: Serve) {
         by,
         'configured',
         because('upgrade-key-revoked', { key }),
-        () => backend.auth.tokens.revokeKey(key),
+        () =>
+          backend.auth.tokens.revokeKey(
+            key,
+            isManager(by) ? backend.poolAdmin.recovery.nextUses(key) : [],
+          ),
       );
       return {};
     }),

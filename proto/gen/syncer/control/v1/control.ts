@@ -52,6 +52,15 @@ import {
   StartMoveResponse,
 } from "./move.ts";
 import {
+  AnnounceRecoveryKeyRequest,
+  AnnounceRecoveryKeyResponse,
+  CreateRecoveryKeyRequest,
+  CreateRecoveryKeyResponse,
+  Recovery,
+  TakeoverPlan,
+  TakeOverRequest,
+} from "./recovery.ts";
+import {
   CancelReplicasRequest,
   CancelReplicasResponse,
   InviteReplicasRequest,
@@ -271,7 +280,11 @@ export interface Pool {
     | RenamedSites
     | undefined;
   /** The two names of each site that is moving to another registry, if there are any. */
-  moving?: RenamedSites | undefined;
+  moving?:
+    | RenamedSites
+    | undefined;
+  /** Missing if this member cannot make a recovery file, and no other has one. */
+  recovery?: Recovery | undefined;
 }
 
 export interface RenamedSites {
@@ -3474,6 +3487,7 @@ function createBasePool(): Pool {
     limited: undefined,
     renamed: undefined,
     moving: undefined,
+    recovery: undefined,
   };
 }
 
@@ -3511,6 +3525,9 @@ export const Pool: MessageFns<Pool> = {
     }
     if (message.moving !== undefined) {
       RenamedSites.encode(message.moving, writer.uint32(482).fork()).join();
+    }
+    if (message.recovery !== undefined) {
+      Recovery.encode(message.recovery, writer.uint32(490).fork()).join();
     }
     return writer;
   },
@@ -3616,6 +3633,14 @@ export const Pool: MessageFns<Pool> = {
             message.moving = RenamedSites.decode(reader, reader.uint32());
             continue;
           }
+          case 61: {
+            if (tag !== 490) {
+              break;
+            }
+
+            message.recovery = Recovery.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3653,6 +3678,9 @@ export const Pool: MessageFns<Pool> = {
       : undefined;
     message.moving = (object.moving !== undefined && object.moving !== null)
       ? RenamedSites.fromPartial(object.moving)
+      : undefined;
+    message.recovery = (object.recovery !== undefined && object.recovery !== null)
+      ? Recovery.fromPartial(object.recovery)
       : undefined;
     return message;
   },
@@ -21281,6 +21309,39 @@ export const ControlServiceService = {
     responseSerialize: (value: JoinPoolResponse): Buffer => Buffer.from(JoinPoolResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): JoinPoolResponse => JoinPoolResponse.decode(value),
   },
+  /** Makes the key of a recovery file for this member. It only counts once it is announced. */
+  createRecoveryKey: {
+    path: "/syncer.control.v1.ControlService/CreateRecoveryKey" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateRecoveryKeyRequest): Buffer =>
+      Buffer.from(CreateRecoveryKeyRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateRecoveryKeyRequest => CreateRecoveryKeyRequest.decode(value),
+    responseSerialize: (value: CreateRecoveryKeyResponse): Buffer =>
+      Buffer.from(CreateRecoveryKeyResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateRecoveryKeyResponse => CreateRecoveryKeyResponse.decode(value),
+  },
+  announceRecoveryKey: {
+    path: "/syncer.control.v1.ControlService/AnnounceRecoveryKey" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AnnounceRecoveryKeyRequest): Buffer =>
+      Buffer.from(AnnounceRecoveryKeyRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AnnounceRecoveryKeyRequest => AnnounceRecoveryKeyRequest.decode(value),
+    responseSerialize: (value: AnnounceRecoveryKeyResponse): Buffer =>
+      Buffer.from(AnnounceRecoveryKeyResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AnnounceRecoveryKeyResponse => AnnounceRecoveryKeyResponse.decode(value),
+  },
+  /** Takes the place of the member that has saved a recovery file, and restarts the daemon. */
+  takeOver: {
+    path: "/syncer.control.v1.ControlService/TakeOver" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TakeOverRequest): Buffer => Buffer.from(TakeOverRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TakeOverRequest => TakeOverRequest.decode(value),
+    responseSerialize: (value: TakeoverPlan): Buffer => Buffer.from(TakeoverPlan.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TakeoverPlan => TakeoverPlan.decode(value),
+  },
   /** Takes a site out of the pool for good. */
   expel: {
     path: "/syncer.control.v1.ControlService/Expel" as const,
@@ -21823,6 +21884,11 @@ export interface ControlServiceServer extends UntypedServiceImplementation {
   revokeInvitation: handleUnaryCall<RevokeInvitationRequest, OpenInvitation>;
   /** Takes this syncer into the pool that has invited it. */
   joinPool: handleUnaryCall<JoinPoolRequest, JoinPoolResponse>;
+  /** Makes the key of a recovery file for this member. It only counts once it is announced. */
+  createRecoveryKey: handleUnaryCall<CreateRecoveryKeyRequest, CreateRecoveryKeyResponse>;
+  announceRecoveryKey: handleUnaryCall<AnnounceRecoveryKeyRequest, AnnounceRecoveryKeyResponse>;
+  /** Takes the place of the member that has saved a recovery file, and restarts the daemon. */
+  takeOver: handleUnaryCall<TakeOverRequest, TakeoverPlan>;
   /** Takes a site out of the pool for good. */
   expel: handleUnaryCall<ExpelRequest, ExpelResponse>;
   /** Signs that a member may admit a new machine in the place of a site. Changes nothing. */
@@ -22641,6 +22707,53 @@ export interface ControlServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: JoinPoolResponse) => void,
+  ): ClientUnaryCall;
+  /** Makes the key of a recovery file for this member. It only counts once it is announced. */
+  createRecoveryKey(
+    request: CreateRecoveryKeyRequest,
+    callback: (error: ServiceError | null, response: CreateRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  createRecoveryKey(
+    request: CreateRecoveryKeyRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  createRecoveryKey(
+    request: CreateRecoveryKeyRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  announceRecoveryKey(
+    request: AnnounceRecoveryKeyRequest,
+    callback: (error: ServiceError | null, response: AnnounceRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  announceRecoveryKey(
+    request: AnnounceRecoveryKeyRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AnnounceRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  announceRecoveryKey(
+    request: AnnounceRecoveryKeyRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AnnounceRecoveryKeyResponse) => void,
+  ): ClientUnaryCall;
+  /** Takes the place of the member that has saved a recovery file, and restarts the daemon. */
+  takeOver(
+    request: TakeOverRequest,
+    callback: (error: ServiceError | null, response: TakeoverPlan) => void,
+  ): ClientUnaryCall;
+  takeOver(
+    request: TakeOverRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TakeoverPlan) => void,
+  ): ClientUnaryCall;
+  takeOver(
+    request: TakeOverRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TakeoverPlan) => void,
   ): ClientUnaryCall;
   /** Takes a site out of the pool for good. */
   expel(

@@ -136,6 +136,24 @@ export interface PreviewResponse {
   replaces?: string | undefined;
 }
 
+export interface DescribeRequest {
+  /** Root certificate of the recovery key, and its signature under the id of the root that is asked. */
+  root: Buffer;
+  signature: string;
+  announcement: SignedText | undefined;
+}
+
+export interface DescribeResponse {
+  statements: SignedText[];
+  /** Of the gossip key in use, which the heir replaces. */
+  keyNumber: number;
+  neighbours: Neighbour[];
+  /** The members that may manage the site that answers. */
+  managers: string[];
+  /** Members whose version knows no recovery keys. */
+  older: string[];
+}
+
 export interface QueryRequest {
   name: string;
   payload: Buffer;
@@ -1187,6 +1205,190 @@ export const PreviewResponse: MessageFns<PreviewResponse> = {
   },
 };
 
+function createBaseDescribeRequest(): DescribeRequest {
+  return { root: Buffer.alloc(0), signature: "", announcement: undefined };
+}
+
+export const DescribeRequest: MessageFns<DescribeRequest> = {
+  encode(message: DescribeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.root.length !== 0) {
+      writer.uint32(10).bytes(message.root);
+    }
+    if (message.signature !== "") {
+      writer.uint32(18).string(message.signature);
+    }
+    if (message.announcement !== undefined) {
+      SignedText.encode(message.announcement, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.root = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.signature = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.announcement = SignedText.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DescribeRequest>): DescribeRequest {
+    return DescribeRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DescribeRequest>): DescribeRequest {
+    const message = createBaseDescribeRequest();
+    message.root = object.root ?? Buffer.alloc(0);
+    message.signature = object.signature ?? "";
+    message.announcement = (object.announcement !== undefined && object.announcement !== null)
+      ? SignedText.fromPartial(object.announcement)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseDescribeResponse(): DescribeResponse {
+  return { statements: [], keyNumber: 0, neighbours: [], managers: [], older: [] };
+}
+
+export const DescribeResponse: MessageFns<DescribeResponse> = {
+  encode(message: DescribeResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.statements) {
+      SignedText.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.keyNumber !== 0) {
+      writer.uint32(16).uint32(message.keyNumber);
+    }
+    for (const v of message.neighbours) {
+      Neighbour.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.managers) {
+      writer.uint32(34).string(v!);
+    }
+    for (const v of message.older) {
+      writer.uint32(42).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.statements.push(SignedText.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.keyNumber = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.neighbours.push(Neighbour.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.managers.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.older.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DescribeResponse>): DescribeResponse {
+    return DescribeResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DescribeResponse>): DescribeResponse {
+    const message = createBaseDescribeResponse();
+    message.statements = object.statements?.map((e) => SignedText.fromPartial(e)) || [];
+    message.keyNumber = object.keyNumber ?? 0;
+    message.neighbours = object.neighbours?.map((e) => Neighbour.fromPartial(e)) || [];
+    message.managers = object.managers?.map((e) => e) || [];
+    message.older = object.older?.map((e) => e) || [];
+    return message;
+  },
+};
+
 function createBaseQueryRequest(): QueryRequest {
   return { name: "", payload: Buffer.alloc(0) };
 }
@@ -1769,6 +1971,16 @@ export const PoolServiceService = {
     responseSerialize: (value: PreviewResponse): Buffer => Buffer.from(PreviewResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PreviewResponse => PreviewResponse.decode(value),
   },
+  /** The holder of a recovery key asks what it needs for a takeover. */
+  describe: {
+    path: "/syncer.pool.v1.PoolService/Describe" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DescribeRequest): Buffer => Buffer.from(DescribeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DescribeRequest => DescribeRequest.decode(value),
+    responseSerialize: (value: DescribeResponse): Buffer => Buffer.from(DescribeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DescribeResponse => DescribeResponse.decode(value),
+  },
   /** Between members: both sides end with all that either of them knew. */
   exchange: {
     path: "/syncer.pool.v1.PoolService/Exchange" as const,
@@ -1846,6 +2058,8 @@ export interface PoolServiceServer extends UntypedServiceImplementation {
   join: handleUnaryCall<JoinRequest, JoinResponse>;
   /** The same site asks whom it would join. The invitation is not used. */
   preview: handleUnaryCall<PreviewRequest, PreviewResponse>;
+  /** The holder of a recovery key asks what it needs for a takeover. */
+  describe: handleUnaryCall<DescribeRequest, DescribeResponse>;
   /** Between members: both sides end with all that either of them knew. */
   exchange: handleUnaryCall<Knowledge, Knowledge>;
   /** Between members that gossip does not connect: a query as in gossip, to one member. */
@@ -1891,6 +2105,22 @@ export interface PoolServiceClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: PreviewResponse) => void,
+  ): ClientUnaryCall;
+  /** The holder of a recovery key asks what it needs for a takeover. */
+  describe(
+    request: DescribeRequest,
+    callback: (error: ServiceError | null, response: DescribeResponse) => void,
+  ): ClientUnaryCall;
+  describe(
+    request: DescribeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DescribeResponse) => void,
+  ): ClientUnaryCall;
+  describe(
+    request: DescribeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DescribeResponse) => void,
   ): ClientUnaryCall;
   /** Between members: both sides end with all that either of them knew. */
   exchange(request: Knowledge, callback: (error: ServiceError | null, response: Knowledge) => void): ClientUnaryCall;
