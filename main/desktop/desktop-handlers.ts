@@ -20,6 +20,7 @@ import type { Updater } from '../update/updater.ts';
 import { askWhatToOpen, askWhereToSave } from './file-dialogs.ts';
 import { programHandlers, type ProgramOptions } from './program-handlers.ts';
 import { pushed } from './pushed.ts';
+import { recoveryHandlers } from './recovery-handlers.ts';
 
 export interface DesktopOptions extends ProgramOptions {
   readonly daemon: LocalDaemon;
@@ -46,6 +47,8 @@ export function desktopHandlers(parts: DesktopOptions): DesktopHandlers {
   let previewed: Addressed<BundlePreview> | undefined;
   return {
     ...programHandlers(parts),
+    // Sample sites refuse these requests.
+    ...recoveryHandlers(parts, () => shown().link.control.client()),
     watchProcess: (_, signal) =>
       pushed(
         () => shown().process,

@@ -21,7 +21,11 @@ export function saveDialog(
 
 export async function askWhereToSave(
   { window, t }: DialogOwner,
-  title: 'desktop.bundle.title' | 'desktop.export.title' | 'ui.upgrade.back-up',
+  title:
+    | 'desktop.bundle.title'
+    | 'desktop.export.title'
+    | 'ui.upgrade.back-up'
+    | 'recovery.ui.save',
   name: string,
 ): Promise<string> {
   const options = saveDialog(t()(title), name, 'documents');

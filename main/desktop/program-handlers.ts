@@ -8,9 +8,9 @@ import { app } from 'electron';
 import { errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DesktopHandlers } from '../../proto/ipc/contract.ts';
-import { readSmallFile, writeText } from '../../proto/program/files.ts';
 import { createKeyFile, readPublicKey, unlockKeyFile } from '../../proto/program/keys.ts';
 import { orderText } from '../../proto/program/order.ts';
+import { copyUpgradeKey } from '../../proto/program/recovery-file.ts';
 import { ServerFile, serverFileName } from '../../proto/program/server-file.ts';
 import type { Layout } from '../layout.ts';
 import { askWhatToOpen, askWhereToSave, type DialogOwner } from './file-dialogs.ts';
@@ -79,9 +79,10 @@ export function programHandlers(options: ProgramOptions) {
       (await unlockKeyFile(keyFile, passphrase)).sign(orderText(order)),
     async upgradeKey({ step, passphrase = '' }) {
       if (step === 'create') await createKeyFile(keyFile, passphrase);
-      if (step === 'restore') await copyKey(await choose('ui.upgrade.restore'), keyFile, 'wx');
+      if (step === 'restore')
+        await copyUpgradeKey(await choose('ui.upgrade.restore'), keyFile, 'wx');
       if (step === 'back-up')
-        await copyKey(
+        await copyUpgradeKey(
           keyFile,
           await askWhereToSave(options, 'ui.upgrade.back-up', 'upgrade.key'),
           'w',
@@ -89,15 +90,6 @@ export function programHandlers(options: ProgramOptions) {
       return { publicKey: existsSync(keyFile) ? await readPublicKey(keyFile) : '' };
     },
   } satisfies Partial<DesktopHandlers>;
-}
-
-async function copyKey(from: string, to: string, flag: 'w' | 'wx'): Promise<void> {
-  await readPublicKey(from);
-  await writeText(to, (await readSmallFile(from, 65_536)).toString(), {
-    mode: 0o600,
-    flag,
-    flush: true,
-  });
 }
 
 /** A package has it. A checkout builds it from its bundles, unless it is newer than those. */

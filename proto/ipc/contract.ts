@@ -20,11 +20,13 @@ import {
 } from './settings.ts';
 import { updateSteps, type UpdateState } from './update.ts';
 import type { Route } from '../control/request-spec.ts';
+import type { TakeoverPlan } from '../gen/syncer/control/v1/recovery.ts';
 import type { ManifestSignature, SignedManifest } from '../gen/syncer/control/v1/upgrade.ts';
 import type { Piece, Program } from '../program/manifest.ts';
 import { orderSchema } from '../program/order.ts';
 
 const name = z.string().max(1024);
+const names = z.array(name).max(1_000);
 const nothing = z.strictObject({});
 /** Every request for the daemon may name a site that it manages, which then answers. */
 const addressed = z.strictObject({
@@ -157,6 +159,16 @@ export const desktopContract = {
       step: z.enum(['show', 'create', 'restore', 'back-up']),
       passphrase: name.optional(),
     }),
+  ),
+  /** Asks where to save it. */
+  saveRecoveryFile: call<null>()(z.strictObject({ passphrase: name })),
+  /** A takeover: the file, its passphrase, and then the plan or the deed. */
+  chooseRecoveryFile: call<{ readonly name: string }>()(nothing),
+  unlockRecoveryFile: call<{ readonly site: string; readonly workstation: boolean }>()(
+    z.strictObject({ passphrase: name }),
+  ),
+  takeOver: call<TakeoverPlan>()(
+    z.strictObject({ address: name, readmit: names, expel: names, dryRun: z.boolean() }),
   ),
   /** The support bundle: what it would hold, then the file. */
   previewBundle: call<BundlePreview>()(addressed),

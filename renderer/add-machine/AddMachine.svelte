@@ -1,10 +1,11 @@
 <!-- Asks what a new machine is to be, and makes its invitation at a site that it can reach. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import type { InviteResponse } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { DaemonClient } from '../../proto/ipc/contract.ts';
   import { loginsIn } from '../../proto/text/registry-address.ts';
   import { withoutOuterBlanks, wordsOf } from '../../proto/text/typed-text.ts';
+  import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Notice from '../components/Notice.svelte';
@@ -20,6 +21,7 @@
   import { formatRouteAt } from '../lib/router.svelte.ts';
   import { target } from '../lib/target.ts';
   import { ownSite, shownSite } from '../manage/names.ts';
+  import { recoveryFile } from '../program/recovery-file.ts';
   import UpgradeKey from '../program/UpgradeKey.svelte';
   import { invitersOf, isProxy, isRegistryAddress, nameProblem } from './answers.ts';
   import Arrival from './Arrival.svelte';
@@ -34,6 +36,8 @@
   const typed = $state({ name: '', registry: '', site: '', address: '', proxy: '' });
   const wishes = $state({ limited: true, managed: true, upgrades: false });
   let publicKey = $state('');
+  let showsKey = $state(false);
+  let belowKey = $state<HTMLElement>();
   let isBusy = $state(false);
   let error = $state.raw<unknown>();
   let made = $state.raw<{ invitation: InviteResponse; inviter: DaemonClient; site: string }>();
@@ -63,10 +67,20 @@
 
   onMount(() => {
     shell?.upgradeKey({ step: 'show' }).then(
-      (key) => ([publicKey, wishes.upgrades] = [key.publicKey, key.publicKey !== '']),
+      (key) => takeKey(key.publicKey),
       (thrown: unknown) => (error = thrown),
     );
   });
+
+  async function showKey(): Promise<void> {
+    showsKey = true;
+    await tick();
+    belowKey?.scrollIntoView({ block: 'nearest' });
+  }
+
+  function takeKey(key: string): void {
+    if (key !== publicKey) [publicKey, wishes.upgrades] = [key, true];
+  }
 
   async function proceed(): Promise<void> {
     if (site === undefined) return;
@@ -143,6 +157,13 @@
     {#if site !== undefined && kind === 'syncers'}
       <div class="pair">{@render siteChoice()}</div>
     {:else if site !== undefined}
+      {#if shell !== undefined && recoveryFile() === 'missing'}
+        <Notice tone="warn" word={t('recovery.ui.warning')} text={t('recovery.ui.about')}>
+          {#snippet actions()}
+            <Button onclick={() => void showKey()}>{t('recovery.ui.title')} …</Button>
+          {/snippet}
+        </Notice>
+      {/if}
       <div class="pair">
         <TextField label={t('ui.add.name')} flag="--cluster-name" bind:value={typed.name}>
           {#if problem !== undefined}{@render remark('bad', t(`ui.add.problem.${problem}`))}{/if}
@@ -206,7 +227,10 @@
             <span class="small quiet">{t('ui.add.upgrades-about')}</span>
           </span>
         </label>
-        {#if wishes.upgrades}<UpgradeKey {shell} bind:publicKey />{/if}
+      {/if}
+      {#if shell !== undefined && (allowsUpgrades || showsKey)}
+        <UpgradeKey {shell} bind:publicKey={() => publicKey, takeKey} />
+        <span bind:this={belowKey}></span>
       {/if}
       {#if error !== undefined}<Notice
           tone="bad"

@@ -32,6 +32,7 @@
   import GrantSteps from './GrantSteps.svelte';
   import Incidents from './Incidents.svelte';
   import type { Proposal } from './offers.ts';
+  import RecoveryNotice from './RecoveryNotice.svelte';
   import { hubOf } from './reported-map.ts';
   import { registryKindOf } from './site-facts.ts';
   import SiteActions from './SiteActions.svelte';
@@ -137,6 +138,7 @@
   {/snippet}
 
   {#if isKnown && isWorkstation(daemonState.state)}<Conditions conditions={ownProblems} />{/if}
+  <RecoveryNotice />
   {#if sites.length > 0}
     <Incidents {sites} {propose} />
     {#if hub !== undefined && showsMap}<FleetMap {sites} {hub} />{/if}

@@ -38,6 +38,7 @@ export interface Host {
         | 'signProgram'
         | 'signOrder'
         | 'upgradeKey'
+        | 'saveRecoveryFile'
       >
     | undefined;
   /** Only in a browser, which somebody has signed in with. */

@@ -1,5 +1,6 @@
 <!-- The registry, whose address is tried while it is typed, and the name of the site. -->
 <script lang="ts">
+  import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { continuation } from './continuation.svelte.ts';
@@ -8,9 +9,11 @@
   import Field from './Field.svelte';
   import type { Check } from './probe.svelte.ts';
   import RegistryField from './RegistryField.svelte';
+  import { start } from './start.svelte.ts';
   import StepForm from './StepForm.svelte';
 
   const { t } = language;
+  const host = getHost();
   draft.isWorkstation = false;
 
   function takeKind(kind: string | undefined): void {
@@ -21,7 +24,9 @@
   /** Whoever comes back to a failed check sees its reason. */
   const hasFailedBefore = draft.checks.registry === 'failed';
   let field = $state<{ acceptProposal(): void }>();
-  const submit = continuation('registry', () => router.go('wizard', { step: 'pool' }));
+  const submit = continuation('registry', () =>
+    draft.recovery.isChosen ? start.begin(host) : router.go('wizard', { step: 'pool' }),
+  );
 
   function next(): void {
     field?.acceptProposal();
@@ -67,9 +72,11 @@
       bind:value={draft.clusterName}
     />
   </div>
-  <a class="small" href={replicaRoute} onclick={() => (draft.pool = 'code')}>
-    {t('ui.wizard.registry.replica')}
-  </a>
+  {#if !draft.recovery.isChosen}
+    <a class="small" href={replicaRoute} onclick={() => (draft.pool = 'code')}>
+      {t('ui.wizard.registry.replica')}
+    </a>
+  {/if}
   {#snippet footer()}
     <span class="small quiet">{t('ui.wizard.registry.kinds')}</span>
     <ContinueButton step="registry" onclick={next} />

@@ -19,6 +19,7 @@
 
   function answerTo(question: Step): string {
     if (question === 'registry') return registryLabel(draft.registryKind);
+    if (question === 'recovery') return draft.recovery.file;
     if (question === 'name') return draft.site;
     if (question === 'syncers') return t(`ui.wizard.answer.${draft.syncers}`);
     const site = draft.invitation?.detail.site ?? draft.joinAddresses[0]?.replace(/:\d+$/, '');

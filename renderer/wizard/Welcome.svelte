@@ -1,4 +1,4 @@
-<!-- The first screen of the desktop program: what it does, and the three ways to begin. -->
+<!-- The first screen of the desktop program: what it does, and the ways to begin. -->
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import mark from '../icon.svg';
@@ -6,10 +6,12 @@
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import TrySamples from '../samples/TrySamples.svelte';
+  import { draft } from './draft.svelte.ts';
   import OtherLanguage from './OtherLanguage.svelte';
 
   const { t } = language;
   const { desktop } = getHost();
+  draft.recovery.isChosen = false;
 
   function setUp(query: Record<string, string> = {}): void {
     // Sample sites that are still starting would replace the wizard.
@@ -38,7 +40,14 @@
       <p class="small quiet">{t('ui.wizard.welcome.manage-about')}</p>
     </div>
   </div>
-  <footer><OtherLanguage /></footer>
+  <footer class="row">
+    <OtherLanguage />
+    <span class="end">
+      <Button kind="quiet" size="low" onclick={() => setUp({ step: 'recovery' })}>
+        {t('recovery.ui.begin')}
+      </Button>
+    </span>
+  </footer>
 </div>
 
 <style>

@@ -7,23 +7,26 @@
   import { draft, steps, type Step } from './draft.svelte.ts';
   import NameStep from './NameStep.svelte';
   import PoolStep from './PoolStep.svelte';
+  import RecoveryStep from './RecoveryStep.svelte';
   import RegistryStep from './RegistryStep.svelte';
   import { start } from './start.svelte.ts';
   import StartStep from './StartStep.svelte';
   import StepList from './StepList.svelte';
   import SyncersStep from './SyncersStep.svelte';
+  import TakeoverStep from './TakeoverStep.svelte';
   import Welcome from './Welcome.svelte';
 
   const { daemon } = getHost();
   const views: Readonly<Record<Step, Component>> = {
+    recovery: RecoveryStep,
     registry: RegistryStep,
     name: NameStep,
     pool: PoolStep,
     syncers: SyncersStep,
     start: StartStep,
   };
-  const step = $derived(steps.find((name) => name === router.get('step')) ?? steps[0]);
-  const View = $derived(views[step]);
+  const step = $derived(steps.find((name) => name === router.get('step')) ?? 'registry');
+  const View = $derived(step === 'start' && draft.recovery.isChosen ? TakeoverStep : views[step]);
 
   onMount(() => {
     // Without a daemon, the defaults stay.

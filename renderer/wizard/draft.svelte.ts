@@ -12,7 +12,7 @@ import { readAddresses, readInviteCode } from './invitation.ts';
 import type { Check } from './probe.svelte.ts';
 import { noRegistry } from '../../proto/status/workstation.ts';
 
-export const steps = ['registry', 'name', 'pool', 'syncers', 'start'] as const;
+export const steps = ['recovery', 'registry', 'name', 'pool', 'syncers', 'start'] as const;
 export type Step = (typeof steps)[number];
 
 const optionsKey = 'registry.options';
@@ -51,9 +51,24 @@ function unless<T>(isDefault: boolean, value: T): T | undefined {
 /** Pause in typing before the daemon is asked. */
 const checkAfterMs = 250;
 
+interface RecoveryAnswers {
+  isChosen: boolean;
+  /** Only its name: the desktop program keeps the rest. */
+  file: string;
+  way: 'site' | 'hub';
+  address: string;
+}
+
 class Draft {
   /** Whether this machine only manages others. It is then asked for a name instead of a registry. */
   isWorkstation = $state(false);
+  /** If this machine replaces a lost one. */
+  readonly recovery = $state<RecoveryAnswers>({
+    isChosen: false,
+    file: '',
+    way: 'site',
+    address: '',
+  });
   registryAddress = $state<string>(fallback.registry);
   registryKind = $state('servicecenter');
   /** Where the registry has answered, by the addresses that were typed without a port. */
@@ -150,6 +165,8 @@ class Draft {
 
   /** The steps that these answers need. */
   get steps(): readonly Step[] {
+    if (this.recovery.isChosen)
+      return this.isWorkstation ? ['recovery', 'start'] : ['recovery', 'registry', 'start'];
     if (this.isWorkstation) return ['name', 'pool', 'start'];
     return this.isReplica ? ['pool', 'start'] : ['registry', 'pool', 'syncers', 'start'];
   }
@@ -242,7 +259,7 @@ class Draft {
 
   /** What is wrong with a step. What no step asks for is said at all of them. */
   problemsOf(step: Step): readonly ConfigProblem[] {
-    const place = step === 'name' ? 'registry' : step;
+    const place = step === 'name' ? 'registry' : step === 'recovery' ? 'pool' : step;
     return this.problems.filter((problem) => {
       const key = problemKeyOf(problem);
       return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? place) === place;
@@ -259,6 +276,8 @@ class Draft {
   /** Whether a step has all that the start needs from it. */
   isAnswered(step: Step): boolean {
     if (this.problemsOf(step).length > 0) return false;
+    const { file, way, address } = this.recovery;
+    if (step === 'recovery') return file !== '' && (way === 'hub' || address.trim() !== '');
     if (step !== 'pool' || this.pool === 'new') return true;
     if (this.isWorkstation && this.invitation?.found === 'replica') return false;
     return this.invitation !== undefined || this.joinAddresses.length > 0;

@@ -85,7 +85,7 @@ class Start {
 
   /** A code works once, so the request is not repeated if its answer is lost. */
   async #join(host: Host, code: string): Promise<void> {
-    const startedMs = await this.#waitForDaemon(host);
+    const startedMs = await this.waitForDaemon(host);
     if (startedMs === undefined) return;
     this.phase = 'joining';
     await host.daemon.joinPool({ code });
@@ -94,7 +94,7 @@ class Start {
   }
 
   /** Returns the start time of the daemon with the new answers; undefined if its process has failed. */
-  async #waitForDaemon({ daemon }: Host): Promise<number | undefined> {
+  async waitForDaemon({ daemon }: Host): Promise<number | undefined> {
     const untilMs = Date.now() + startWithinMs;
     while (!this.hasProcessFailed) {
       try {

@@ -16,7 +16,7 @@ export async function beginAddingMachines(page: Page): Promise<void> {
   for (const label of ['New passphrase of the key', 'The passphrase again'])
     await dialog.getByLabel(label).fill(passphrase);
   await button(dialog, 'Create a key').click();
-  await dialog.getByText('Save a backup now').waitFor();
+  await dialog.getByText(/Save (a backup|the recovery file) now/).waitFor();
 }
 
 export async function lineFor(page: Page, name: string, registry: string): Promise<string> {

@@ -1,5 +1,6 @@
 // What the desktop shell would answer: settings, process, bundle.
 
+import { TakeoverPlan } from '../../../proto/gen/syncer/control/v1/recovery.ts';
 import type { DaemonProcess, DesktopHandlers } from '../../../proto/ipc/contract.ts';
 import { settingsSchema, type Settings, type SettingsState } from '../../../proto/ipc/settings.ts';
 import { fakeProbes } from './probes.ts';
@@ -107,6 +108,10 @@ export function createFakeDesktop(options: FakeDesktopOptions): DesktopHandlers 
     upgradeKey: async ({ step }) => ({
       publicKey: step === 'show' ? '' : `ed25519:${'A'.repeat(43)}`,
     }),
+    saveRecoveryFile: async () => null,
+    chooseRecoveryFile: async () => ({ name: 'syncer-recovery.key' }),
+    unlockRecoveryFile: async () => ({ site: 'ops', workstation: true }),
+    takeOver: async () => TakeoverPlan.create({ lost: 'ops' }),
     previewBundle: async () => ({
       files: [
         { name: 'versions.json', bytes: 212, text: '{\n  "syncer": "0.1.0"\n}\n' },
