@@ -16,7 +16,7 @@ import {
 } from './fleet.ts';
 
 /** `own` is the site that expels. */
-type Plan = CopiesEverywhere & { readonly own: string };
+type Plan = CopiesEverywhere & { readonly own: string; readonly hasFile?: boolean };
 
 export const expel = (name: string, removeCopies: boolean, fleet: Fleet) =>
   defineAction({
@@ -36,9 +36,10 @@ export const expel = (name: string, removeCopies: boolean, fleet: Fleet) =>
       if (!membersOf(pool).includes(name))
         throw new SyncerError('request.not-found', { kind: 'cluster', name });
       if (!mayExpel({ pool, identity }, name)) throw new SyncerError('pool.limited', { site: own });
+      const hasFile = pool.recovery?.sites.includes(name) === true;
       // A workstation has no copies anywhere.
-      if (!pool.sites.includes(name)) return { own, sites: [], unasked: [] };
-      return { own, ...(await copiesEverywhere(await survey(fleet), [name])) };
+      if (!pool.sites.includes(name)) return { own, hasFile, sites: [], unasked: [] };
+      return { own, hasFile, ...(await copiesEverywhere(await survey(fleet), [name])) };
     },
     describe(plan, t) {
       const copies = describeEverywhere(plan, removeCopies ? 'removed' : 'kept', t);
@@ -46,6 +47,7 @@ export const expel = (name: string, removeCopies: boolean, fleet: Fleet) =>
       return {
         ...copies,
         notes: [t('ui.expel.about', { site: name }), ...fate, ...copies.notes],
+        ...(plan.hasFile === true && { warnings: [t('recovery.expel', { site: name })] }),
         typed: typedName(name, t),
       };
     },

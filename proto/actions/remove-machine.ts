@@ -64,6 +64,7 @@ export const removeMachine = (name: string, fleet: Fleet) =>
         copies: await copiesEverywhere(facts, names),
         isRunning: names.some((one) => isRunning(facts, one)),
         isWorkstation: members.length > 0 && !pool.sites.includes(name),
+        hasFile: pool.recovery?.sites.includes(name) === true,
         hasReplicas: syncers.filter(({ status }) => status !== 'left').length > 1,
         edges: edgesOf(facts, names),
       };
@@ -74,7 +75,9 @@ export const removeMachine = (name: string, fleet: Fleet) =>
       const cutOff = t('action.remove.edges', { site, names: listOf(edges, t) });
       if (edges.length > 0 && plan.isRunning) return { lines: [cutOff], kind: 'refused' };
       const typed = typedName(name, t);
-      if (plan.isWorkstation) return { lines: [t('action.remove.workstation', { site })], typed };
+      const warnings = plan.hasFile ? [t('recovery.expel', { site })] : [];
+      if (plan.isWorkstation)
+        return { lines: [t('action.remove.workstation', { site })], warnings, typed };
       const copies = describeEverywhere(plan.copies, 'removed', t);
       if (members.length === 0) {
         if (copies.removes === 0)
@@ -87,7 +90,7 @@ export const removeMachine = (name: string, fleet: Fleet) =>
       return {
         ...copies,
         notes: [t('action.remove.about', { site }), own, ...copies.notes],
-        warnings: edges.length > 0 ? [cutOff] : [],
+        warnings: edges.length > 0 ? [cutOff, ...warnings] : warnings,
         typed,
       };
     },
