@@ -94,9 +94,9 @@ export function createPoolRecovery(parts: RecoveryParts): PoolRecovery & { stop(
 /** Returns nothing for a member that cannot make a recovery file, in a pool that has none. */
 export function viewRecovery(pool: ClosedPool): { readonly recovery?: Recovery } {
   const { roster, root, site } = pool;
-  const covered = roster.rootIds.filter((one) => roster.recoveryKeysOf(one).length > 0);
-  const sites = [...new Set(covered.flatMap((one) => roster.siteOf(one) ?? []))];
   const full = roster.rootIds.filter((one) => !roster.rights.isLimited(one));
+  const covered = full.filter((one) => roster.recoveryKeysOf(one).length > 0);
+  const sites = [...new Set(covered.flatMap((one) => roster.siteOf(one) ?? []))];
   if (!roster.isClosed || !full.includes(root))
     return sites.length === 0 ? {} : { recovery: { state: '', sites } };
   if (roster.isTakingOver(root)) return { recovery: { state: 'waiting', sites } };
