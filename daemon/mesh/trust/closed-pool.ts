@@ -8,7 +8,12 @@ import { SyncerError } from '../../../proto/errors.ts';
 import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
-import { expellableReplicas, expulsions, type Dismissal, type ExpulsionTerms } from './dismissal.ts';
+import {
+  expellableReplicas,
+  expulsions,
+  type Dismissal,
+  type ExpulsionTerms,
+} from './dismissal.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
 import {

@@ -7,7 +7,10 @@ import { signStatement, type Expulsion, type Statement } from './statement.ts';
 
 export type Dismissal = NonNullable<Expulsion['dismissal']>;
 
-export type ExpulsionTerms = Pick<Expulsion, 'atMs' | 'removesCopies' | 'dismissal' | 'isAtMachine'>;
+export type ExpulsionTerms = Pick<
+  Expulsion,
+  'atMs' | 'removesCopies' | 'dismissal' | 'isAtMachine'
+>;
 
 /** Signs the expulsion of each root. The signer may be one of them, and `alongside` then stays valid. */
 export function expulsions(
