@@ -9,7 +9,7 @@ import { cipherKeyOf, keyFileText, readKeyFile, seal, unseal } from './keys.ts';
 const contentSchema = z.object({ site: z.string(), workstation: z.boolean(), secret: z.string() });
 
 /** `site` and `workstation` say what the member was when the file was saved. */
-export type RecoveryContent = z.output<typeof contentSchema>;
+type RecoveryContent = z.output<typeof contentSchema>;
 
 /**
  * Has the daemon make a recovery key, and writes it with the key of `keyFile`. The pool learns of it only once the file is on

@@ -27,7 +27,7 @@ export const recoverOptions: readonly OptionSpec[] = [
 const pollIntervalMs = 500;
 const defaultWaitMs = 120_000;
 
-export type Recovery = NonNullable<Awaited<ReturnType<typeof readRecovery>>>;
+type Recovery = NonNullable<Awaited<ReturnType<typeof readRecovery>>>;
 
 /** Unlocks the file, and adds the name and kind of the lost member to the settings. `undefined` without `--recover`. */
 export async function readRecovery(session: Session, options: OptionValues, settings: Settings) {
