@@ -229,6 +229,8 @@ describe.each(['manager', 'local'])('a change by a person who is %s', (via) => {
     const { set, start, load, text } = managedMachine(former);
     await set({ 'log.file': false }, via);
     const { trials } = start();
+    const noNetwork = new SyncerError('listen.not-ours', { address: '', key: '' });
+    expect(trials.failStart(noNetwork, load())).toBe(false);
     const inUse = new SyncerError('listen.in-use', { address: '', key: '' });
     expect(trials.failStart(inUse, load())).toBe(true);
     trials.start(load());

@@ -60,7 +60,7 @@ export const restart = () =>
     }),
   });
 
-/** A syncer that cannot start with a manager's change comes back without it. */
+/** A syncer that cannot start with a change comes back without it. */
 async function undoneChange(site: Site, daemon: Daemon): Promise<Text | undefined> {
   const state = await waitForDaemon(site, () => daemon.state({}));
   return state?.summary?.conditions.find(({ code }) => code === 'config-undone')?.text;

@@ -48,14 +48,17 @@ const observeOption: OptionSpec = {
   flags: '--observe <duration>',
   about: 'cli.option.upgrade-observe',
 };
-const switchResult = {
-  resultJson: ({ outcome, ...result }: Switched) => ({
+
+function switchJson({ outcome, ...result }: Switched) {
+  return {
     ...result,
     ...(typeof outcome === 'string' ? { outcome } : { outcome: 'undone', undone: outcome }),
-  }),
-  failure: ({ outcome }: Switched) =>
-    outcome === 'unconfirmed' ? exitCodes.temporary : exitCodes.failure,
-};
+  };
+}
+
+function failure({ outcome }: Switched): number {
+  return outcome === 'unconfirmed' ? exitCodes.temporary : exitCodes.failure;
+}
 
 const startCommand: CommandSpec = {
   name: 'start',
@@ -86,7 +89,8 @@ const startCommand: CommandSpec = {
         away,
         registryDown: isRegistryAway,
       }),
-      ...switchResult,
+      resultJson: (result) => switchJson(result),
+      failure,
     });
   }),
 };
@@ -111,7 +115,8 @@ const backCommand: CommandSpec = {
         away,
         registryDown: isRegistryAway,
       }),
-      ...switchResult,
+      resultJson: (result) => switchJson(result),
+      failure,
     }),
   ),
 };

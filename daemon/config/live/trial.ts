@@ -79,7 +79,9 @@ export class Trial {
       this.#record = { ...this.#record, texts: undefined };
     }
     const record = this.#joined(this.#record, change);
-    writeJson(this.#dataDir, this.#name, record);
+    // A person at the machine may be changing settings because the disk is full.
+    if (change.isLocal === true) this.store(record);
+    else writeJson(this.#dataDir, this.#name, record);
     this.#next = this.#running && this.#joined(this.#next, change);
     this.#record = record;
   }
@@ -135,6 +137,9 @@ export class Trial {
   }
 
   failStart(problem: ConfigProblem): boolean {
+    // After a reboot, the network may come late.
+    const hasNewAddress = this.#record?.keys.some((key) => key.endsWith('.bind'));
+    if (problem.code === 'listen.not-ours' && hasNewAddress !== true) return false;
     return this.fail(because('trial-no-start', { detail: textOfProblem(problem) }));
   }
 
