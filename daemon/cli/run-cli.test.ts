@@ -78,7 +78,7 @@ it.each([
   onTestFinished(() => stdin.mockRestore());
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['shanghai'] };
+  const pool = { ...backend.poolAdmin.view(), standing: 'closed', sites: ['beijing', 'shanghai'] };
   const view = vi.spyOn(backend.poolAdmin, 'view').mockReturnValue(pool);
   onTestFinished(() => view.mockRestore());
   const { code, out, error } = await run(['expel', 'shanghai'], {
@@ -88,7 +88,7 @@ it.each([
   expect(code).toBe(answer === 'yes' ? 0 : 1);
   expect(write).toHaveBeenCalledWith(expect.stringContaining('Expel shanghai permanently?'));
   // The services whose copies would go.
-  expect(out).toMatch(/payments 1\.0\.0 +shanghai +3/);
+  expect(out).toContain('Its 8 copies are removed: 8 at beijing.\nServices: Orders, payments.');
   expect(backend.orders).toEqual(orders);
 });
 
@@ -104,6 +104,8 @@ it('previews an expulsion, with the refusals of the real one', async () => {
   expect(JSON.parse((await preview('shanghai', '--keep-copies', '--json')).out)).toEqual({
     site: 'shanghai',
     dryRun: true,
+    copies: [{ site: 'beijing', count: 8 }],
+    unasked: [],
     losses: [],
   });
   expect((await preview('shanghai', '--remove-copies')).out).toMatch(

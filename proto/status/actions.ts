@@ -99,6 +99,8 @@ export function routeOfAction(action: Action): string {
       return routeOfAction({ ...action, do: 'rules' });
     case 'sites':
       return 'clusters';
+    case 'recovery':
+      return 'all-sites';
     case 'service':
     case 'settings':
     case 'rules':

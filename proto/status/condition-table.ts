@@ -176,7 +176,7 @@ export const conditionTable = {
     'member-waits':        ['warning', 'degrades', _,         _,       'own', ['accept-key'], { needsPerson: true }],
     'member-cloned':       ['warning', _,          _,         _,       _,     ['sites']],
     'takeover-waits':      ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'no-recovery-file':    ['info',    _,          _,         _,       _,     []],
+    'no-recovery-file':    ['info',    _,          _,         _,       _,     [_, 'recovery']],
     'pool-local':          ['info',    _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
     'pool-garbage':        ['info',    _,          _,         _,       _,     []],
   }),

@@ -47,7 +47,7 @@ async function admission(client: ControlClient, method: ControlMethod): Promise<
 const methods = Object.keys(requests) as ControlMethod[];
 const localOnly = [
   ...['keys', 'joinPool', 'secure', 'listTokens', 'createToken', 'withdrawToken'],
-  ...['createRecoveryKey', 'announceRecoveryKey', 'takeOver'],
+  ...['createRecoveryKey', 'announceRecoveryKey', 'takeOver', 'signReplacement'],
   ...['makeUiLink', 'watchManagedSites', 'forward', 'shutdown'],
 ];
 

@@ -133,6 +133,10 @@ it('replaces a destroyed workstation through a limited hub, also for a site that
   expect((await heir.recover(via, at('ops.key'))).said).toContain('recovery.no-file');
   const stranger = await startSite('stranger');
   expect((await heir.recover(`--via ${stranger.rpc} --yes`)).said).toContain('recovery.refused');
+  expect(await heir.recover(`${via} --dry-run --yes`)).toMatchObject({
+    exit: 0,
+    outcome: 'declined',
+  });
   expect(await heir.recover(via)).toMatchObject({
     exit: 1,
     takeover: { lost: 'ops', invited: [{ name: 'hub' }, { name: 'lab' }], expelled: [] },

@@ -25,6 +25,7 @@ given.fleet = {
     },
     revoke: () => order('revoke'),
   },
+  sites: { list: () => [], onChange: () => () => undefined },
 };
 
 beforeEach(() => {

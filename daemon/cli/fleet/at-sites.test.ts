@@ -15,7 +15,7 @@ it('names only commands that take --at, and each action takes --yes and --dry-ru
   const actions = commands
     .flatMap((one) => one.subcommands ?? one)
     .filter((one) => one.allowsSeveralSites);
-  expect(actions).toHaveLength(14);
+  expect(actions).toHaveLength(15);
   for (const spec of actions) {
     const flags = optionsOf(spec).map((option) => option.flags);
     expect(flags, spec.name).toEqual(

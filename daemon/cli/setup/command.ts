@@ -174,9 +174,10 @@ async function setUp(
   else if (takeover !== undefined) {
     const { outcome, plan: planned } = takeover;
     const changed = changes.length > 0;
-    if (session.json)
-      session.printJson({ ok: false, changed, changes, takeover: planned, outcome });
+    const ok = options.dryRun === true;
+    if (session.json) session.printJson({ ok, changed, changes, takeover: planned, outcome });
     else session.paragraph(t(`recovery.cli.${outcome}`));
+    if (ok) return exitCodes.ok;
     return outcome === 'waiting' ? exitCodes.unavailable : exitCodes.failure;
   }
   const { manager, role } = enrolment;

@@ -22,6 +22,7 @@ export const recoverOptions: readonly OptionSpec[] = [
   { flags: '--readmit <sites>', about: 'cli.setup.option.readmit' },
   { flags: '--expel <sites>', about: 'cli.setup.option.expel' },
   { flags: '--yes', about: 'cli.setup.option.yes' },
+  { flags: '--dry-run', about: 'cli.setup.option.dry-run' },
 ];
 
 const pollIntervalMs = 500;
@@ -33,7 +34,8 @@ type Recovery = NonNullable<Awaited<ReturnType<typeof readRecovery>>>;
 export async function readRecovery(session: Session, options: OptionValues, settings: Settings) {
   const file = textOption(options, 'recover');
   if (file === undefined) {
-    if ((options.via ?? options.readmit ?? options.expel) === undefined) return undefined;
+    if ((options.via ?? options.readmit ?? options.expel ?? options.dryRun) === undefined)
+      return undefined;
     throw missing('--recover <file>');
   }
   if (options.invitation !== undefined)
@@ -46,14 +48,15 @@ export async function readRecovery(session: Session, options: OptionValues, sett
     settings.set(kindKey, noRegistry);
   const [readmit, expel] = [listOption(options, 'readmit'), listOption(options, 'expel')];
   const address = textOption(options, 'via')?.trim() ?? '';
-  return { request: { secret, address, readmit, expel }, isConfirmed: options.yes === true };
+  const request = { secret, address, readmit, expel };
+  return { request, isConfirmed: options.yes === true, isDryRun: options.dryRun === true };
 }
 
 /** Shows the plan, and carries it out. Returns it with whether that was confirmed, and is complete. */
 export async function recover(
   dialogue: Dialogue,
   daemon: LocalDaemon,
-  { request, isConfirmed: isYes }: Recovery,
+  { request, isConfirmed: isYes, isDryRun }: Recovery,
   waitMs = defaultWaitMs,
 ): Promise<{ readonly plan: TakeoverPlan; readonly outcome: 'declined' | 'waiting' | 'done' }> {
   const { session } = dialogue;
@@ -65,7 +68,8 @@ export async function recover(
   };
   const plan = await dialogue.patiently(() => preview(request.address));
   printPlan(session, plan, describeTakeover(plan, session.t));
-  if (!isYes && !(await isConfirmed(session, session.t('recovery.cli.ask', { lost: plan.lost }))))
+  const question = session.t('recovery.cli.ask', { lost: plan.lost });
+  if (isDryRun || !(isYes || (await isConfirmed(session, question))))
     return { plan, outcome: 'declined' };
   await takeOver(request.address);
   if (!plan.waits) return { plan, outcome: 'done' };

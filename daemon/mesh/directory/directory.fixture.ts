@@ -29,6 +29,7 @@ export function directoryWith({
   const roster = {
     isClosed: true,
     siteNames: admitted,
+    rootIds: [],
     expelled: new Map(),
     has,
     identities: new Map(),

@@ -61,7 +61,7 @@ it.each([
 it('closes a spare link only when its request has been answered', async () => {
   const hub = await start('hub');
   const lab = await start('lab', { code: hub.invite() });
-  const { promise: isDone, resolve: finish } = Promise.withResolvers<void>();
+  const { promise: isDone, resolve: finish } = Promise.withResolvers<undefined>();
   const answer = vi.fn(() => isDone.then(() => Buffer.from('done')));
   lab.calls.answer('who', answer);
   // As after a restart of lab, the workstation reaches it before the hub offers a route.
@@ -86,7 +86,7 @@ it('closes a spare link only when its request has been answered', async () => {
   for (const deliver of late) deliver();
   const relays = () => ops.links.rejoin().then(() => ops.links.status().sites.get('lab')?.relays);
   await expect.poll(relays, patiently).toEqual(['hub']);
-  finish();
+  finish(undefined);
   expect(await asked).toEqual(['done']);
   await expect.poll(linksOfOps, patiently).toHaveLength(1);
 });

@@ -26,6 +26,7 @@ const cases: [ControlMethod, object, Partial<Pool> & { isAway?: true }, string |
   ['joinPool', { code: 'third' }, {}, undefined],
   ['joinPool', { code: 'third' }, closed, undefined],
   ['joinPool', { code: 'other' }, { isAway: true }, undefined],
+  ['takeOver', {}, closed, separates],
   ['invite', {}, { isAway: true }, separates],
   ['invite', {}, { ...closed, isAway: true }, undefined],
   ['secure', {}, { isAway: true }, separates],
@@ -51,7 +52,7 @@ const others = {
     'applyRules changeCalls pause resume quarantine keys forceLeave leave shutdown restart rollBackConfig',
   'concerns one registry': 'approve keep stopWaiting dismissServices accept',
   'concerns one daemon':
-    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo dismissTrial offerInstaller sendProgram confirmUpgrade revokeUpgradeKey',
+    'validateConfig testWebhooks probeAddress listTokens createToken withdrawToken allowManager revokeManager revokeInvitation changeDemo dismissTrial offerInstaller sendProgram confirmUpgrade revokeUpgradeKey createRecoveryKey announceRecoveryKey signReplacement',
   'needs replicas': 'transferLeader removeReplica cancelReplicas',
   'checks the move itself': 'startMove finishMove cancelMove renameSite offerUpgrade startUpgrade',
 };
