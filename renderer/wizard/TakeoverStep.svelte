@@ -6,7 +6,6 @@
   import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
   import { describeTakeover } from '../../proto/setup/takeover-plan.ts';
   import Button from '../components/Button.svelte';
-  import Loading from '../components/Loading.svelte';
   import Switch from '../components/Switch.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
@@ -81,12 +80,11 @@
 >
   {#if failure !== undefined}<div role="alert"><Checked tone="bad" {...failure} /></div>{/if}
   {#if phase === 'waiting'}
-    <Loading text={t('recovery.waiting')} />
-    <p class="second">{t('health.remedy.takeover-waits')}</p>
+    <Checked tone="busy" text={t('recovery.waiting')} remedy={t('health.remedy.takeover-waits')} />
   {:else if plan === undefined}
-    {#if failure === undefined && start.phase !== 'idle'}<Loading
-        text={t('ui.wizard.about.starting')}
-      />{/if}
+    {#if failure === undefined && start.phase !== 'idle'}
+      <Checked tone="busy" text={t('ui.wizard.about.starting')} />
+    {/if}
   {:else if phase === 'plan'}
     {#each describeTakeover(plan, t) as line (line)}<p>{line}</p>{/each}
   {/if}
