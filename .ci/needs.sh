@@ -83,7 +83,7 @@ need_peers() {
 need_desktop() {
   # Chromium brings most libraries of Electron.
   need_browser
-  debian xvfb dbus-daemon gnome-keyring desktop-file-utils libnotify4 libsecret-1-0
+  debian xvfb xdotool dbus-daemon gnome-keyring desktop-file-utils libnotify4 libsecret-1-0
   # For the machines on which the packages are installed.
   debian systemd-container debootstrap e2fsprogs openssh-client iproute2 iptables
   command -v go >/dev/null || without go 'the packaged desktop program: its etcd needs Go'

@@ -35,6 +35,7 @@ export async function installDesktop(
   onEnd(() => browser.close());
   return {
     ...machine,
+    screen,
     async window(): Promise<Page> {
       const isOurs = (page: Page) => page.url().startsWith('app://syncer/');
       const page = await poll(() => browser.contexts()[0]?.pages().find(isOurs), timeoutMs);
