@@ -83,7 +83,7 @@
     <Checked tone="busy" text={t('recovery.waiting')} remedy={t('health.remedy.takeover-waits')} />
   {:else if plan === undefined}
     {#if failure === undefined && start.phase !== 'idle'}
-      <Checked tone="busy" text={t('ui.wizard.about.starting')} />
+      <Checked tone="busy" text={t('ui.process.started')} />
     {/if}
   {:else if phase === 'plan'}
     {#each describeTakeover(plan, t) as line (line)}<p>{line}</p>{/each}
