@@ -78,10 +78,11 @@ export async function startContainer(
   const ended = once(nspawn, 'exit');
   const children = `/proc/${nspawn.pid}/task/${nspawn.pid}/children`;
   const init = (): string => readFileSync(children, 'utf8').trim();
-  onEnd(async () => {
+  const destroy = async (): Promise<void> => {
     if (nspawn.exitCode === null) execFileSync('kill', ['-KILL', init()]);
     await ended;
-  });
+  };
+  onEnd(destroy);
 
   /** Runs a line in the shell of a user who may use sudo. Returns its output, and rejects if it fails. */
   const run = async (line: string): Promise<string> =>
@@ -100,6 +101,8 @@ export async function startContainer(
   await poll(() => run('systemctl is-active multi-user.target'), 60_000, 250);
   return {
     run,
+    /** Ends all its processes at once, without a goodbye. */
+    destroy,
     /** Copies a file into the container, and returns its path there. */
     async receive(file: string): Promise<string> {
       const copy = `/srv/${basename(file)}`;
