@@ -109,7 +109,7 @@ it('previews an expulsion, with the refusals of the real one', async () => {
     losses: [],
   });
   expect((await preview('shanghai', '--remove-copies')).out).toMatch(
-    /payments 1\.0\.0 +shanghai +3.*removed at every site.*Nothing was changed/s,
+    /8 copies are removed: 8 at beijing.*payments.*Nothing was changed/s,
   );
   expect(backend.orders).toEqual([]);
 });

@@ -120,10 +120,11 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
         ],
       };
     },
-    async apply(_site, { inviter, manager, registry, settings }): Promise<Invited> {
+    async apply(_site, { inviter, manager, registry, settings, knowsRules }): Promise<Invited> {
       const order = await fleet.daemonAt().signReplacement({ site, inviter: inviter.name });
       const invitation = await inviter.daemon.invite({ ...order, addresses: [...wish.addresses] });
-      return { invitation, inviter, answers: { name: site, registry, manager, settings } };
+      const answers = { name: site, registry, manager, settings, isPaused: !knowsRules };
+      return { invitation, inviter, answers };
     },
     report: (_result, t) => ({ lines: [t('action.replace.invited', { site })] }),
   });

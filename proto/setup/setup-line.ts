@@ -20,6 +20,8 @@ export interface SetupAnswers {
   readonly proxy?: string;
   /** Of the machine that it replaces, as `KEY=JSON`. */
   readonly settings?: readonly string[];
+  /** The rules of that machine are not known, and the new one must not share what they have hidden. */
+  readonly isPaused?: boolean;
 }
 
 /** Where a new machine gets the server file. Only the addresses come from the site that serves it. */
@@ -122,5 +124,6 @@ function flagsOf({ code, name, ...answers }: SetupAnswers): string {
     .flatMap(([flag, value = '']) =>
       value === '' ? [] : `${flag}${value.startsWith('-') ? '=' : ' '}${shellWord(value)}`,
     )
+    .concat(answers.isPaused === true ? '--paused' : [])
     .join(' ');
 }

@@ -179,3 +179,21 @@ describe('removing a machine', { tags: 'posix', timeout: 180_000 }, () => {
     await eventually(() => syncFindings([beijing, shanghai, lab])).toEqual([]);
   });
 });
+
+it(
+  'starts a successor paused if the former rules are not known',
+  { tags: 'posix', timeout: 180_000 },
+  async () => {
+    await json(beijing, 'expel lab-1 --keep-copies --yes');
+    await register(lab, 'secret');
+    const before = await countCopies([beijing]);
+    const successor = await replace('lab-1', 'lab-3', ` --registry-addr ${lab.registry.url}`);
+    const hidden = [{ match: { service: 'secret' }, action: 'exclude' }];
+    await json(successor, `config set --yes rules.export=${JSON.stringify(hidden)}`);
+    expect(await countCopies([beijing])).toEqual(before);
+    await register(lab, 'later');
+    await json(successor, 'resume');
+    await eventually(() => countCopies([beijing])).toEqual([before[0]! + 1]);
+    expect(JSON.stringify(await json(beijing, 'activity'))).not.toContain('secret');
+  },
+);

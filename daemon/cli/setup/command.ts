@@ -20,7 +20,7 @@ import { durationFrom } from '../duration.ts';
 import type { Session } from '../session.ts';
 import { readEnrolment, readSettings } from './answers.ts';
 import { Dialogue } from './dialogue.ts';
-import { grant, join } from './enrol.ts';
+import { grant, hasJoined, join } from './enrol.ts';
 import { awaitFirstSync, type Progress } from './first-sync.ts';
 import { hasCode, LocalDaemon } from './local-daemon.ts';
 import { planSetup, type Plan } from './plan.ts';
@@ -64,6 +64,7 @@ export const setupCommand: CommandSpec = {
     { flags: '--role <role>', about: 'cli.setup.option.role', choices: [...roles, 'admin'] },
     { flags: '--upgrade-key <public-key>', about: 'cli.setup.option.upgrade-key', repeats: true },
     { flags: '--set <key=json>', about: 'cli.setup.option.set', repeats: true },
+    { flags: '--paused', about: 'cli.setup.option.paused' },
     { flags: '--proxy <url>', about: 'cli.setup.option.proxy' },
     { flags: '--wait <duration>', about: 'cli.setup.option.wait' },
     ...recoverOptions,
@@ -165,6 +166,9 @@ async function setUp(
     await start(session, target, proxy.variables);
     done('started');
   }
+  // A line that is pasted again must not pause a site that has been resumed.
+  if (options.paused === true && plan.code !== undefined && !hasJoined(dataDir, plan.code))
+    await daemon.call('pause', { cluster: '', direction: 'both' });
   const inviter = await joinAsPlanned(dialogue, daemon, target, plan);
   if (inviter !== undefined) done('joined', inviter);
   if (dismissed?.why === 'removed')
