@@ -195,9 +195,12 @@ describe('the engine', () => {
 
     const second = await start();
     snapshot(second, 3, 'e2', 'beijing');
-    await clock.advanceAsync(5000);
-    // For a minute, copies under the old name remain beside the new ones.
-    expect(copies()).toBe(6);
+    // The old name is silent, so its copies are withheld as soon as callers have the new ones.
+    for (let step = 0; step < 500; step++) {
+      await clock.advanceAsync(10);
+      expect(copies()).toBeGreaterThanOrEqual(3);
+    }
+    expect(copies()).toBe(3);
     await clock.advanceAsync(30_000);
     const origins = [...registry.services.values()].flatMap(({ instances }) =>
       [...instances.values()].map(

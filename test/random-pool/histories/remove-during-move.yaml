@@ -1,4 +1,4 @@
-about: A site that is moving cannot be replaced, and is removed under both its names.
+about: A site that is moving cannot be replaced, undoes a wrong address, and is removed under both its names.
 isClosed: true
 hasFastClock: true
 hasManager: true
@@ -8,6 +8,10 @@ sites:
   - { id: kyiv }
 steps:
   - { do: start-move, at: lima }
+  - { do: recover, at: oslo }
+  - { do: replace-replica, at: lima, value: running }
+  - { do: back-to-one, at: lima }
+  - { do: wrong-registry, at: lima }
   - { do: recover, at: oslo }
   - { do: replace-machine, at: lima }
   - { do: remove-machine, at: lima }

@@ -153,7 +153,7 @@ export function createModel({
     isFramed,
     hasManager,
     hasOneWayIn,
-    sites: sites.map((site) => createSite(site, sites)),
+    sites: sites.map((site) => createSite(site, sites, hasManager)),
     instances: [],
   };
   for (const site of model.sites) {
@@ -163,14 +163,15 @@ export function createModel({
   return model;
 }
 
-function createSite(layout: SiteLayout, all: readonly SiteLayout[]): Site {
+function createSite(layout: SiteLayout, all: readonly SiteLayout[], hasManager: boolean): Site {
   const { id, network = 'direct', absence = 'keep', exports = [], hasCalls = false } = layout;
   const services = layout.hasNoOwnService === true ? [commonService] : [commonService, `${id}-api`];
   const partners = all
     .filter((other) => hasCalls && other.hasCalls === true && other !== layout)
     .map((other) => ({ site: other.id }));
   const rules = { exports, imports: [], allowed: partners, requested: partners };
-  const decisions = [{ ...rules, paused: [], isWithdrawn: false, tokens: [] }];
+  const isManaged = hasManager && layout.isUninvited !== true;
+  const decisions = [{ ...rules, paused: [], isWithdrawn: false, tokens: [], isManaged }];
   const machines = [id, ...(layout.hasReplicas === true ? replicaNames(id) : [])];
   const { hasLocalAddresses = false } = layout;
   const localNetwork = network === 'direct' ? '198.18.200' : '192.168.1';

@@ -47,10 +47,7 @@ export const lockouts: Operations = {
     weight: 0.5,
     isExclusive: true,
     // A registry that is down before gives the trial nothing to demand. The last release keeps such an address.
-    choices: ({ site }) =>
-      when(
-        isHealthy(site) && !hasReplicas(site) && !site.isReleased && site.movingTo === undefined,
-      ),
+    choices: ({ site }) => when(isHealthy(site) && !hasReplicas(site) && !site.isReleased),
     async run({ pool, site, real, syncer }) {
       const address = async () => (await syncer.read('getState', {}))?.registry;
       if ((await address())?.state !== 'answering') return 'refused';

@@ -22,7 +22,7 @@ import { Inconclusive, required } from '../pool/set-up.ts';
 import { allowWorkstation } from '../pool/workstation.ts';
 import { faults } from './faults.ts';
 import { correctSettings } from './lockouts.ts';
-import { values, when, type Operations, type Place } from './operation.ts';
+import { outcomeOf, values, when, type Operations, type Place } from './operation.ts';
 
 const patienceMs = 60_000;
 
@@ -36,6 +36,13 @@ const isAtHand = ({ model, site }: Place): boolean =>
 
 const isBehindHub = (place: Place): boolean =>
   isAtHand(place) && place.site !== place.model.sites[0];
+
+const isMoving = ({ site }: Place): boolean => site.movingTo !== undefined;
+
+/** A site that is moving has one syncer, although two daemons run. */
+const isForReplicas = (place: Place): boolean =>
+  isAtHand(place) &&
+  (isMoving(place) || (hasReplicas(place.site) && place.site.recent.outage !== true));
 
 /** A trial, or a workstation that was switched off, may keep it from a site that has no fault. */
 async function managerOf({ workstation }: Pool, site: Site): Promise<Console | undefined> {
@@ -70,7 +77,7 @@ export const machines: Operations = {
     weight: 1.5,
     isExclusive: true,
     choices: (place) => when(isBehindHub(place) && !hasReplicas(place.site)),
-    mustBeRefused: ({ site }) => site.movingTo !== undefined,
+    mustBeRefused: isMoving,
     async run({ pool, model, site, real }) {
       const manager = await managerOf(pool, site);
       const reply = await manager?.run(`sites replace ${site.name} --via ${model.sites[0]!.name}`);
@@ -126,16 +133,15 @@ export const machines: Operations = {
   'replace-replica': {
     requests: ['removeReplica', 'inviteReplicas', 'joinPool'],
     isExclusive: true,
-    choices: (place) =>
-      when(
-        isAtHand(place) && hasReplicas(place.site) && place.site.recent.outage !== true,
-        values(['dead', 'running']),
-      ),
+    choices: (place) => when(isForReplicas(place), values(['dead', 'running'])),
+    mustBeRefused: isMoving,
     async run({ pool, site, value }) {
       const real = pool.machine(site.machines.at(-1)!);
       const node = (await real.syncer.read('getState', {}))?.identity?.node;
       const manager = await managerOf(pool, site);
       if (manager === undefined || node === undefined) return 'refused';
+      if (site.movingTo !== undefined)
+        return outcomeOf(manager.run(`sites replace ${site.name}/${node} --yes`));
       if (value === 'dead') await real.kill();
       let code: string | undefined;
       const replace = async (): Promise<boolean> => {
@@ -159,8 +165,8 @@ export const machines: Operations = {
     requests: ['applyConfig', 'restart', 'cancelReplicas'],
     weight: 0.5,
     isExclusive: true,
-    choices: (place) =>
-      when(isAtHand(place) && hasReplicas(place.site) && place.site.recent.outage !== true),
+    choices: (place) => when(isForReplicas(place)),
+    mustBeRefused: isMoving,
     async run({ pool, site }) {
       const [first, ...leaving] = site.machines.map((machine) => pool.machine(machine));
       const stays = (await first!.syncer.read('getState', {}))?.identity?.node;
@@ -176,6 +182,13 @@ export const machines: Operations = {
       const at = { name: site.name, daemon: daemonOf(stays), replicas: { daemonOf } };
       const action = backToOne(stays);
       const goBack = async () => (await action.apply(at, await action.plan(at))).isSingle === true;
+      if (site.movingTo !== undefined) {
+        const outcome = goBack().then(
+          (isSingle) => (isSingle ? 'done' : 'refused'),
+          () => 'refused' as const,
+        );
+        return outcome.finally(() => client.close());
+      }
       const isDone = await dismissing(pool, site, leaving, goBack).finally(() => client.close());
       if (!isDone) throw new Inconclusive(`${site.name} has not gone back to one syncer`);
       for (const machine of leaving) machine.shell('rm -rf data');

@@ -64,9 +64,6 @@ async function addWorkstation(pool: Pool, members: readonly Site[]): Promise<voi
     const { syncer } = pool.machine(site);
     await within(30_000, async () => (await syncer.ask(`${allowWorkstation} --dry-run`)).isOk);
     await required(syncer.run(allowWorkstation));
-    decide(site, true, () => ({ isManaged: true }));
-    // The first backup follows the set-up.
-    for (const machine of site.machines) machine.backup = site.decisions;
   }
 }
 
