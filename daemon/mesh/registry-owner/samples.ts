@@ -45,7 +45,7 @@ export class RegistrySamples {
 
   /** Takes in the first list. A syncer before 0.6.0 has stored no samples, but `hasRun` shows that it had the registry. */
   begin(hasRun: boolean): void {
-    if (this.#file.contents === undefined && !hasRun) this.#newSinceMs = this.#clock.nowMs();
+    this.doubt(this.#file.contents === undefined && !hasRun);
   }
 
   /** Returns whether a person has accepted this registry before the start. */
@@ -55,8 +55,11 @@ export class RegistrySamples {
     return isAccepted;
   }
 
+  /** Stored at once: `syncer setup` restarts the daemon within a second, and the next run would take the registry for familiar. */
   doubt(hasChanged: boolean): void {
-    if (hasChanged) this.#newSinceMs ??= this.#clock.nowMs();
+    if (!hasChanged || this.isNew) return;
+    this.#newSinceMs = this.#clock.nowMs();
+    this.#save();
   }
 
   confirm(sample: string): void {
