@@ -20,7 +20,7 @@ export const heavy = [
   'test/driver-{kit/conformance,kit/faults,zoo/zoo}.test.ts',
   'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
   'test/fail-closed/settings.test.ts',
-  'test/fleet/upgrade-failures.test.ts',
+  'test/fleet/{machines,recovery,replica-machines,upgrade-failures}.test.ts',
   'test/network/{first-sites,laptop,two-adapters,workstation}.test.ts',
   'test/{package/sbom,pool/away,pool/names,pool/secure,pool/setup,replication/quiet-sites}.test.ts',
   'test/web/{flood,start}.test.ts',

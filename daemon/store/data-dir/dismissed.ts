@@ -22,7 +22,12 @@ export function refuseIfDismissed(dataDir: string): void {
   const record = readDismissed(dataDir);
   if (record === undefined) return;
   const { why, by, atMs } = record;
-  throw new SyncerError('pool.dismissed', { why, by, directory: dataDir, at: new Date(atMs).toISOString() });
+  throw new SyncerError('pool.dismissed', {
+    why,
+    by,
+    directory: dataDir,
+    at: new Date(atMs).toISOString(),
+  });
 }
 
 /** Lets the machine start again, without its former membership. */
