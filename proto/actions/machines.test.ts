@@ -76,5 +76,5 @@ it('puts no line break and no other flag from a site into the line', async () =>
 it('warns if the rules of the former machine are not known', async () => {
   const fleet = fleetOf(siteOf('hub'), siteOf('edge', [], { settings: undefined }));
   const { summary } = await planOf(replaceMachine({ site: 'edge', addresses: [] }, fleet));
-  expect(summary.warnings).toEqual([expect.stringContaining('shares all its services')]);
+  expect(summary.warnings).toEqual([expect.stringContaining('starts paused')]);
 });

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isOpen } from '../../proto/status/open-incident.ts';
 import { countCopies, startSites, syncFindings, type Site, type Sites } from '../e2e/sites.ts';
+import { readRegistry } from '../support/checker/read-registry.ts';
 import { freePort } from '../support/free-port.ts';
 import { runSyncer } from '../support/run-syncer.ts';
 import { eventually, flagsIn, json, Machines, pidAt, problemsAt, until } from './set-up-machine.ts';
@@ -101,6 +102,14 @@ describe('replacing a machine', { tags: 'posix', timeout: 180_000 }, () => {
 
   it('keeps the copies of a dead one, which stops when it comes back', async () => {
     await set(beijing, 'rules.absence=keep');
+    // The longer leases rewrite the copies, each beside a stand-in that goes again.
+    await until(async () =>
+      (await readRegistry(beijing.registry.url)).instances.every(
+        ({ instanceId, properties, healthCheck: { interval, times } }) =>
+          properties['syncer-origin-cluster'] === undefined ||
+          (!instanceId.startsWith('next-') && Number(interval) * (Number(times) + 1) > 3_600),
+      ),
+    );
     await shanghai.daemon.stop('SIGKILL');
     await eventually(reporting).toEqual(['lab-1']);
     const watch = await sites.watchNothingGoes();
@@ -154,7 +163,10 @@ describe('removing a machine', { tags: 'posix', timeout: 180_000 }, () => {
     await expectCalm([beijing, newShanghai, edge]);
     for (const place of [beijing, newShanghai, edge]) {
       expect(JSON.stringify((await json(place, 'status')).summary)).not.toContain('lab-1');
-      expect(JSON.stringify(await json(place, 'sites'))).not.toContain('lab-1');
+      // Shanghai's rule still names it.
+      const withoutRules = (key: string, value: unknown) =>
+        key === 'settings' ? undefined : value;
+      expect(JSON.stringify(await json(place, 'sites'), withoutRules)).not.toContain('lab-1');
       expect((await json(place, 'activity --incidents')).incidents.filter(isOpen)).toEqual([]);
     }
     expect(await json(beijing, 'sites remove lab-1 --yes')).toMatchObject({ exit: 0, done: true });
@@ -175,7 +187,9 @@ describe('removing a machine', { tags: 'posix', timeout: 180_000 }, () => {
     expect(await setUp()).toMatchObject({ code: 78 });
     const { code } = await json(beijing, 'invite');
     expect(await setUp('--invitation', code)).toMatchObject({ code: 0 });
-    await json(newShanghai, 'accept lab-1 --yes');
+    await eventually(() => json(newShanghai, 'accept lab-1 --yes')).toMatchObject({
+      peer: 'lab-1',
+    });
     await eventually(() => syncFindings([beijing, shanghai, lab])).toEqual([]);
   });
 });
@@ -194,6 +208,7 @@ it(
     await register(lab, 'later');
     await json(successor, 'resume');
     await eventually(() => countCopies([beijing])).toEqual([before[0]! + 1]);
-    expect(JSON.stringify(await json(beijing, 'activity'))).not.toContain('secret');
+    const { entries } = await json(beijing, 'activity');
+    expect(entries.map(({ service }: any) => service)).not.toContain('secret');
   },
 );

@@ -39,10 +39,12 @@ async function ask(machine: Machine, method: 'getState' | 'getUpgrade'): Promise
   return client.call(method, {}).finally(() => client.close());
 }
 const poolOf = async (machine: Machine) => (await ask(machine, 'getState')).pool;
+/** An edge's instances have private addresses. */
+const usualNotes = ['workstation-connected', 'no-peers', 'private-copies'];
 const conditionsOf = async (machine: Machine): Promise<string[]> =>
   (await ask(machine, 'getState')).summary.conditions
     .map(({ code }: any) => code)
-    .filter((code: string) => !['workstation-connected', 'no-peers'].includes(code));
+    .filter((code: string) => !usualNotes.includes(code));
 const roleAt = async (manager: Machine, site: string) => {
   const client = await connectControl(controlAddress(manager.dataDir), { version: 'test' });
   const answer = client.at({ site }).call('whoAmI', {});
