@@ -19,7 +19,7 @@ const machines = new Machines();
 const rule = { match: { service: 'billing' }, action: 'include', to: ['beijing'] };
 const register = async ({ applications, cluster }: Site, name = `shop-${cluster}`) =>
   applications.instance(await applications.service({ serviceName: name }));
-async function set(site: Site, assignments: string): Promise<void> {
+async function set(site: Place, assignments: string): Promise<void> {
   expect(await json(site, `config set --yes ${assignments}`)).toMatchObject({ exit: 0 });
 }
 const listed = async () => (await json(beijing, 'sites')).clusters;
@@ -187,7 +187,7 @@ describe('removing a machine', { tags: 'posix', timeout: 180_000 }, () => {
     expect(await setUp()).toMatchObject({ code: 78 });
     const { code } = await json(beijing, 'invite');
     expect(await setUp('--invitation', code)).toMatchObject({ code: 0 });
-    await eventually(() => json(newShanghai, 'accept lab-1 --yes')).toMatchObject({
+    await eventually(() => json(newShanghai, 'accept lab-1')).toMatchObject({
       peer: 'lab-1',
     });
     await eventually(() => syncFindings([beijing, shanghai, lab])).toEqual([]);
@@ -199,11 +199,15 @@ it(
   { tags: 'posix', timeout: 180_000 },
   async () => {
     await json(beijing, 'expel lab-1 --keep-copies --yes');
+    // The manager forgets the settings of an expelled site.
+    await eventually(async () => (await json(beijing, 'sites replace lab-1')).line).toContain(
+      '--paused',
+    );
     await register(lab, 'secret');
     const before = await countCopies([beijing]);
     const successor = await replace('lab-1', 'lab-3', ` --registry-addr ${lab.registry.url}`);
     const hidden = [{ match: { service: 'secret' }, action: 'exclude' }];
-    await json(successor, `config set --yes rules.export=${JSON.stringify(hidden)}`);
+    await set(successor, `rules.export=${JSON.stringify(hidden)}`);
     expect(await countCopies([beijing])).toEqual(before);
     await register(lab, 'later');
     await json(successor, 'resume');
