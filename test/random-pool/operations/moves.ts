@@ -140,6 +140,7 @@ export const moves: Operations = {
   },
   'cancel-move': {
     requests: ['cancelMove'],
+    weight: 3,
     choices: ({ site }) => when(isAllAt(site, site.name)),
     mustBeRefused: hasPausedExport,
     run: (target) => end(target, 'cancel'),
