@@ -275,7 +275,7 @@ describe('the self-checks', () => {
     expect(clock.status).toBe('ok');
     // Its answer has whole seconds.
     expect(renderText(clock.text, createTranslator('en'), 0)).toMatch(
-      /within ([5-9]\d\d ms|\d\.?\d* s)/,
+      /within ([5-9]\d\d ms|1,000 ms|\d\.?\d* s)/,
     );
     registryDate = new Date(Date.now() - 600_000).toUTCString();
     expect((await check('registry-clock')).text.key).toBe('doctor.text.registry-clock-off');
