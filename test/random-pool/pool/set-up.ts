@@ -1,7 +1,6 @@
 // Sets a pool up as the manual says.
 
 import {
-  decide,
   hasReplicas,
   isEdge,
   isMember,
