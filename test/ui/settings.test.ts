@@ -28,6 +28,7 @@ it('shows a manager what is locked, and what the machine finds at a new address'
     const response = await route.fetch();
     const body = (await response.text())
       .replace('"key":"registry.tls.ca"', '"localOnly":"file",$&')
+      .replace('"trial"', '"replacedTrial"')
       .replace('"restartKeys"', `"trial":${JSON.stringify({ seconds: 120, checks })},$&`);
     await route.fulfill({ response, body });
   });
@@ -165,6 +166,7 @@ it('finds settings, offers a control that suits each, and reviews them in words'
 
   await page.getByRole('button', { name: 'Review and apply' }).click();
   const dialog = page.getByRole('dialog');
+  await dialog.locator('dd').first().waitFor();
   const review = (await dialog.locator('dd').allInnerTexts()).map((text) =>
     text.replace(/\s+/g, ' '),
   );
