@@ -71,7 +71,9 @@ it('decides held removals and a setting for many sites, with a result for each',
   await page.getByRole('button', { name: 'Apply at 2 sites' }).click();
   // Each has three syncers, and the log belongs to one machine.
   await page.getByRole('heading', { name: 'Done at 0 of 2 sites' }).waitFor();
-  expect(await stepOf(page, 'chengdu')).toMatch(/Changed at \S+ Not done at \S+, \S+$/);
+  expect(await stepOf(page, 'chengdu')).toMatch(
+    /Changed at \S+ Not done at \S+, \S+ This setting belongs to one machine/,
+  );
   await page.keyboard.press('Escape');
 
   await page.getByRole('button', { name: 'Change a setting' }).click();
