@@ -10,6 +10,8 @@ it('guides from one syncer to three, with the switch last, and hands over the le
 }) => {
   Object.assign(others, { arrived: 0, hasFirewall: true, failsToSwitch: true });
   const { page, complaints } = await open('calm', 'replicas');
+  // The fake host stores no program, and so has to have it already.
+  await page.route('**/api/offerInstaller', (route) => route.fulfill({ json: { ranges: [] } }));
   const headline = () => page.locator('main h1').innerText();
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const codes = page.locator('main code');
