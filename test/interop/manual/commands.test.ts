@@ -69,6 +69,8 @@ function refusal(call: string): Promise<string | undefined> {
   );
 }
 
+const accepted = (call: string) => (call.includes('--at all') ? 'control.not-running' : undefined);
+
 it('has scenarios and reasons only for pages that exist', () => {
   expect(names).toEqual(expect.arrayContaining(Object.keys({ ...scenarios, ...notRun })));
 });
@@ -91,12 +93,13 @@ describe.each(names)('%s', (name) => {
       expect(Object.keys(manifest.scripts)).toContain(script);
     }
     for (const call of input.match(/(?<=^|sudo |[&|;] )syncer [^&|;>\n]*/gm) ?? []) {
-      const accepted = call.includes('--at all') ? 'control.not-running' : undefined;
-      expect.soft(await refusal(call), call).toBe(accepted);
+      expect.soft(await refusal(call), call).toBe(accepted(call));
     }
     // A sentence may name a command without its arguments.
     for (const call of new Set([...english.mentioned, ...chinese.mentioned])) {
-      expect.soft([undefined, 'request.missing-argument'], call).toContain(await refusal(call));
+      expect
+        .soft([accepted(call), 'request.missing-argument'], call)
+        .toContain(await refusal(call));
     }
   });
 

@@ -39,6 +39,10 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
         'syncer upgrade sign',
         'syncer upgrade NEW.run',
       ],
+    'They need a passphrase, and a lost machine. test/fleet/recovery.test.ts runs them.': [
+      'syncer upgrade key ops.key --recovery',
+      'syncer setup --recover',
+    ],
   },
   'guides/upgrade-and-backup.md': {
     'They need systemd, and the installed service with its folders.': [
@@ -56,5 +60,9 @@ export const notRun: Readonly<Record<string, Readonly<Record<string, readonly st
   },
   'guides/pause-or-remove.md': {
     'It needs systemd, and the installed service.': ['syncer system-service start'],
+    'They need a manager, and a new machine. test/fleet/machines.test.ts runs them.': [
+      'syncer sites remove',
+      'syncer sites replace',
+    ],
   },
 };
