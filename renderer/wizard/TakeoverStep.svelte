@@ -69,8 +69,10 @@
     untrack(() => void send(true));
   });
 
-  const toggle = (chosen: Set<string>, name: string) => (isOn: boolean) =>
-    void (isOn ? chosen.add(name) : chosen.delete(name));
+  const toggle = (chosen: Set<string>, name: string) => (isOn: boolean) => {
+    if (isOn) chosen.add(name);
+    else chosen.delete(name);
+  };
 </script>
 
 <StepForm
