@@ -393,6 +393,21 @@ describe('a status', () => {
       expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1', 'own DOWN']);
     },
   );
+
+  it('does not end a quarantine by the absence policy when we restart', async () => {
+    const rules = { ...defaultRules, absence: { kind: 'quarantine', seconds: 0 } } as const;
+    const site = await besideSite(2, { kind: 'servicecenter', rules });
+    await site.fallSilent();
+    await site.pass(30);
+    await site.restart();
+    for (let second = 0; second < 70; second++) {
+      expect(site.offered(), `${second} s after the start`).toEqual(['own']);
+      await site.pass(1);
+    }
+    site.connect();
+    await site.pass(2);
+    expect(site.offered()).toEqual(all);
+  });
 });
 
 it('probes a copy without an alternative once an hour', async () => {

@@ -1,7 +1,7 @@
 // The absence policy of a copy in the registry. It needs no record of the copy's site, because a restart loses those.
 
 import type { AbsencePolicy } from '../../model/rules.ts';
-import type { Service } from '../../model/service.ts';
+import { serviceKeyText, type Service } from '../../model/service.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import { isQuarantinedBy, longestOf } from '../rules/absence.ts';
@@ -24,12 +24,14 @@ export function policyOf(
 
 /** Whether its policy takes a copy out of service now. */
 export function isInQuarantine(
-  { peers, desired }: SyncState,
+  { peers, desired, lost }: SyncState,
   copy: LocalCopy,
   service: Service,
 ): boolean {
   const peer = peers.originOf(copy.stamp.originCluster);
   // Copies of a site that never connected may belong to another syncer (orphaned-copies.ts).
   if (peer?.lastHeardMs === undefined || peer.streamState === 'connected') return false;
-  return isQuarantinedBy(policyOf(copy, service, peer, desired), peer);
+  const isParked =
+    lost.get(serviceKeyText(service), copy.instance.instanceId)?.withheld !== undefined;
+  return isQuarantinedBy(policyOf(copy, service, peer, desired), peer, isParked);
 }

@@ -66,12 +66,15 @@ function phaseByPolicy(policy: AbsencePolicy, silence: Silence): AbsencePhase {
   }
 }
 
-/** Whether `policy` takes the copies of a peer that is not connected out of service, also those that outlast its time. */
-export function isQuarantinedBy(policy: AbsencePolicy, silence: Silence): boolean {
+/**
+ * Whether `policy` takes the copies of a peer that is not connected out of service, also those that outlast its time.
+ * @param isOut callers do not get the copy now, and our start is no reason to give it back to them
+ */
+export function isQuarantinedBy(policy: AbsencePolicy, silence: Silence, isOut = false): boolean {
   if (policy.kind !== 'quarantine' || silence.silentForMs < 0) return false;
   if (silence.streamState === 'left') return true;
   const mayBeConnecting = silence.heardHere === false && silence.listeningForMs < startGraceMs;
-  return silence.silentForMs >= reconnectMs && !mayBeConnecting;
+  return silence.silentForMs >= reconnectMs && (isOut || !mayBeConnecting);
 }
 
 /** Returns the first of these policies that still keeps the copies of a silent peer, if one does. */
