@@ -65,12 +65,23 @@ describe('two environments under one name', () => {
     expect(found()).toEqual({ pay: [1] });
   });
 
+  it('are not mixed by a native that comes after a restart, while the other site is silent', async () => {
+    const { offer, restart, found, native, clock } = await site();
+    await offer('servicecenter', [testing]);
+    await restart();
+    await clock.advanceAsync(10_000);
+    await native({ at: 9 });
+    expect(found()).toEqual({ pay: [9] });
+  });
+
   it('do not change places while production restarts', async () => {
-    const { offer, leave, found, clock } = await site();
+    const { offer, leave, found, clock, engine } = await site();
+    const hasLeft = () => textArgument(engine().status().barred?.[0], 'left');
     await offer('servicecenter', [production, testing]);
+    expect(hasLeft()).toBe('false');
     await leave('servicecenter', 1);
     await clock.advanceAsync(240_000);
-    expect(found()).toEqual({});
+    expect([found(), hasLeft()]).toEqual([{}, 'true']);
     await clock.advanceAsync(360_000);
     expect(found()).toEqual({ pay: [2] });
   });

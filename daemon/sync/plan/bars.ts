@@ -21,7 +21,12 @@ import type { Derived } from './derived-copies.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import { allScopes, nameAt, type NamingDriver } from './lookup-names.ts';
 import { byClaim, isOtherEnvironment, memberOf, stageAtHome, type Member } from './members.ts';
-import { barredByEnvironment, barredByName, barredByProtocol } from './merge-remedy.ts';
+import {
+  barredByEnvironment,
+  barredByName,
+  barredByProtocol,
+  type Holder,
+} from './merge-remedy.ts';
 import {
   byPreference,
   dubbo,
@@ -50,8 +55,7 @@ export interface BarsOptions {
 export type Bar = (instance: Derived) => Reason | undefined;
 
 /** Instances with the protocol that holds a name. */
-interface Rival {
-  readonly member: Member;
+interface Rival extends Holder {
   readonly protocol: string;
   readonly ports: ReadonlySet<number | undefined>;
 }
@@ -62,7 +66,7 @@ export class Bars {
   readonly #options: BarsOptions;
   readonly #contributions: Contributions;
   readonly #derive: (contribution: Contribution, source: PeerInstance) => Derived;
-  readonly #environments = new WeakMap<Contribution, Lingering<Member>>();
+  readonly #environments = new WeakMap<Contribution, Lingering<Holder>>();
   /** By the protocols that are barred. */
   readonly #rivals = new WeakMap<Contribution, Map<string, Lingering<Rival>>>();
 
@@ -101,7 +105,8 @@ export class Bars {
     }
     if (verdict.merge) return () => undefined;
     const members = this.#membersBeside(own);
-    const holder = this.#linger(this.#environments, contribution, this.#holderFor(own, members));
+    const member = this.#holderFor(own, members);
+    const holder = this.#linger(this.#environments, contribution, member && { member });
     if (holder !== undefined) {
       const reason = barredByEnvironment(own, holder, rules, isTaken);
       // Nobody calls an application that only consumes.
@@ -120,7 +125,7 @@ export class Bars {
     };
   }
 
-  /** Returns why a copy must leave although its site has not sent its export: natives of another protocol have taken its name. */
+  /** Returns why a copy must leave although its site has not sent its export: natives of another environment or protocol have taken its name. */
   ofUnheard({ instance, stamp }: LocalCopy, local: LocalService): Reason | undefined {
     const { driver, peers } = this.#options;
     const { service, keyText } = local;
@@ -131,17 +136,23 @@ export class Bars {
     if (peer === undefined || peer.heardHere || peer.listeningForMs < reconnectMs) return undefined;
     const mayBeWanted =
       rules.import.some(({ merge }) => merge === true) || cluster === rules.moves?.successor?.site;
-    const { protocols: all, port } = speakerOf(instance);
-    const protocols = protocolsAt(driver.kind, all);
-    if (mayBeWanted || isDubbo(service) || protocols.length === 0) return undefined;
+    if (mayBeWanted || instance.endpoints.length === 0) return undefined;
     const home = { cluster, kind: undefined, ignoresCase: undefined };
     const family = withoutVersion(keyText);
     const own = { service, here: service, family, local, home, isNative: false };
     const natives = this.#membersBeside(own).filter(({ isNative }) => isNative);
+    const isTaken = (name: string): boolean => this.isTaken(name, service.name);
+    // Without the original's key, nothing tells which parts of this one a rule has set.
+    const mayBeRenamed = rules.import.some(({ rename }) => rename !== undefined);
+    const member = mayBeRenamed ? undefined : this.#holderFor(own, natives);
+    if (member !== undefined) return barredByEnvironment(own, { member }, rules, isTaken);
+    const { protocols: all, port } = speakerOf(instance);
+    const protocols = protocolsAt(driver.kind, all);
+    if (isDubbo(service) || protocols.length === 0) return undefined;
     const rival = this.#rivalOf(protocols, natives);
     if (rival === undefined || (port !== undefined && rival.ports.has(port))) return undefined;
     const barred = { protocol: protocols[0] ?? '', original: instance, isWhole: true };
-    return barredByProtocol(own, barred, rival, rules, (name) => this.isTaken(name, service.name));
+    return barredByProtocol(own, barred, rival, rules, isTaken);
   }
 
   /** Returns the services whose natives callers get together with a contribution. */
@@ -309,7 +320,7 @@ export class Bars {
     for (const { instance } of there ? this.#unheard(there) : []) yield speakerOf(instance);
   }
 
-  #linger<Key, Cause>(
+  #linger<Key, Cause extends Holder>(
     known: Pick<Map<Key, Lingering<Cause>>, 'get' | 'delete'> & {
       set(key: Key, value: Lingering<Cause>): unknown;
     },
@@ -320,7 +331,7 @@ export class Bars {
     const last = known.get(key);
     if (cause !== undefined || last === undefined) return cause;
     const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - (last.endedMs ??= nowMs) < lingerMs) return last.cause;
+    if (nowMs - (last.endedMs ??= nowMs) < lingerMs) return { ...last.cause, hasLeft: true };
     known.delete(key);
     return undefined;
   }

@@ -18,6 +18,13 @@ import { dubbo } from './protocols.ts';
 /** Whether another service here has a name already. */
 type IsTaken = (name: string) => boolean;
 
+/** The service that keeps a name. */
+export interface Holder {
+  readonly member: Member;
+  /** Its instances have left, and may be restarting. */
+  readonly hasLeft?: boolean;
+}
+
 /** `name` is what consumers here ask for. */
 export function describeMerge(
   name: string,
@@ -33,12 +40,13 @@ export function describeMerge(
 
 export function barredByEnvironment(
   own: Member,
-  holder: Member,
+  { member, hasLeft = false }: Holder,
   rules: Rules,
   isTaken: IsTaken,
 ): Reason {
-  const rule = ruleValues(own, separatingRule(own, holder, rules, isTaken), rules);
-  return because('barred-environment', { name: own.here.name, ...holderValues(holder), ...rule });
+  const rule = ruleValues(own, separatingRule(own, member, rules, isTaken), rules);
+  const holder = { ...holderValues(member), left: String(hasLeft) };
+  return because('barred-environment', { name: own.here.name, ...holder, ...rule });
 }
 
 export function barredByName(own: Member, rules: Rules, isTaken: IsTaken): Reason {
@@ -52,7 +60,7 @@ export function barredByName(own: Member, rules: Rules, isTaken: IsTaken): Reaso
 export function barredByProtocol(
   own: Member,
   barred: { readonly protocol: string; readonly original: Instance; readonly isWhole: boolean },
-  rival: { readonly member: Member; readonly protocol: string },
+  rival: Holder & { readonly protocol: string },
   rules: Rules,
   isTaken: IsTaken,
 ): Reason {
@@ -66,7 +74,8 @@ export function barredByProtocol(
     isWhole && !isUseless
       ? renaming(own, { cluster, app }, `${name}-${protocol}`, rules, isTaken)
       : { match: { cluster, app, service, ...matchOf(original) }, action: 'exclude' };
-  const holder = { ...holderValues(rival.member), theirs: rival.protocol };
+  const { member, protocol: theirs, hasLeft = false } = rival;
+  const holder = { ...holderValues(member), theirs, left: String(hasLeft) };
   const values = { name, protocol, ...holder, ...ruleValues(own, rule, rules) };
   return because('barred-protocol', values);
 }
