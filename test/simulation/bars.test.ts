@@ -66,8 +66,11 @@ describe('two environments under one name', () => {
   });
 
   it('are not mixed by a native that comes after a restart, while the other site is silent', async () => {
-    const { offer, restart, found, native, clock } = await site();
+    const { offer, restart, found, native, clock, engine } = await site();
     await offer('servicecenter', [testing]);
+    // A site that has announced its stop is not dark, so nothing else withholds its copy.
+    engine().peer('servicecenter').setStreamState('left', '');
+    await clock.advanceAsync(10_000);
     await restart();
     await clock.advanceAsync(10_000);
     await native({ at: 9 });
