@@ -159,6 +159,7 @@ export const errorTable = {
   'invite.own-site-only': { grpc: 'PERMISSION_DENIED', exit: 'config' },
   'invite.for-successor': { grpc: 'PERMISSION_DENIED', exit: 'config' },
   'invite.outdated': { grpc: 'PERMISSION_DENIED', exit: 'permission' },
+  'invite.rules-changed': { grpc: 'FAILED_PRECONDITION', exit: 'permission' },
   'invite.not-listening': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'invite.no-address': { grpc: 'FAILED_PRECONDITION', exit: 'config' },
   'invite.not-stored': { grpc: 'UNAVAILABLE', exit: 'io' },

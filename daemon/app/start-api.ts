@@ -10,8 +10,6 @@ import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
 import { ChangeRecorder } from '../config/live/change-recorder.ts';
-import { portableSettings } from '../config/live/portable.ts';
-import { withRulesInForce } from '../ha/guide/site-settings.ts';
 import { importedSites } from '../ha/guide/parts.ts';
 import { memberChannels } from '../mesh/member-channels.ts';
 import { observeSites } from '../monitor/observability/site-observation.ts';
@@ -21,6 +19,7 @@ import { controlBackend } from './control-backend.ts';
 import type { ControlParts } from './control-parts.ts';
 import { servePage, servePrometheus } from './listeners.ts';
 import { startNotifications } from './notifications.ts';
+import { ownSettings } from './own-settings.ts';
 import type { StartContext } from './start-context.ts';
 import { createUpgrades } from './start-upgrades.ts';
 
@@ -73,9 +72,10 @@ export async function startApi(context: StartContext, parts: ControlParts) {
 }
 
 async function fleetOf(
-  { version, configAccess, rules, clock, random, loggerOf }: StartContext,
+  context: StartContext,
   { site, transport, coordinator, localStore: store }: ControlParts,
 ): Promise<Fleet | undefined> {
+  const { version, clock, random, loggerOf } = context;
   const {
     node,
     auth,
@@ -89,9 +89,7 @@ async function fleetOf(
     site: pool.site,
     node,
     version,
-    settings: () => ({
-      changes: portableSettings(withRulesInForce(configAccess.view().values, rules?.values)),
-    }),
+    settings: () => ownSettings(context),
     channels,
     auth,
     store,

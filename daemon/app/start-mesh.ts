@@ -27,6 +27,7 @@ import type { ImportSink } from '../model/records.ts';
 import { hostPort } from '../support/address.ts';
 import { MirroredExports } from '../sync/export/mirrored-exports.ts';
 import { configuredName } from './member-settings.ts';
+import { ownSettings } from './own-settings.ts';
 import { startAdmission } from './start-admission.ts';
 import type { ExitReason, StartContext } from './start-context.ts';
 import { createGoAdapter, withGoSites } from './start-go-syncer.ts';
@@ -234,6 +235,11 @@ export function startMembership(context: StartContext, parts: WithGossip) {
     claim: parts.claim,
     keyProofs: parts.keyProofs,
     registrySample: () => engine.registrySample,
+    rules: site.security.pool &&
+      context.rules && {
+        mark: () => ownSettings(context).rulesMark,
+        onChange: context.rules.onChange.bind(context.rules),
+      },
     joinAddresses: config.gossip.join,
     otherAddresses: (): readonly string[] => addressBook.insteadOf(config.gossip.join),
     askGossipAddress: gossipAddressClient((host) => parts.transport.credentials(host, tags.tls)),

@@ -26,6 +26,7 @@ import type { ReplicaQueries } from './replica-queries.ts';
 import { serveInvitations, type SiteInvitations } from './site-invitations.ts';
 import type { Transport } from './transport/transport.ts';
 import type { Endpoint } from './transport/types.ts';
+import { followRulesMarks } from './follow-rules-marks.ts';
 import { createPool } from './trust/enrolment.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { startExchange, type Exchange } from './trust/exchange.ts';
@@ -239,6 +240,7 @@ export function createPoolAdmin(parts: PoolAdminOptions): PoolAdmin & { stop(): 
       acquaintances().flatMap(({ site, address }) => (site === self.site ? [address] : []));
     stops.push(() => exchange?.stop(), keepRing(pool, ring, gossip, parts));
     stops.push(shareTokens(pool, parts.tokens, otherSites, parts));
+    stops.push(followRulesMarks(directory, pool));
     const applyStatements = (news: readonly Statement[]): void => {
       for (const one of news) {
         if (one.kind !== 'expel' || !pool.roster.rights.mayExpel(one.by, one.root)) continue;

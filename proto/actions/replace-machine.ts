@@ -8,7 +8,7 @@ import { invitationsOf, type SetupAnswers } from '../setup/setup-line.ts';
 import { isLimited } from '../status/limited.ts';
 import { harmless } from '../text/harmless.ts';
 import { addressesKey } from '../text/registry-address.ts';
-import { defineAction, typedName, type Daemon } from './action.ts';
+import { codeOf, defineAction, typedName, type Daemon } from './action.ts';
 import {
   copiesEverywhere,
   describeEverywhere,
@@ -43,6 +43,7 @@ export interface Invited {
   readonly withheld?: string | undefined;
 }
 
+const gossipMs = 10_000;
 const loopback = /(?:^|[/,])(?:localhost|127\.[\d.]+|\[::1\])(?:[:/,]|$)/;
 
 export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
@@ -110,7 +111,7 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
           ...say(plan.isMoving, 'move-ends'),
         ],
         warnings: [
-          ...say(!plan.knowsRules, 'no-rules'),
+          ...say(plan.rulesMark === undefined, 'no-rules'),
           ...say(plan.isRegistryLocal, 'local-registry'),
           ...say(edges.length > 0, 'edges', edges),
           ...say(
@@ -120,11 +121,31 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
         ],
       };
     },
-    async apply(_site, { inviter, manager, registry, settings, knowsRules }): Promise<Invited> {
-      const order = await fleet.daemonAt().signReplacement({ site, inviter: inviter.name });
-      const invitation = await inviter.daemon.invite({ ...order, addresses: [...wish.addresses] });
-      const answers = { name: site, registry, manager, settings, isPaused: !knowsRules };
-      return { invitation, inviter, answers };
+    async apply(waiting, plan): Promise<Invited> {
+      const { inviter, manager, registry, settings, rulesMark } = plan;
+      const invite = async (mark?: string): Promise<InviteResponse> => {
+        const asked = { site, inviter: inviter.name, rulesMark: mark };
+        const order = await fleet.daemonAt().signReplacement(asked);
+        return inviter.daemon.invite({ ...order, addresses: [...wish.addresses] });
+      };
+      const withRules = async (): Promise<InviteResponse | undefined> => {
+        try {
+          return await invite(rulesMark);
+        } catch (error) {
+          if (codeOf(error) !== 'invite.rules-changed') throw error;
+          // The inviter may learn of the last change a moment after us.
+          return plan.isRunning
+            ? waitForDaemon(waiting, () => invite(rulesMark), gossipMs)
+            : undefined;
+        }
+      };
+      const current = rulesMark === undefined ? undefined : await withRules();
+      const isPaused = current === undefined;
+      return {
+        invitation: current ?? (await invite()),
+        inviter,
+        answers: { name: site, registry, manager, settings, isPaused },
+      };
     },
     report: (_result, t) => ({ lines: [t('action.replace.invited', { site })] }),
   });
@@ -166,7 +187,9 @@ function inheritedFrom(former: ManagedSite | undefined) {
       .filter((key) => !missing.includes(key))
       .map((key) => `${key}=${JSON.stringify(settingOf(former, key))}`),
     missing,
-    knowsRules: former?.settings !== undefined && !missing.some((key) => key.startsWith('rules.')),
+    rulesMark: missing.some((key) => key.startsWith('rules.'))
+      ? undefined
+      : former?.settings?.rulesMark,
   };
 }
 

@@ -325,7 +325,9 @@ export const requests = {
   },
   signReplacement: {
     ...local('administrator'),
-    routes: { signReplacement: body({ site: name, inviter: name }) },
+    routes: {
+      signReplacement: body({ site: name, inviter: name, rulesMark: z.string().optional() }),
+    },
   },
   renameSite: {
     ...managed('administrator'),

@@ -115,6 +115,9 @@
         })}
       </p>
     {/if}
+    {#if answers.isPaused === true}
+      <p class="note" data-tone="warn">{t('action.replace.paused', { site: name })}</p>
+    {/if}
     {#if name !== answers.name}
       <p class="note" role="status">{t('ui.add.other-name', { name, wanted: answers.name })}</p>
     {/if}

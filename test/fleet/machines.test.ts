@@ -1,6 +1,7 @@
 // Machines are replaced and removed from one manager, with real daemons. Each test continues the last.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readPool } from '../../daemon/mesh/trust/pool-file.ts';
 import { isOpen } from '../../proto/status/open-incident.ts';
 import { countCopies, startSites, syncFindings, type Site, type Sites } from '../e2e/sites.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
@@ -65,6 +66,35 @@ afterAll(async () => {
 });
 
 describe('replacing a machine', { tags: 'posix', timeout: 180_000 }, () => {
+  it('refuses a line whose rules have changed since, also after restarts', async () => {
+    const { line } = await json(beijing, 'sites replace lab-1 --via shanghai');
+    const hidden = { match: { service: 'secret' }, action: 'exclude' };
+    await set(lab, `rules.export=${JSON.stringify([hidden, rule])}`);
+    const paste = () => expect(machines.setUp('late', flagsIn(line))).rejects;
+    await paste().toThrow('The rules of lab-1 have changed');
+    await lab.daemon.stop('SIGKILL');
+    await shanghai.daemon.stop();
+    await shanghai.startAgain();
+    await paste().toThrow('The rules of lab-1 have changed');
+    await lab.startAgain();
+  });
+
+  it('pauses the successor of a dead one whose last rules the manager has missed', async () => {
+    await eventually(reporting).toHaveLength(2);
+    const marksAtShanghai = async () => readPool(shanghai.dataDir).content.rulesMarks?.join();
+    const before = await marksAtShanghai();
+    await beijing.daemon.stop();
+    await set(lab, `rules.export=${JSON.stringify([rule])}`);
+    await eventually(marksAtShanghai).not.toBe(before);
+    await lab.daemon.stop('SIGKILL');
+    await beijing.startAgain();
+    await eventually(reporting).toEqual(['shanghai']);
+    expect((await json(beijing, 'sites replace lab-1 --via shanghai')).line).toContain('--paused');
+    await lab.startAgain();
+    await eventually(reporting).toHaveLength(2);
+    await sites.inSync();
+  });
+
   it('changes nothing until the new one joins, and only the last line works', async () => {
     const first = await json(beijing, 'sites replace lab-1 --via shanghai');
     const second = await json(beijing, 'sites replace lab-1 --via shanghai');

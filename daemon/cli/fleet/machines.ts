@@ -107,12 +107,13 @@ export const replaceCommand: CommandSpec = {
           line,
           withheld,
         }),
-        printResult({ invitation, line, withheld: keys }) {
+        printResult({ invitation, line, answers, withheld: keys }) {
           const { t, words } = session;
           const until = words.time(invitation.expiresMs);
           session.line();
           session.paragraph(t('cli.say.replace-line', { site: targetName(target), until }));
           session.line(`\n  ${line}\n`);
+          if (answers.isPaused === true) session.paragraph(t('action.replace.paused', { site }));
           if (keys !== undefined) session.paragraph(t('remote.withheld', { keys }));
         },
       });

@@ -1,6 +1,7 @@
 // The settings that a new machine takes over from the one that it replaces. They pass through a manager, from a site that
 // may be stolen, into a line that root runs. So they hold no secret, and name no file and no program.
 
+import { hash } from 'node:crypto';
 import type { ConfigChange } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { isLoginKey, isSiteKey } from '../../../proto/setup/site-keys.ts';
 import { driverNames } from '../../registry/driver-names.ts';
@@ -44,4 +45,18 @@ export function portableSettings(values: ConfigView['values']): ConfigChange[] {
       const isSent = isPortable(key, kind) && valueJson.length <= maxValueLength;
       return isSent ? { key, valueJson } : { key };
     });
+}
+
+/** Returns a short text that changes with the rules. With it, any member can tell that a copy of them is outdated. */
+export function rulesMark(values: ConfigView['values']): string {
+  const rules = values.flatMap(({ key, value }) =>
+    key.startsWith('rules.') ? [[key, value]] : [],
+  );
+  return hash('sha256', JSON.stringify(rules, withSortedKeys), 'base64url').slice(0, 6);
+}
+
+/** Replicas may have read the same rules in another order. */
+function withSortedKeys(_key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

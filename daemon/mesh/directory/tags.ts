@@ -17,6 +17,8 @@ const keys = {
   registry: 'syncer-registry',
   /** A sample of what that registry holds (model/registry-sample.ts). */
   holds: 'syncer-holds',
+  /** A mark that changes with its rules (`rulesMark`). */
+  rules: 'syncer-rules',
   /** The version of the etcd that a replica runs. */
   etcd: 'syncer-etcd',
   /** Present if that etcd can use TLS: `true` with a key of a closed pool, otherwise the start of its own root. */
@@ -50,6 +52,8 @@ export interface SyncerTags {
   readonly registry: string;
   /** Missing if it is not published, or not known now. */
   readonly holds?: string;
+  /** Missing before 0.6.0, and outside a closed pool. */
+  readonly rules?: string;
   /** Missing if it runs none of its own, or does not publish it. */
   readonly etcd?: string;
   /** Set if its etcd can use TLS: it has a key of a closed pool, and its version supports that. */
@@ -84,6 +88,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     [keys.api]: String(tags.api),
     [keys.registry]: tags.registry,
     ...(tags.holds === undefined ? {} : { [keys.holds]: tags.holds }),
+    ...(tags.rules === undefined ? {} : { [keys.rules]: tags.rules }),
     ...(tags.etcd === undefined ? {} : { [keys.etcd]: tags.etcd }),
     ...(tags.etcdKey === undefined ? {} : { [keys.etcdTls]: tags.etcdKey }),
     ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
@@ -113,6 +118,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     api: Number.parseInt(tags[keys.api] ?? '0', 10) || 0,
     registry: tags[keys.registry] ?? '',
     ...(holds === undefined ? {} : { holds }),
+    ...(keys.rules in tags ? { rules: tags[keys.rules] ?? '' } : {}),
     ...(etcd === undefined ? {} : { etcd }),
     ...etcdTlsOf(tags[keys.etcdTls]),
     ...(version === undefined ? {} : { version }),

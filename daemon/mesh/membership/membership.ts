@@ -44,6 +44,8 @@ export interface MembershipOptions {
   readonly own: SyncerTags;
   /** A sample of what our registry holds. Empty while unknown. */
   readonly registrySample: () => string;
+  /** The mark of our rules. */
+  readonly rules?: { mark(): string; onChange(listener: () => void): () => void } | undefined;
   readonly claim: Pick<Claim, 'tag' | 'start' | 'stop'>;
   readonly keyProofs: Pick<KeyProofs, 'hasKey' | 'unproven' | 'onChange' | 'stop'>;
   readonly joinAddresses: readonly string[];
@@ -198,7 +200,12 @@ export function createMembership(options: MembershipOptions): Membership {
   };
 
   const currentTags = () =>
-    writeTags({ ...own, claim: claim.tag, ...(holds === '' ? {} : { holds }) });
+    writeTags({
+      ...own,
+      claim: claim.tag,
+      ...(holds === '' ? {} : { holds }),
+      ...(options.rules && { rules: options.rules.mark() }),
+    });
 
   /** Publishes our tags if they have changed. A failure is tried again with the next call. */
   const publish = (): void => {
@@ -267,6 +274,7 @@ export function createMembership(options: MembershipOptions): Membership {
         directory.onAdmissions(refresh),
         keyProofs.onChange(refresh),
         gossip.onEvent(takeProblem),
+        ...(options.rules ? [options.rules.onChange(publish)] : []),
       ];
       refresh();
       joinLoop.start();

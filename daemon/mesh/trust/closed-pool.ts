@@ -5,6 +5,7 @@ import { hash } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { Emitter } from '../../../proto/system/emitter.ts';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { SignReplacementRequest } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
@@ -30,6 +31,7 @@ import { newestOf, rotated } from './pool-keys.ts';
 import { renameStatements } from './rename.ts';
 import { signReplacement } from './replacement.ts';
 import type { Roster } from './roster.ts';
+import { RulesMarks } from './rules-marks.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
 import {
@@ -57,6 +59,7 @@ export class ClosedPool {
   readonly site: string;
   readonly roster: Roster;
   readonly inviter: Inviter;
+  readonly rulesMarks: RulesMarks;
   /** The statements that were not yet stored when this syncer started. */
   readonly sinceStart: Statement[] = [];
   /** Missing until the daemon has started. */
@@ -92,12 +95,14 @@ export class ClosedPool {
     this.#neighbours = content.neighbours;
     this.#dialsOut = content.dialsOut === true;
     this.#certificate = key.issue(clock.nowMs());
+    this.rulesMarks = new RulesMarks(content.rulesMarks, () => this.#save());
     this.inviter = new Inviter(
       {
         site: this.site,
         roster,
         key,
         invitations: this.#invitations,
+        rulesMarks: this.rulesMarks,
         siteService: () => this.siteService,
         welcome: () => ({
           knowledge: this.sharedState,
@@ -281,8 +286,8 @@ export class ClosedPool {
   }
 
   /** Throws `request.not-found`. */
-  signReplacement(names: { readonly site: string; readonly inviter: string }): string {
-    return signReplacement(this.#key, this.roster, names);
+  signReplacement(request: SignReplacementRequest): string {
+    return signReplacement(this.#key, this.roster, request);
   }
 
   /**
@@ -421,6 +426,7 @@ export class ClosedPool {
       keys: [...this.#keys],
       invitations: [...this.#invitations.kept],
       neighbours: [...this.#neighbours],
+      rulesMarks: this.rulesMarks.stored,
       ...(this.#dialsOut && { dialsOut: true }),
       ...changes,
     });

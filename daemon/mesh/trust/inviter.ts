@@ -17,8 +17,9 @@ import { writeCode } from './code.ts';
 import { expulsions, rootIdsOf } from './dismissal.ts';
 import { hashOf, shortId, type InvitationKind, type Invitations } from './invitations.ts';
 import type { PoolContent, StoredInvitation } from './pool-file.ts';
-import { readReplacement, requireOpenReplacement } from './replacement.ts';
+import { readReplacement, requireOpenReplacement, type Replacement } from './replacement.ts';
 import type { Roster } from './roster.ts';
+import type { RulesMarks } from './rules-marks.ts';
 import { clockToleranceMs, hasSigned, readRoot, type Root, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
 import {
@@ -47,6 +48,7 @@ export interface InvitingPool {
   readonly roster: Roster;
   readonly key: SiteKey;
   readonly invitations: Invitations;
+  readonly rulesMarks: RulesMarks;
   siteService(): SiteService | undefined;
   /** What a syncer that was admitted is told of the pool. */
   welcome(): Omit<JoinResponse, 'siteSettings'>;
@@ -101,12 +103,19 @@ export class Inviter {
   /** Ends the earlier invitations for the same replacement. The new machine gets the limit of the former one. */
   #beginReplacement({ replacement }: InvitationKind): InvitationKind {
     if (replacement === undefined) return {};
-    const { site, key } = requireOpenReplacement(this.#roster, replacement, Infinity);
+    const { site, key } = this.#openOrder(replacement, Infinity);
     for (const one of this.#invitations.kept) {
       if (readReplacement(this.#roster, one.replacement)?.site === site)
         this.#invitations.revoke(shortId(one.hash), '');
     }
     return { isLimited: this.#roster.rights.isLimited(key), uses: 1 };
+  }
+
+  /** Throws `invite.outdated` or `invite.rules-changed`. */
+  #openOrder(json: string, madeMs: number | undefined): Replacement {
+    const order = requireOpenReplacement(this.#roster, json, madeMs);
+    this.#pool.rulesMarks.requireCurrent(order);
+    return order;
   }
 
   get installers(): ReturnType<Invitations['installers']> {
@@ -144,7 +153,7 @@ export class Inviter {
       validMs: endsMs - this.#clock.nowMs(),
       replica: isForReplica === true,
       ...(replacement && {
-        replaces: requireOpenReplacement(this.#roster, replacement, madeMs).site,
+        replaces: this.#openOrder(replacement, madeMs).site,
       }),
     };
   }
@@ -233,7 +242,7 @@ export class Inviter {
   ): readonly Statement[] {
     const holders = rootIdsOf(this.#roster, site);
     if (replacement !== undefined) {
-      const meant = requireOpenReplacement(this.#roster, replacement, madeMs).site;
+      const meant = this.#openOrder(replacement, madeMs).site;
       if (site !== meant) throw new SyncerError('invite.for-successor', { site: meant });
       const terms = { atMs: admitted.atMs, removesCopies: false, dismissal: 'replaced' } as const;
       return expulsions(this.#pool.key, this.#roster, holders, terms, [admitted]);

@@ -3,6 +3,7 @@
 
 import * as z from 'zod';
 import { SyncerError } from '../../../proto/errors.ts';
+import type { SignReplacementRequest } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { SiteIdentities } from '../../model/succession.ts';
 import type { Roster } from './roster.ts';
 import { hasSigned, type RootId, type SiteKey } from './site-key.ts';
@@ -16,6 +17,8 @@ const orderSchema = z.object({
   key: z.string(),
   /** The first key of the only site that may admit the new machine. */
   inviter: z.string(),
+  /** The mark of the rules in the line. Without it, the new machine starts paused. */
+  rules: z.string().optional(),
 });
 
 export type Replacement = z.output<typeof orderSchema>;
@@ -24,15 +27,15 @@ export type Replacement = z.output<typeof orderSchema>;
 export function signReplacement(
   signer: SiteKey,
   roster: Roster,
-  names: { readonly site: string; readonly inviter: string },
+  { site, inviter: via, rulesMark: rules }: SignReplacementRequest,
 ): string {
-  const [key, inviter] = [names.site, names.inviter].map((name) => {
+  const [key, inviter] = [site, via].map((name) => {
     const identity = roster.identities.get(name);
     if (identity === undefined)
       throw new SyncerError('request.not-found', { kind: 'cluster', name });
     return identity.firstKey;
   });
-  const text = JSON.stringify({ kind: 'replace', by: signer.id, site: names.site, key, inviter });
+  const text = JSON.stringify({ kind: 'replace', by: signer.id, site, key, inviter, rules });
   return JSON.stringify({ text, signature: signer.sign(text) });
 }
 

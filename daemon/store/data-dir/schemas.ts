@@ -137,6 +137,8 @@ export const schemas = {
       /** Root that all admissions go back to. */
       founder: z.string(),
       statements: z.array(z.object({ text: z.string(), signature: z.string() })),
+      /** Pairs of a site and the last mark of its rules. */
+      rulesMarks: z.array(z.tuple([z.string(), z.string()])).optional(),
       /** Of gossip; the highest number is in use. */
       keys: z.array(poolKey).min(1),
       invitations: z.array(

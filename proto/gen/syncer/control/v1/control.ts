@@ -128,6 +128,8 @@ export interface SignReplacementRequest {
   site: string;
   /** The member that is to make the invitation. */
   inviter: string;
+  /** Of the rules that the new machine is given. The invitation works only while they are those of the site. */
+  rulesMark?: string | undefined;
 }
 
 export interface SignReplacementResponse {
@@ -1895,6 +1897,8 @@ export interface ManagedSite {
 export interface PortableSettings {
   /** Without a value: it is a secret, names a file, or is about the machine. */
   changes: ConfigChange[];
+  /** Changes with the rules. The site also announces it to the pool. */
+  rulesMark?: string | undefined;
 }
 
 export interface RequestFailure {
@@ -2259,7 +2263,7 @@ export const InviteRequest: MessageFns<InviteRequest> = {
 };
 
 function createBaseSignReplacementRequest(): SignReplacementRequest {
-  return { site: "", inviter: "" };
+  return { site: "", inviter: "", rulesMark: undefined };
 }
 
 export const SignReplacementRequest: MessageFns<SignReplacementRequest> = {
@@ -2269,6 +2273,9 @@ export const SignReplacementRequest: MessageFns<SignReplacementRequest> = {
     }
     if (message.inviter !== "") {
       writer.uint32(18).string(message.inviter);
+    }
+    if (message.rulesMark !== undefined) {
+      writer.uint32(26).string(message.rulesMark);
     }
     return writer;
   },
@@ -2302,6 +2309,14 @@ export const SignReplacementRequest: MessageFns<SignReplacementRequest> = {
             message.inviter = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.rulesMark = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2321,6 +2336,7 @@ export const SignReplacementRequest: MessageFns<SignReplacementRequest> = {
     const message = createBaseSignReplacementRequest();
     message.site = object.site ?? "";
     message.inviter = object.inviter ?? "";
+    message.rulesMark = object.rulesMark ?? undefined;
     return message;
   },
 };
@@ -18682,13 +18698,16 @@ export const ManagedSite: MessageFns<ManagedSite> = {
 };
 
 function createBasePortableSettings(): PortableSettings {
-  return { changes: [] };
+  return { changes: [], rulesMark: undefined };
 }
 
 export const PortableSettings: MessageFns<PortableSettings> = {
   encode(message: PortableSettings, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.changes) {
       ConfigChange.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.rulesMark !== undefined) {
+      writer.uint32(18).string(message.rulesMark);
     }
     return writer;
   },
@@ -18714,6 +18733,14 @@ export const PortableSettings: MessageFns<PortableSettings> = {
             message.changes.push(ConfigChange.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.rulesMark = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18732,6 +18759,7 @@ export const PortableSettings: MessageFns<PortableSettings> = {
   fromPartial(object: DeepPartial<PortableSettings>): PortableSettings {
     const message = createBasePortableSettings();
     message.changes = object.changes?.map((e) => ConfigChange.fromPartial(e)) || [];
+    message.rulesMark = object.rulesMark ?? undefined;
     return message;
   },
 };
