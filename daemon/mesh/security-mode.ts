@@ -2,7 +2,6 @@
 // that. Only without one do the settings count.
 
 import { createTranslator } from '../../proto/text/translate.ts';
-import { compareVersions } from '../../proto/versions.ts';
 import type { Config } from '../config/schema.ts';
 import type { ConfigAccess } from '../config/live/types.ts';
 import type { Directory } from './directory/directory.ts';
@@ -10,6 +9,7 @@ import { dataPath } from '../store/data-dir/table.ts';
 import type { PoolSettings } from './gossip/pool.ts';
 import { linkProtocol } from './links/handshake.ts';
 import { subscribeProtocol } from './replication/framed/subscribe.ts';
+import { olderMembers } from './older-members.ts';
 import { Transport, type TransportOptions } from './transport/transport.ts';
 import { trustIn } from './trust/identify.ts';
 import { servePool } from './trust/pool-service.ts';
@@ -53,7 +53,6 @@ export interface PoolSetup {
   readonly gossip: Pick<PoolSettings, 'keys' | 'plain' | 'keyringFile' | 'snapshotFile'>;
 }
 
-const firstWithRecovery = '0.6.0';
 const english = createTranslator('en');
 
 interface SecurityModeOptions {
@@ -199,12 +198,9 @@ export function createTransport(
   };
   const transport = new Transport({ ...parts, closed });
   const facts = () => {
-    const older = parts.directory
-      .syncers()
-      .filter(({ info }) => compareVersions(info.version ?? '0', firstWithRecovery) < 0);
     return {
       managers: [...new Set(parts.tokens.grants.map(({ name }) => name))],
-      older: [...new Set(older.map(({ info }) => info.cluster))],
+      older: olderMembers(parts.directory),
     };
   };
   servePool({ ...parts, pool, transport, facts });

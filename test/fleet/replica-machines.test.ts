@@ -1,6 +1,7 @@
 // One of three syncers is replaced, and the site goes back to one, with real daemons and etcd. Each test continues the last.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readPool } from '../../daemon/mesh/trust/pool-file.ts';
 import { backToOne } from '../../proto/actions/back-to-one.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl } from '../../proto/control/client.ts';
@@ -95,6 +96,20 @@ describe(
       await eventually(running).toEqual(['five', 'four', 'one']);
     });
 
+    it('revokes the key of the first one, which has admitted the other two', async () => {
+      const former = first;
+      const { id } = readPool(former.dataDir).key;
+      await kill(former);
+      await eventually(() => json(ops, 'sites replace hub/one --yes')).toMatchObject({ exit: 0 });
+      first = await replace('one', 'six');
+      await eventually(running).toEqual(['five', 'four', 'six']);
+      for (const { dataDir } of [ops, first, second, third])
+        await eventually(async () => readPool(dataDir).roster.rootsOf('hub').length).toBe(3);
+      expect(readPool(ops.dataDir).roster.expelled.has(id)).toBe(true);
+      expect(await boot(former)).toMatchObject({ code: 0 });
+      expect(await boot(former)).toMatchObject({ code: 78 });
+    });
+
     it('stops the other two for good on the way back to one, also one that is offline', async () => {
       await kill(first);
       await eventually(() => problemsAt(second)).not.toEqual([]);
@@ -109,7 +124,7 @@ describe(
       await eventually(() => action.plan(site)).toMatchObject({ away: 1 });
       const result = await action.apply(site, await action.plan(site));
       client.close();
-      expect(result).toMatchObject({ isSingle: true, areExpelled: true, left: ['one'] });
+      expect(result).toMatchObject({ isSingle: true, areExpelled: true, left: ['six'] });
       await eventually(() => pidAt(third)).toBeUndefined();
       expect(await boot(first)).toMatchObject({ code: 0 });
       for (const place of [first, third]) {

@@ -20,6 +20,7 @@ import type {
 import { checkText } from '../../../proto/status/replica-checks.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { applyEdits } from '../../config/live/edit.ts';
+import { mayHaveOlderMembers } from '../../mesh/older-members.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
 import type { ClosedPool } from '../../mesh/trust/closed-pool.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
@@ -274,7 +275,10 @@ export function startReplicaGuide(parts: GuideParts): ReplicaGuide & { stop(): P
       }
       if (config.cluster.etcd.length > 0) await gossip.forceLeave(node, true);
       else await parts.cluster?.remove(node, false).catch(unlessGone);
-      closedPool?.dismissReplicas((name) => name === node);
+      closedPool?.dismissReplicas(
+        (name) => name === node,
+        mayHaveOlderMembers(closedPool, parts.directory),
+      );
       closedPool?.confirm();
     },
 

@@ -270,8 +270,8 @@ export class ClosedPool {
   }
 
   /** Expels other syncers of this site, as far as that is possible. */
-  dismissReplicas(isMeant: (node: string) => boolean): void {
-    const roots = expellableReplicas(this.roster, this.root, isMeant);
+  dismissReplicas(isMeant: (node: string) => boolean, hasOlderMembers = false): void {
+    const roots = expellableReplicas(this.roster, this.root, isMeant, hasOlderMembers);
     if (roots.length > 0) this.#expel(roots, { removesCopies: false, dismissal: 'replica' });
   }
 

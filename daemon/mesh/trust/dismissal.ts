@@ -46,19 +46,23 @@ export function dismissedNodes(roster: Roster): ReadonlyMap<string, string> {
 }
 
 /**
- * Returns the roots of these replicas, as far as they can be expelled. A site with several roots has its name through the
- * one that has admitted the others (`Roster`), so that one must stay while two others do.
+ * Returns the roots of these replicas, as far as they can be expelled. To version 0.5.0, a site with several
+ * roots has its name through the one that has admitted the others. While that version runs, this root must stay if two others do.
  */
 export function expellableReplicas(
   roster: Roster,
   own: RootId,
   isMeant: (node: string) => boolean,
+  hasOlderMembers: boolean,
 ): readonly RootId[] {
   const roots = rootIdsOf(roster, roster.siteOf(own) ?? '');
   const meant = roots.filter(
     (root) => root !== own && isMeant(roster.admissionOf(root)?.node ?? ''),
   );
   const staying = roots.filter((root) => !meant.includes(root));
-  const signers = staying.length > 1 ? staying.map((root) => roster.admissionOf(root)?.by) : [];
+  const signers =
+    hasOlderMembers && staying.length > 1
+      ? staying.map((root) => roster.admissionOf(root)?.by)
+      : [];
   return meant.filter((root) => !signers.includes(root) && roster.rights.mayExpel(own, root));
 }

@@ -136,15 +136,18 @@ export class Roster {
   untrustedBy(own: RootId): readonly RootId[] {
     const site = this.siteOf(own);
     const ofSite = this.rootIds.filter((root) => this.siteOf(root) === site);
+    const isOrWasOfSite = (root: RootId): boolean =>
+      ofSite.includes(root) || this.#formerReplicas(root, site ?? '').length > 0;
     const trusted = new Set([own]);
     for (const root of trusted) {
       const by = this.admissionOf(root)?.by ?? '';
-      if (ofSite.includes(by)) trusted.add(by);
+      if (isOrWasOfSite(by)) trusted.add(by);
     }
     for (const root of trusted) {
-      for (const { by, admits, isByManager } of this.#list.admissions) {
-        const id = admits?.id ?? '';
-        if (by === root && isByManager !== true && ofSite.includes(id)) trusted.add(id);
+      for (const one of this.#list.counted) {
+        if (one.kind !== 'admit' || one.by !== root || one.isByManager === true) continue;
+        const id = one.admits?.id ?? '';
+        if (isOrWasOfSite(id)) trusted.add(id);
       }
     }
     return ofSite.filter((root) => !trusted.has(root));
@@ -350,24 +353,42 @@ export class Roster {
   }
 
   /**
-   * A name belongs to the root that had it first here, and to those that this root has admitted (its replicas).
-   * Another root with a taken name represents no site.
+   * A name belongs to the root that had it first here, and to those that this root has admitted (its replicas). A replica
+   * that has left still links those that remain. Another root with a taken name represents no site.
    */
   #namesOf(): ReadonlyMap<RootId, string> {
     const sites = new Map<RootId, string>();
     const counting = new Set(this.#list.admissions);
     const claims = this.#admissions().filter((one) => counting.has(one));
+    const signerOf = (root: RootId): RootId => this.admissionOf(root)?.by ?? '';
+    const isLinked = (signer: RootId, site: string): boolean => {
+      const first = this.#formerReplicas(signer, site).at(-1);
+      if (first === undefined) return false;
+      const isHolder = (root: RootId): boolean =>
+        root === signerOf(first) || this.#formerReplicas(signerOf(root), site).includes(first);
+      return [...sites].some(([root, name]) => name === site && isHolder(root));
+    };
     for (let before = -1; sites.size > before;) {
       before = sites.size;
       for (const { admits, site, by } of claims) {
         if (admits === undefined || this.lost.has(admits.id)) continue;
         const isTaken = [...sites.values()].includes(site);
-        if (!sites.has(admits.id) && (!isTaken || sites.get(by) === site)) {
-          sites.set(admits.id, site);
-        }
+        if (sites.has(admits.id)) continue;
+        if (!isTaken || sites.get(by) === site || isLinked(by, site)) sites.set(admits.id, site);
       }
     }
     return sites;
+  }
+
+  /** Returns a root and its signers, for as long as they are replicas that have left this site. */
+  #formerReplicas(from: RootId, site: string): readonly RootId[] {
+    const former: RootId[] = [];
+    for (let root = from; !former.includes(root); root = this.admissionOf(root)?.by ?? '') {
+      const hasLeft = this.expelled.get(root)?.dismissal === 'replica';
+      if (!hasLeft || this.admissionOf(root)?.site !== site) break;
+      former.push(root);
+    }
+    return former;
   }
 
   /** In the order of their arrival. */
