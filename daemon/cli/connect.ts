@@ -5,7 +5,7 @@ import { connectControl, connectOver, type ControlClient } from '../../proto/con
 import { SyncerError } from '../../proto/errors.ts';
 import type { Environment } from '../../proto/service/paths.ts';
 import { withoutQuotes } from '../../proto/text/typed-text.ts';
-import { locateDaemon, type DaemonOptions } from './locate.ts';
+import { dismissalOf, locateDaemon, type DaemonOptions } from './locate.ts';
 import { noteSocket } from '../config/service-user.ts';
 
 /** `url` is that of the page, or empty for a daemon on this machine. A token limits what the command may do, even on this machine. */
@@ -37,9 +37,16 @@ async function connectDirectly(
   const token = withoutQuotes(environment.SYNCER_TOKEN ?? '');
   const caller = token === '' ? thisAccount(environment) : { token };
   if (url === '') {
-    const address = await locateDaemon(options, environment, version);
-    noteSocket(address.path);
-    return connectControl(address, { version, caller });
+    try {
+      const address = await locateDaemon(options, environment, version);
+      noteSocket(address.path);
+      return await connectControl(address, { version, caller });
+    } catch (error) {
+      if (!(error instanceof SyncerError) || error.code !== 'control.not-running') throw error;
+      // The code stays, because some commands go on without a daemon.
+      const cause = await dismissalOf(options, environment);
+      throw cause === undefined ? error : new SyncerError(error.code, error.parameters, cause);
+    }
   }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.

@@ -1,5 +1,7 @@
 // Finds the daemon for a command: the one at the given socket or data directory, or the one on this machine.
 
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   controlAddress,
   namedControlAddress,
@@ -16,6 +18,7 @@ import { pathMeant } from '../../proto/text/typed-text.ts';
 import { findHolders, isHeld } from '../config/data-dir-lock.ts';
 import { homeDirectory } from '../../proto/system/home-directory.ts';
 import { withRightsFor } from '../config/service-user.ts';
+import { dataPath } from '../store/data-dir/table.ts';
 
 export interface DaemonOptions {
   readonly socket: string | undefined;
@@ -42,16 +45,11 @@ export async function locateDaemon(
   version: string,
   service = servicePaths(process.platform, environment)?.dataDirectory,
 ): Promise<ControlAddress> {
-  const home = homeDirectory();
-  // Read like the daemon reads them, so that both mean the same directory.
-  const path = (typed = ''): string => pathMeant(typed, { HOME: home, ...environment });
-  if (options.socket !== undefined) return namedControlAddress(path(options.socket));
-  if (options.dataDir !== undefined) return controlAddress(path(options.dataDir));
-  const { SYNCER_SOCKET, SYNCER_DATA_DIR } = environment;
-  if (path(SYNCER_SOCKET) !== '') return namedControlAddress(path(SYNCER_SOCKET));
-  if (path(SYNCER_DATA_DIR) !== '') return controlAddress(path(SYNCER_DATA_DIR));
+  const { socket, dataDir } = namedPlace(options, environment);
+  if (socket !== undefined) return namedControlAddress(socket);
+  if (dataDir !== undefined) return controlAddress(dataDir);
 
-  const root = stateRoot(process.platform, home, environment);
+  const root = stateRoot(process.platform, homeDirectory(), environment);
   const found = findHolders(root).map(({ directory }) => directory);
   // On Windows, a user's own daemon has always come before the service, even in an elevated terminal.
   if (
@@ -71,6 +69,42 @@ export async function locateDaemon(
   if (replica !== undefined) return controlAddress(replica);
   const directories = found.join(', ');
   throw new SyncerError('control.several', { count: found.length, directories, first });
+}
+
+function namedPlace(
+  options: DaemonOptions,
+  environment: Environment,
+): { socket?: string; dataDir?: string } {
+  // Read like the daemon reads them, so that both mean the same directory.
+  const path = (typed = ''): string => pathMeant(typed, { HOME: homeDirectory(), ...environment });
+  if (options.socket !== undefined) return { socket: path(options.socket) };
+  if (options.dataDir !== undefined) return { dataDir: path(options.dataDir) };
+  const [socket, dataDir] = [path(environment.SYNCER_SOCKET), path(environment.SYNCER_DATA_DIR)];
+  if (socket !== '') return { socket };
+  return dataDir === '' ? {} : { dataDir };
+}
+
+/** Returns `pool.dismissed` if that is why no daemon runs: in the named data directory, or else in all that can be read. */
+export async function dismissalOf(
+  options: DaemonOptions,
+  environment: Environment,
+): Promise<SyncerError | undefined> {
+  const { socket, dataDir } = namedPlace(options, environment);
+  if (socket !== undefined) return undefined;
+  // Loaded here, because a daemon usually runs.
+  const { dismissedError } = await import('../store/data-dir/dismissed.ts');
+  const root = stateRoot(process.platform, homeDirectory(), environment);
+  const service = servicePaths(process.platform, environment)?.dataDirectory ?? [];
+  try {
+    const own = existsSync(root) ? readdirSync(root).map((name) => join(root, name)) : [];
+    const errors = (dataDir === undefined ? own.concat(service) : [dataDir]).flatMap((one) =>
+      withRightsFor(one, () => (existsSync(dataPath(one, 'lock')) ? [dismissedError(one)] : [])),
+    );
+    return errors.includes(undefined) ? undefined : errors[0];
+  } catch {
+    // The files are another user's, or damaged. That no daemon runs is still true.
+    return undefined;
+  }
 }
 
 /** Returns the directory of the leader, or else of a replica that answers; `undefined` unless all are one site's. */

@@ -30,7 +30,7 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
       runProgram(commands, argv, { io, t, locale, version: productVersion() }),
     );
   } catch (thrown) {
-    const error = asSyncerError(thrown);
+    const error = withReason(asSyncerError(thrown));
     // Not an error: the person pressed Ctrl-C.
     if (error.code === 'request.cancelled' && io.interrupt.aborted) return 0;
     const { code, parameters, cause } = withTypedOption(error, argv);
@@ -42,6 +42,12 @@ export async function runCli(typed: readonly string[], io: CliIo = processIo()):
     );
     return error.exitCode;
   }
+}
+
+/** Who hears that no daemon runs would try to start it, which a machine that has stopped for good refuses. */
+function withReason(error: SyncerError): SyncerError {
+  const { cause } = error;
+  return cause instanceof SyncerError && cause.code === 'pool.dismissed' ? cause : error;
 }
 
 /** Loads a language other than English only for those who read it. */

@@ -188,6 +188,10 @@ describe('removing a machine', { tags: 'posix', timeout: 180_000 }, () => {
     expect(await json(beijing, 'sites remove lab-1 --yes')).toMatchObject({ exit: 0, done: true });
     expect(await countCopies([lab, beijing])).toEqual([0, 4]);
     await eventually(() => pidAt(newLab)).toBeUndefined();
+    expect(await json(newLab, 'status')).toMatchObject({
+      exit: 78,
+      error: { code: 'pool.dismissed' },
+    });
     await edge.startAgain();
     await eventually(() => syncFindings([beijing, shanghai, edge])).toEqual([]);
     await expectCalm([beijing, newShanghai, edge]);

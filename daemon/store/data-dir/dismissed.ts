@@ -19,10 +19,15 @@ export function readDismissed(dataDir: string): Dismissed | undefined {
 
 /** Throws `pool.dismissed`. */
 export function refuseIfDismissed(dataDir: string): void {
+  const error = dismissedError(dataDir);
+  if (error !== undefined) throw error;
+}
+
+export function dismissedError(dataDir: string): SyncerError | undefined {
   const record = readDismissed(dataDir);
-  if (record === undefined) return;
+  if (record === undefined) return undefined;
   const { why, by, atMs } = record;
-  throw new SyncerError('pool.dismissed', {
+  return new SyncerError('pool.dismissed', {
     why,
     by,
     directory: dataDir,
