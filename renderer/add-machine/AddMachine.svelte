@@ -20,6 +20,7 @@
   import { describeOrderFailure } from '../lib/order.ts';
   import { formatRouteAt } from '../lib/router.svelte.ts';
   import { target } from '../lib/target.ts';
+  import { machineDialogs } from '../machines/dialogs.svelte.ts';
   import { ownSite, shownSite } from '../manage/names.ts';
   import { recoveryFile } from '../program/recovery-file.ts';
   import UpgradeKey from '../program/UpgradeKey.svelte';
@@ -55,6 +56,9 @@
   );
   const site = $derived(sites.find((one) => one.name === typed.site) ?? sites[0]);
   const problem = $derived(nameProblem(name, current));
+  const isReplaceable = $derived(
+    name !== ownSite() && current?.pool?.sites.includes(name) === true,
+  );
   const isComplete = $derived(
     name !== '' &&
       problem === undefined &&
@@ -98,6 +102,11 @@
       error = thrown;
     }
     isBusy = false;
+  }
+
+  function replace(): void {
+    machineDialogs.open = { verb: 'replace', site: name };
+    onclose();
   }
 
   function another(): void {
@@ -167,6 +176,13 @@
       <div class="pair">
         <TextField label={t('ui.add.name')} flag="--cluster-name" bind:value={typed.name}>
           {#if problem !== undefined}{@render remark('bad', t(`ui.add.problem.${problem}`))}{/if}
+          {#if isReplaceable}
+            <div>
+              <Button does="invite" onclick={replace}>
+                {t('ui.machines.offer', { verb: 'replace', site: name })}
+              </Button>
+            </div>
+          {/if}
         </TextField>
         <TextField
           label={t('ui.add.registry')}

@@ -93,7 +93,7 @@
     // At a managed site, `t` has aimed the commands of a remedy at that site already.
     return target === undefined ? found : found.map((step) => ({ ...step, remedy: '' }));
   });
-  const title = $derived(arrivalTitle(steps, name, t));
+  const title = $derived(arrivalTitle(steps, name, t, replaces));
 
   function revoke(): void {
     inviter

@@ -165,10 +165,15 @@ function management(
 }
 
 /** A machine of which only the membership is known is not said to be set up. */
-export function arrivalTitle(steps: readonly Step[], name: string, t: Translate): string {
+export function arrivalTitle(
+  steps: readonly Step[],
+  name: string,
+  t: Translate,
+  replaces = false,
+): string {
   const left = steps.filter(({ tone }) => tone !== 'good' && tone !== 'off');
   if (steps.length === 0 || left.some(({ id }) => id !== 'boot'))
-    return t('ui.add.adding', { name });
+    return t(replaces ? 'ui.machines.replacing' : 'ui.add.adding', { name });
   if (left.length > 0) return t('ui.add.until-reboot', { name });
   return t(steps.some(({ id }) => id === 'sync') ? 'ui.add.done' : 'ui.add.joined', { name });
 }

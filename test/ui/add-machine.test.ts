@@ -95,9 +95,13 @@ it(
 
     const name = `Li's "$HOME" 实验室`;
     await press('Add a machine');
-    await dialog.getByLabel('Public address of hub').fill('hub:99999');
     await dialog.getByLabel('Name of the new site').fill('hub');
     await dialog.getByText('The pool has a member with this name').waitFor();
+    await press('Replace the machine of hub');
+    await dialog.getByText('and becomes hub').waitFor();
+    await press('Cancel');
+    await press('Add a machine');
+    await dialog.getByLabel('Public address of hub').fill('hub:99999');
     await dialog.getByLabel('Name of the new site').fill(name);
     await dialog.getByLabel('Address of its registry').fill(await registry());
     await page.keyboard.press('Enter');
