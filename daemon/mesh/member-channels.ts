@@ -37,8 +37,10 @@ export interface MemberChannels {
     | 'pastUses'
     | 'recoveryKeysOf'
     | 'rootIds'
+    | 'siteNames'
     | 'siteOf'
     | 'untrustedBy'
+    | 'workstations'
   >;
   syncers(): readonly SyncerEndpoint[];
   /** Returns the name under which the machine of a site runs, after a rename or a finished move. */

@@ -11,6 +11,8 @@ export const stateKeys = {
   /** Followed by the key of a service (sync/local/lost-copies.ts). */
   parked: 'parked/',
   managedSite: 'managed-site/',
+  /** Followed by a site that has reported or refused since a takeover. */
+  heardSite: 'heard-site/',
   markers: 'registry/witnesses',
   /** The revision of the export when the markers were last stored. They prove nothing about later records. */
   markersRevision: 'export/witnessed',

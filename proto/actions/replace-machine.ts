@@ -101,7 +101,7 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
         lines: [
           t('action.replace.about', { site, former, via: inviter.name }),
           ...describeEverywhere({ ...plan.copies, unasked: [] }, 'kept', t).notes,
-          t('action.replace.registry', { registry, isKnown: registry !== '' }),
+          ...(registry === '' ? [] : [t('action.replace.registry', { registry })]),
           ...say(keys.length > 0, 'settings', keys),
         ],
         notes: [
@@ -112,6 +112,7 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
         ],
         warnings: [
           ...say(plan.rulesMark === undefined, 'no-rules'),
+          ...say(registry === '', 'no-registry'),
           ...say(plan.isRegistryLocal, 'local-registry'),
           ...say(edges.length > 0, 'edges', edges),
           ...say(
@@ -158,6 +159,7 @@ type Note =
   | 'three'
   | 'move-ends'
   | 'no-rules'
+  | 'no-registry'
   | 'local-registry'
   | 'edges'
   | 'hidden';

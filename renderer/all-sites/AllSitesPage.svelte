@@ -58,7 +58,9 @@
   const text = $derived(router.get('text'));
   const rows = $derived(text === '' ? sites : sites.filter(matches));
   const chosen = new SvelteSet<string>();
-  const managed = $derived(rows.filter((site) => site.managed !== undefined));
+  const managed = $derived(
+    rows.filter((site) => site.managed !== undefined || managedSites.isUnheard(site.name)),
+  );
   const ticked = $derived(managed.filter(({ name }) => chosen.has(name)));
   let proposal = $state.raw<Proposal>();
   const propose = (next: Proposal): void => void (proposal = next);

@@ -13,6 +13,7 @@ import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MenuItem } from '../components/menu.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { language } from '../lib/language.svelte.ts';
+import { managedSites } from '../lib/managed-sites.svelte.ts';
 import { machineOffers } from '../machines/dialogs.svelte.ts';
 import { fleet } from './fleet.svelte.ts';
 
@@ -29,9 +30,10 @@ const { t } = language;
 function sitesWhere(applies: (site: FleetSite) => boolean, except = ''): readonly FleetSite[] {
   return fleet.sites.filter(
     (site) =>
-      site.managed !== undefined &&
       site.name !== except &&
-      (!site.managed.connected || applies(site)),
+      (site.managed === undefined
+        ? managedSites.isUnheard(site.name)
+        : !site.managed.connected || applies(site)),
   );
 }
 

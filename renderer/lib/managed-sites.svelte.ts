@@ -22,6 +22,7 @@ class ManagedSites {
   /** Whether the daemon has answered once. */
   isLoaded = $state(false);
   #heard = $state.raw<readonly ManagedSite[]>([]);
+  #unheard = $state.raw<readonly string[]>([]);
   #hasEnded = $state(false);
   /** Only the stream of the state notices a daemon that hangs. */
   readonly #isLost = $derived(
@@ -37,6 +38,11 @@ class ManagedSites {
     return this.sites.find((site) => site.name === name);
   }
 
+  /** Whether a site has said nothing since a takeover. It may be a managed one, so actions for all sites name it. */
+  isUnheard(name: string): boolean {
+    return this.#unheard.includes(name);
+  }
+
   /** Keeps them up to date while the page is seen. `daemon` is that of this machine. Returns what ends it. */
   follow(daemon: DaemonClient): () => void {
     return whileVisible(() => {
@@ -44,7 +50,8 @@ class ManagedSites {
       const listen = (): (() => void) =>
         daemon.watchManagedSites(
           {},
-          ({ sites }) => {
+          ({ sites, unheard }) => {
+            this.#unheard = keepEqual(this.#unheard, unheard?.names ?? []);
             this.#heard = keepEqual(this.#heard, sites);
             this.#hasEnded = false;
             this.isLoaded = true;

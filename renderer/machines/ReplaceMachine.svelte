@@ -79,7 +79,7 @@
   >
     <MachineChoice verb="replace" bind:site bind:node />
     {#if site !== ''}
-      <details>
+      <details open={node === '' && !managedSites.get(site)?.report?.registryAddress}>
         <summary>{t('ui.machines.network')}</summary>
         <div class="pair">
           {#if node === ''}

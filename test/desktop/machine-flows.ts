@@ -83,8 +83,9 @@ export async function removeMachine(page: Page, name: string): Promise<string> {
 export async function lineToReplace(page: Page, name: string, address = ''): Promise<string> {
   const dialog = await chooseMachine(page, 'Replace', name);
   if (address !== '') {
-    await dialog.getByText('Registry and network').click();
-    await dialog.getByLabel('Public address of that site').fill(address);
+    const field = dialog.getByLabel('Public address of that site');
+    if (await field.isHidden()) await dialog.getByText('Registry and network').click();
+    await field.fill(address);
   }
   await button(dialog, 'Show the command').click();
   return dialog.locator('code', { hasText: '--invitation' }).innerText({ timeout: timeoutMs });

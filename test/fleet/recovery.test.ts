@@ -39,12 +39,11 @@ async function ask(machine: Machine, method: 'getState' | 'getUpgrade'): Promise
   return client.call(method, {}).finally(() => client.close());
 }
 const poolOf = async (machine: Machine) => (await ask(machine, 'getState')).pool;
-/** An edge's instances have private addresses. */
-const usualNotes = ['workstation-connected', 'no-peers', 'private-copies'];
-const conditionsOf = async (machine: Machine): Promise<string[]> =>
+const usualNotes = ['workstation-connected', 'no-peers'];
+const conditionsOf = async (machine: Machine, ...expected: string[]): Promise<string[]> =>
   (await ask(machine, 'getState')).summary.conditions
     .map(({ code }: any) => code)
-    .filter((code: string) => !usualNotes.includes(code));
+    .filter((code: string) => ![...usualNotes, ...expected].includes(code));
 const roleAt = async (manager: Machine, site: string) => {
   const client = await connectControl(controlAddress(manager.dataDir), { version: 'test' });
   const answer = client.at({ site }).call('whoAmI', {});
@@ -164,6 +163,33 @@ it('replaces a destroyed workstation through a limited hub, also for a site that
     expect(judgeHistory(await readHistory(registry.url))).toEqual(blameless);
 }, 300_000);
 
+it('names a site that died before the takeover, and tells the former workstation', async () => {
+  const { ops, startSite, add, newMachine } = await startPool();
+  const hub = await add('hub', 'invite --limited');
+  const dead = await add('dead', 'invite --limited');
+  const unmanaged = await startSite('unmanaged');
+  await done(unmanaged, `join ${(await json(ops, 'invite --limited')).code}`);
+  await eventually(async () => (await poolOf(hub)).sites).toContain('unmanaged');
+  await dead.stop('SIGKILL');
+
+  const heir = await newMachine();
+  expect(await heir.recover(`--via ${hub.rpc} --yes`)).toMatchObject({ exit: 0 });
+  await eventually(() => json(heir, 'resume --at all --yes')).toMatchObject({
+    done: false,
+    sites: [
+      { site: 'hub', done: true },
+      { site: 'dead', done: false, error: { code: 'manage.away' } },
+    ],
+  });
+  const { out } = await askSyncer(heir.dataDir, ['sites', 'replace', 'dead', '--dry-run']);
+  expect(out).toMatch(/rules of dead are not known.*registry of dead is not known/s);
+  await eventually(async () => (await poolOf(ops)).expelledBy).toBe('ops');
+  expect((await askSyncer(ops.dataDir, ['status'])).out).toContain('expelled');
+
+  await done(heir, 'sites remove dead --yes');
+  await done(heir, 'resume --at all --yes');
+}, 300_000);
+
 it('overrules a thief who has acted first', async () => {
   const { at, ops, publicKey, startSite, add, newMachine } = await startPool();
   const hub = await add('hub', 'invite');
@@ -237,8 +263,9 @@ it('takes the address of the only hub, keeps its copies, and is followed by vers
   await eventually(() => syncFindings(sites)).toEqual([]);
   for (const { registry } of [edge, old])
     expect(judgeHistory(await readHistory(registry.url))).toEqual(blameless);
+  // An edge's instances have private addresses.
   for (const machine of [heir, edge, old])
-    await eventually(() => conditionsOf(machine)).toEqual([]);
+    await eventually(() => conditionsOf(machine, 'private-copies')).toEqual([]);
 }, 300_000);
 
 it('takes over under another name through a site of version 0.5.0', async () => {

@@ -17,7 +17,7 @@ import type { ActionCommand } from '../actions/action-command.ts';
 import { repeatedOption, type ActionOf, type CommandSpec, type OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
 import type { Session } from '../session.ts';
-import { fetchManagedSites, parseTargets, targetName } from './targets.ts';
+import { fetchManagement, parseTargets, targetName } from './targets.ts';
 
 export interface Invocation {
   /** `syncer held approve`. */
@@ -63,11 +63,12 @@ export async function runWithAt(session: Session, invocation: Invocation): Promi
     });
   }
   // Sites that are named each report a daemon that does not run.
-  const managed = await fetchManagedSites(session).catch((error: unknown) => {
+  const { sites: managed, unheard } = await fetchManagement(session).catch((error: unknown) => {
     if (named === 'all') throw error;
-    return [];
+    return { sites: [], unheard: undefined };
   });
-  const targets = named === 'all' ? managed.map(({ name }) => ({ site: name })) : named;
+  const all = [...managed.map(({ name }) => name), ...(unheard?.names ?? [])];
+  const targets = named === 'all' ? all.map((site) => ({ site })) : named;
   if (targets.length === 0) throw new SyncerError('manage.no-sites');
   const sites = targets.map((target) => openSite(session, target));
   if (actionOf !== undefined)

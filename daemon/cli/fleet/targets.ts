@@ -4,7 +4,7 @@ import type { Fleet } from '../../../proto/actions/fleet.ts';
 import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import type { Target } from '../../../proto/control/transport.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
-import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { ManagedSite, ManagedSites } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Session } from '../session.ts';
 
 /** Reads `lab-1,lab-2`, `hub/node-2` and `all`. An unset variable in a script must not mean this machine. */
@@ -27,11 +27,14 @@ export function targetName({ site, node }: Target): string {
 }
 
 export async function fetchManagedSites(session: Session): Promise<readonly ManagedSite[]> {
+  return (await fetchManagement(session)).sites;
+}
+
+export async function fetchManagement(session: Session): Promise<Omit<ManagedSites, 'nowMs'>> {
   const client = await session.connect();
-  for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt)) {
-    return sites;
-  }
-  return [];
+  for await (const first of client.stream('watchManagedSites', {}, session.io.interrupt))
+    return first;
+  return { sites: [] };
 }
 
 /** All sites as this machine reaches them, whichever one `--at` names. */

@@ -99,11 +99,11 @@ export async function exchangeProofs(
   takeProof(pool, await answer.then(({ statements }) => statements, expulsionIn));
 }
 
-/** Returns the statement with which a refusal tells us of our expulsion. It is signed, so it cannot be forged. */
+/** Returns the statements with which a refusal tells us of our expulsion. They are signed, so they cannot be forged. */
 function expulsionIn(error: unknown): SignedText[] {
   const metadata = error instanceof Error && 'metadata' in error ? error.metadata : undefined;
   return metadata instanceof Metadata
-    ? signedTexts(metadata.get(expulsionTrailer)[0]?.toString())
+    ? metadata.get(expulsionTrailer).flatMap((one) => signedTexts(one.toString()))
     : [];
 }
 

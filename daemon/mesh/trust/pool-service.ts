@@ -24,7 +24,7 @@ import type { Transport } from '../transport/transport.ts';
 import type { Identity } from '../transport/types.ts';
 import type { ClosedPool } from './closed-pool.ts';
 import { describePool, type SiteFacts } from './describe.ts';
-import { ownProof, takeProof } from './proof.ts';
+import { expulsionProof, ownProof, takeProof } from './proof.ts';
 import { answerTokens, type TokenList } from './shared-tokens.ts';
 import type { StandbyService } from './site-service.ts';
 
@@ -180,7 +180,8 @@ function refusal({ roster }: ClosedPool, caller: Identity | undefined): ServiceE
   const isNameReused =
     proof?.dismissal === 'removed' && roster.has(roster.admissionOf(proof.root)?.site ?? '');
   if (proof !== undefined && !isNameReused) {
-    metadata.set(expulsionTrailer, Buffer.from(JSON.stringify(proof.signed)));
+    for (const signed of expulsionProof(roster, proof))
+      metadata.add(expulsionTrailer, Buffer.from(JSON.stringify(signed)));
   }
   const reason = caller?.refused ?? 'no certificate of this pool was shown';
   return Object.assign(new Error(reason), endStatus({ code: 'unknown-cluster', reason }), {

@@ -2,11 +2,20 @@
 // Statements are signed, so it does not matter who brings them.
 
 import type { ClosedPool } from './closed-pool.ts';
+import type { Roster } from './roster.ts';
 import type { Root, RootId } from './site-key.ts';
-import { isGenuine, readStatement, type SignedText, type Statement } from './statement.ts';
+import {
+  isGenuine,
+  readStatement,
+  type Expulsion,
+  type SignedText,
+  type Statement,
+} from './statement.ts';
 
 /** Of the new statements from one unproven source. Each costs three checks of a signature. The rest comes next time. */
 const maxStatements = 32;
+/** The headers of an answer have little room. */
+const maxInTrailer = 4;
 
 /** Returns our admission, which comes first, and what it rests on. */
 export function ownProof({ roster, root }: ClosedPool): SignedText[] {
@@ -25,6 +34,20 @@ export function ownProof({ roster, root }: ClosedPool): SignedText[] {
   };
   add(roster.admissionOf(root));
   return [...proof].slice(0, maxStatements).map(({ signed }) => signed);
+}
+
+/**
+ * Returns an expulsion, which comes first, and the admissions that lead to its signer. The expelled member hears no news,
+ * and so may not know that signer: a lost workstation has never seen its heir.
+ */
+export function expulsionProof(roster: Roster, expulsion: Expulsion): SignedText[] {
+  const proof = new Set<Statement>([expulsion]);
+  for (const { by } of proof) {
+    const admitted = roster.admissionOf(by);
+    if (admitted !== undefined && by !== expulsion.root && proof.size < maxInTrailer)
+      proof.add(admitted);
+  }
+  return [...proof].map(({ signed }) => signed);
 }
 
 /**

@@ -13,11 +13,13 @@ import { Managers } from './managers.ts';
 import { RemoteActivity } from './remote-activity.ts';
 import { serveReports } from './report-server.ts';
 import { Reporter, type ReporterOptions } from './reporter.ts';
+import { UnheardSites } from './unheard-sites.ts';
 
 export interface Fleet {
   readonly channels: MemberChannels;
   readonly managers: Managers;
   readonly sites: ManagedSites;
+  readonly unheard: Pick<UnheardSites, 'list'>;
   readonly forwarder: Forwarder;
   /** Begins to send and receive reports. Returns the function that stops everything. */
   start(report: ReporterOptions['report']): () => void;
@@ -38,11 +40,15 @@ interface FleetOptions extends Pick<
 const reviewMs = 2_000;
 /** A site that runs and does not report is asked this often whether it has revoked its grant. */
 const questions = { ttlMs: 300_000, max: 10_000 };
+/** An unheard site may not know the heir yet. */
+const firstQuestions = { ...questions, ttlMs: 10_000 };
 
 export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const { channels, auth, store, clock } = options;
   const managers = new Managers(options.site, auth.tokens, channels, clock);
-  const sites = new ManagedSites(store, await store.loadState(), clock, (site) => {
+  const saved = await store.loadState();
+  const unheard = new UnheardSites(options.site, channels, store, saved);
+  const sites = new ManagedSites(store, saved, clock, (site) => {
     const { roster } = channels;
     return roster.rootIds.flatMap((root) =>
       roster.siteOf(root) === site ? roster.untrustedBy(root) : [],
@@ -52,6 +58,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const forwarder = new Forwarder({ ...options, sites, activity });
   const closing = new AbortController();
   const asked = expiringMap<string, true>(clock, questions);
+  const askedFirst = expiringMap<string, true>(clock, firstQuestions);
   const asking = new Set<string>();
 
   /** Shows whether requests reach a site. The forwarder forgets a site that refuses and no longer reports. */
@@ -62,7 +69,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     try {
       await buffer(forwarder.send('whoAmI', request, person, closing.signal));
     } catch (error) {
-      const { parameters, message } = asSyncerError(error);
+      const { code, parameters, message } = asSyncerError(error);
+      if (code === 'manage.refused' && unheard.list().includes(site)) unheard.heard(site);
       sites.noteRequest(site, String(parameters.detail ?? message.replace(/\.$/, '')));
     } finally {
       asking.delete(site);
@@ -72,8 +80,17 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const review = (): void => {
     sites.endSilent();
     const managed = sites.list();
-    const syncers = managed.every(({ connected }) => connected) ? [] : channels.syncers();
+    const missing = unheard.list();
+    const isComplete = missing.length === 0 && managed.every(({ connected }) => connected);
+    const syncers = isComplete ? [] : channels.syncers();
     const running = new Set(syncers.flatMap(({ site, isAlive }) => (isAlive ? site : [])));
+    for (const name of missing) {
+      if (managed.some((one) => one.name === name)) unheard.heard(name);
+      else if (running.has(name) && !askedFirst.has(name)) {
+        askedFirst.set(name, true);
+        void ask(name);
+      }
+    }
     for (const { name, connected } of managed) {
       const isReplaced = !connected && channels.presentName(name) !== name;
       if (isReplaced || !channels.roster.has(name)) sites.forget(name);
@@ -91,6 +108,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     channels,
     managers,
     sites,
+    unheard,
     forwarder,
     start(report) {
       const reporter = new Reporter({ ...options, managers, report });

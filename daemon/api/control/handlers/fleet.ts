@@ -47,7 +47,10 @@ export function fleetHandlers(
       try {
         while (!signal.aborted) {
           change = Promise.withResolvers();
-          yield { nowMs: clock.nowMs(), sites: fleet?.sites.list() ?? [] };
+          const sites = fleet?.sites.list() ?? [];
+          const names =
+            fleet?.unheard.list().filter((one) => !sites.some(({ name }) => name === one)) ?? [];
+          yield { nowMs: clock.nowMs(), sites, ...(names.length > 0 && { unheard: { names } }) };
           await Promise.allSettled([change.promise, sleep(clock, minIntervalMs, signal)]);
         }
       } finally {

@@ -1861,6 +1861,12 @@ export interface ManagedSites {
   nowMs: number;
   /** Ordered by name. */
   sites: ManagedSite[];
+  unheard?: UnheardSites | undefined;
+}
+
+/** The sites that have neither reported nor refused since a takeover. Each of them may be a managed one. */
+export interface UnheardSites {
+  names: string[];
 }
 
 export interface ManagedSite {
@@ -18449,7 +18455,7 @@ export const WatchManagedSitesRequest: MessageFns<WatchManagedSitesRequest> = {
 };
 
 function createBaseManagedSites(): ManagedSites {
-  return { nowMs: 0, sites: [] };
+  return { nowMs: 0, sites: [], unheard: undefined };
 }
 
 export const ManagedSites: MessageFns<ManagedSites> = {
@@ -18459,6 +18465,9 @@ export const ManagedSites: MessageFns<ManagedSites> = {
     }
     for (const v of message.sites) {
       ManagedSite.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.unheard !== undefined) {
+      UnheardSites.encode(message.unheard, writer.uint32(162).fork()).join();
     }
     return writer;
   },
@@ -18492,6 +18501,14 @@ export const ManagedSites: MessageFns<ManagedSites> = {
             message.sites.push(ManagedSite.decode(reader, reader.uint32()));
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.unheard = UnheardSites.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18511,6 +18528,64 @@ export const ManagedSites: MessageFns<ManagedSites> = {
     const message = createBaseManagedSites();
     message.nowMs = object.nowMs ?? 0;
     message.sites = object.sites?.map((e) => ManagedSite.fromPartial(e)) || [];
+    message.unheard = (object.unheard !== undefined && object.unheard !== null)
+      ? UnheardSites.fromPartial(object.unheard)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseUnheardSites(): UnheardSites {
+  return { names: [] };
+}
+
+export const UnheardSites: MessageFns<UnheardSites> = {
+  encode(message: UnheardSites, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.names) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UnheardSites {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUnheardSites();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.names.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<UnheardSites>): UnheardSites {
+    return UnheardSites.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UnheardSites>): UnheardSites {
+    const message = createBaseUnheardSites();
+    message.names = object.names?.map((e) => e) || [];
     return message;
   },
 };
