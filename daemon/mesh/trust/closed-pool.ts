@@ -9,14 +9,18 @@ import type { SignReplacementRequest } from '../../../proto/gen/syncer/control/v
 import type { Knowledge as PoolState } from '../../../proto/gen/syncer/pool/v1/pool.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { StoredFile } from '../../store/data-dir/stored-file.ts';
+import { appointment, declaration } from './declarations.ts';
 import {
   expellableReplicas,
   expulsions,
+  invitedBy,
+  rootIdsOf,
   type Dismissal,
   type ExpulsionTerms,
 } from './dismissal.ts';
 import { Invitations } from './invitations.ts';
 import { Inviter } from './inviter.ts';
+import { OwnCertificate } from './own-certificate.ts';
 import {
   completeRename,
   joiningKey,
@@ -34,19 +38,8 @@ import type { Roster } from './roster.ts';
 import { RulesMarks } from './rules-marks.ts';
 import { pemOf, type IssuedCertificate, type RootId, type SiteKey } from './site-key.ts';
 import type { SiteService } from './site-service.ts';
-import {
-  admission,
-  signStatement,
-  successionText,
-  type Admission,
-  type Expulsion,
-  type SignedText,
-  type Statement,
-} from './statement.ts';
+import { signStatement, type Expulsion, type SignedText, type Statement } from './statement.ts';
 import { completeTakeover, makeRecoveryKey, requireEffect } from './takeover.ts';
-
-/** A certificate is renewed at this age, or if it is from the future, because the clock was corrected since. */
-const renewAfterMs = 86_400_000;
 
 export interface PoolChange {
   /** What was just learned. */
@@ -69,6 +62,7 @@ export class ClosedPool {
   readonly #names: Pick<PoolContent, 'node' | 'asked'>;
   readonly #key: SiteKey;
   readonly #clock: Clock;
+  readonly #certificate: OwnCertificate;
   readonly #invitations: Invitations;
   readonly #changes = new Emitter<[PoolChange]>();
   readonly #located = Promise.withResolvers<undefined>();
@@ -78,7 +72,6 @@ export class ClosedPool {
   #keys: readonly PoolKey[];
   #neighbours: readonly Neighbour[];
   #dialsOut: boolean;
-  #certificate: IssuedCertificate;
   #own: Neighbour | undefined;
 
   /** `source` is a data directory, or a pool that was read already. Throws `pool.damaged`. */
@@ -94,7 +87,7 @@ export class ClosedPool {
     this.#keys = content.keys;
     this.#neighbours = content.neighbours;
     this.#dialsOut = content.dialsOut === true;
-    this.#certificate = key.issue(clock.nowMs());
+    this.#certificate = new OwnCertificate(key, clock);
     this.rulesMarks = new RulesMarks(content.rulesMarks, () => this.#save());
     this.inviter = new Inviter(
       {
@@ -133,8 +126,7 @@ export class ClosedPool {
 
   /** True for exactly one member. */
   get isFirst(): boolean {
-    const roots = this.roster.sites.flatMap(({ members }) => members.flatMap(idOf));
-    return roots.sort()[0] === this.root;
+    return this.roster.rootIds.toSorted()[0] === this.root;
   }
 
   get root(): RootId {
@@ -189,11 +181,7 @@ export class ClosedPool {
 
   /** Always a valid one: it is renewed in time. */
   get certificate(): IssuedCertificate {
-    const nowMs = this.#clock.nowMs();
-    if (Math.abs(nowMs - this.#certificate.madeMs) > renewAfterMs) {
-      this.#certificate = this.#key.issue(nowMs);
-    }
-    return this.#certificate;
+    return this.#certificate.current;
   }
 
   /** Who expelled this syncer, and when; `undefined` if it belongs to the pool. */
@@ -210,13 +198,8 @@ export class ClosedPool {
     return { ...this.ownTls(), ca: sites.flatMap((name) => this.roster.rootsOf(name).map(pemOf)) };
   }
 
-  /**
-   * TLS settings that trust nobody. A server names the roots that it trusts in each handshake, which takes 100 KB at each
-   * caller among 200 sites. OpenSSL's option against that sends an empty list, which BoringSSL rightly refuses.
-   */
   ownTls(): SecureContextOptions {
-    const { chain, key } = this.certificate;
-    return { minVersion: 'TLSv1.3', cert: chain, key, ca: [] };
+    return this.#certificate.tls;
   }
 
   get sharedState(): PoolState {
@@ -251,8 +234,7 @@ export class ClosedPool {
     isAtMachine = false,
   ): readonly string[] {
     if (site === this.site) throw new SyncerError('pool.expel-itself', { site });
-    const { sites } = this.roster;
-    const roots = sites.find(({ name }) => name === site)?.members.flatMap(idOf) ?? [];
+    const roots = rootIdsOf(this.roster, site);
     // An operator repeats the command until it is stored.
     const repeated = this.#unreported.get(site);
     if (roots.length === 0 && repeated !== undefined) return repeated;
@@ -260,11 +242,8 @@ export class ClosedPool {
       throw new SyncerError('request.not-found', { kind: 'cluster', name: site });
     if (!roots.every((root) => this.roster.rights.mayExpel(this.root, root)))
       throw new SyncerError('pool.limited', { site: this.site });
+    const invited = invitedBy(this.roster, site).filter((name) => name !== this.site);
     this.#expel(roots, { removesCopies, dismissal, ...(isAtMachine && { isAtMachine }) });
-    const invited = sites
-      .filter(({ name }) => name !== site && name !== this.site)
-      .filter(({ members }) => members.some(({ by }) => roots.includes(by)))
-      .map(({ name }) => name);
     if (this.writeError !== undefined) this.#unreported.set(site, invited);
     return invited;
   }
@@ -301,26 +280,15 @@ export class ClosedPool {
 
   /** States that the member with this key takes the place of our site, unless that is known already. */
   appointSuccessor(key: SiteKey): void {
-    const admitted = this.roster.admissionOf(key.id);
-    if (admitted === undefined || this.roster.siteOf(key.id) === undefined) return;
-    const { site, node, consent } = admitted;
-    if (this.roster.successions().has(site)) return;
-    const succession = key.sign(successionText(this.root));
-    const atMs = this.#clock.nowMs();
-    this.#sign(admission(this.#key, { site, node, root: key.root, consent, succession, atMs }));
+    const made = appointment(this.roster, this.#key, key, this.#clock.nowMs());
+    if (made !== undefined) this.#sign(made);
   }
 
   /** States whether this member is a workstation, unless that is known already. Returns whether it was news. */
   declare(isWorkstation: boolean): boolean {
-    const admitted = this.roster.admissionOf(this.root);
-    if (admitted === undefined || this.roster.siteOf(this.root) === undefined) return false;
-    const { site, node, consent } = admitted;
-    if (this.roster.workstations.includes(site) === isWorkstation) return false;
-    const atMs = Math.max(this.#clock.nowMs(), this.roster.lastDeclaredMs(site) + 1);
-    this.#sign(
-      admission(this.#key, { site, node, root: this.#key.root, consent, isWorkstation, atMs }),
-    );
-    return true;
+    const made = declaration(this.roster, this.#key, isWorkstation, this.#clock.nowMs());
+    if (made !== undefined) this.#sign(made);
+    return made !== undefined;
   }
 
   makeRecoveryKey(upgradeKey: string): ReturnType<typeof makeRecoveryKey> {
@@ -431,8 +399,4 @@ export class ClosedPool {
       ...changes,
     });
   }
-}
-
-function idOf({ admits }: Admission): readonly RootId[] {
-  return admits === undefined ? [] : [admits.id];
 }

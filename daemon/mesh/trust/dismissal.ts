@@ -34,6 +34,14 @@ export function rootIdsOf(roster: Roster, site: string): readonly RootId[] {
   return roster.rootIds.filter((root) => roster.siteOf(root) === site);
 }
 
+/** Returns the other sites that have a syncer which `site` has admitted. */
+export function invitedBy(roster: Roster, site: string): readonly string[] {
+  return roster.sites
+    .filter(({ name }) => name !== site)
+    .filter(({ members }) => members.some(({ by }) => roster.siteOf(by) === site))
+    .map(({ name }) => name);
+}
+
 /** Returns the site of each dismissed node, unless a member has its name now. */
 export function dismissedNodes(roster: Roster): ReadonlyMap<string, string> {
   const present = new Set(roster.rootIds.map((root) => roster.admissionOf(root)?.node));
