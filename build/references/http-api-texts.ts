@@ -199,8 +199,8 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '合并后的事件，最新在前。',
   },
   logs: {
-    en: 'The last `tail` log lines, then each new line.',
-    'zh-CN': '先返回最近 `tail` 行日志，之后返回新日志。',
+    en: 'The last `tail` log lines, then each new line unless `follow` is false.',
+    'zh-CN': '先返回最近 `tail` 行日志，之后返回新日志（`follow` 为 false 时除外）。',
   },
   diagnostics: {
     en: 'Runs the checks of `syncer doctor`.',

@@ -87,6 +87,8 @@ export const requests = {
         site: name,
         view: name,
         id: name,
+        sortBy: name.optional(),
+        descending: flag,
         compact: flag,
         strict: flag,
         name: name.optional(),
@@ -395,8 +397,8 @@ export const requests = {
     stream: true,
     routes: {
       logs: mapped(
-        z.strictObject({ level: name, part: name, tail: z.int().min(0).max(10_000) }),
-        (given) => ({ ...given, follow: true, previous: true }),
+        z.strictObject({ level: name, part: name, tail: z.int().min(0).max(10_000), follow: flag }),
+        (given) => ({ ...given, follow: given.follow ?? true, previous: true }),
       ),
     },
   },

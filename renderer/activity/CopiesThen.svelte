@@ -4,6 +4,8 @@
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -31,6 +33,13 @@
     copies: await copiesThen(daemon, { service, cluster, atMs }),
   }));
   const copies = $derived(then.value?.copies);
+  const rows = $derived(
+    sorted(copies?.there ?? [], {
+      instance: ({ proof }) => addressOf(proof),
+      site: (copy) => copy.cluster,
+      proof: ({ proof }) => proof.timeMs,
+    }),
+  );
 
   $effect(() => {
     then.clear();
@@ -57,13 +66,13 @@
         <table>
           <thead>
             <tr>
-              <th scope="col">{t('ui.column.instance')}</th>
-              <th scope="col">{t('ui.column.cluster')}</th>
-              <th scope="col">{t('ui.then.proof')}</th>
+              <th scope="col"><SortButton by="instance" text={t('ui.column.instance')} /></th>
+              <th scope="col"><SortButton by="site" text={t('ui.column.cluster')} /></th>
+              <th scope="col"><SortButton by="proof" text={t('ui.then.proof')} /></th>
             </tr>
           </thead>
           <tbody>
-            {#each copies.there.slice(0, drawn) as { instance, cluster: from, proof } (instance)}
+            {#each rows.slice(0, drawn) as { instance, cluster: from, proof } (instance)}
               <tr>
                 <td>
                   <a

@@ -5,6 +5,8 @@
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -14,7 +16,19 @@
   const { t } = language;
   const { daemon } = getHost();
   const list = followInvitations(() => daemon);
-  const invitations = $derived(list.value?.invitations ?? []);
+  const invitations = $derived(
+    sorted(
+      list.value?.invitations ?? [],
+      {
+        id: ({ id }) => id,
+        admits: ({ limited, replica }) => t('invitations.kind', { limited, replica }),
+        used: ({ usedBy }) => usedBy.length,
+        until: ({ expiresMs }) => expiresMs,
+        node: ({ node }) => node,
+      },
+      'invitations',
+    ),
+  );
   const missing = $derived(list.value?.missingReplicas ?? []);
   const listed = (names: readonly string[]): string => names.join(t('ui.app.list-separator'));
   let revoking = $state<string>();
@@ -44,7 +58,7 @@
           <thead>
             <tr>
               {#each ['id', 'admits', 'used', 'until', 'node'] as const as column (column)}<th>
-                  {t(`invitations.${column}`)}
+                  <SortButton by={column} list="invitations" text={t(`invitations.${column}`)} />
                 </th>{/each}
               <th><span class="spoken">{t('ui.invite.revoke')}</span></th>
             </tr>

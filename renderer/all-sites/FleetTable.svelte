@@ -5,6 +5,8 @@
   import Button from '../components/Button.svelte';
   import KindMark from '../components/KindMark.svelte';
   import Sign from '../components/Sign.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { registryLabel } from '../lib/labels.ts';
@@ -26,6 +28,17 @@
   const { sites, chosen, onexplain }: Props = $props();
   const { t } = language;
   const names = $derived(sites.flatMap(({ name, managed }) => (managed ? name : [])));
+
+  const rows = $derived(
+    sorted(sites, {
+      site: ({ name }) => name,
+      state: stateText,
+      registry: registryKindOf,
+      syncers: (site) => syncersAt(site).length,
+      version: ({ version }) => version,
+      seen: (site) => (seenOf(site) === 'now' ? Infinity : seenOf(site)),
+    }),
+  );
 
   const rowHeight = 46;
   /** Rows are most of the page, so those that the window has no room for follow the first paint. */
@@ -59,19 +72,24 @@
     <tr>
       <th scope="col">
         <span class="site row">
-          {@render tick(names, t('ui.held.choose-all'))}{t('ui.column.cluster')}
+          {@render tick(names, t('ui.held.choose-all'))}<SortButton
+            by="site"
+            text={t('ui.column.cluster')}
+          />
         </span>
       </th>
-      <th scope="col">{t('ui.column.state')}</th>
-      <th scope="col" class="roomy">{t('ui.column.registry')}</th>
-      <th scope="col" class="ample">{t('ui.topology.column.syncers')}</th>
-      <th scope="col" class="wide">{t('ui.column.version')}</th>
-      <th scope="col" class="wide">{t('ui.fleet.seen')}</th>
+      <th scope="col"><SortButton by="state" text={t('ui.column.state')} /></th>
+      <th scope="col" class="roomy"><SortButton by="registry" text={t('ui.column.registry')} /></th>
+      <th scope="col" class="ample">
+        <SortButton by="syncers" text={t('ui.topology.column.syncers')} />
+      </th>
+      <th scope="col" class="wide"><SortButton by="version" text={t('ui.column.version')} /></th>
+      <th scope="col" class="wide"><SortButton by="seen" text={t('ui.fleet.seen')} /></th>
       <th scope="col" class="roomy"><span class="spoken">{t('ui.column.action')}</span></th>
     </tr>
   </thead>
   <tbody>
-    {#each sites.slice(0, drawnRows) as site (site.name)}
+    {#each rows.slice(0, drawnRows) as site (site.name)}
       {@const { name, managed, standing, tone, needsYou, version, isBehind, isOnTrial } = site}
       {@const [href, kind] = [hrefOf(site), registryKindOf(site)] as const}
       {@const failure = site.failures.find((one) => one.site === name)}

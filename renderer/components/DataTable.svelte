@@ -15,7 +15,6 @@
     type Column,
     type RowPage,
     type Slot,
-    type Sorting,
   } from './data-table.ts';
   import Failed from './Failed.svelte';
   import Loading from './Loading.svelte';
@@ -34,15 +33,14 @@
     label: string;
     columns: readonly Column<Row>[];
     keyOf: (row: Row) => string;
-    /** Returns a page; called again for the pages in view whenever `version` changes. */
-    load: (offset: number, limit: number, sorting: Sorting) => Promise<RowPage<Row>>;
-    /** Changes with the filter (then the table starts at its top) … */
+    /** Returns a page in the order of the link; called again for the pages in view whenever `version` changes. */
+    load: (offset: number, limit: number) => Promise<RowPage<Row>>;
+    /** Changes with filter and order (then the table starts at its top) … */
     filterKey: string;
     /** … and with the data (then it stays where it is). */
     version: number;
     selected?: string | undefined;
     onselect?: (row: Row) => void;
-    initialSort?: Sorting;
     empty: Snippet;
     loading: string;
     /** Undefined while nothing is known of the list. */
@@ -57,13 +55,11 @@
     version,
     selected,
     onselect,
-    initialSort = { by: '', descending: false },
     empty,
     loading,
     onanswer,
   }: Props = $props();
 
-  let sorting = $state<Sorting>(untrack(() => initialSort));
   let scrollTop = $state(0);
   let height = $state(400);
   let width = $state(innerWidth);
@@ -71,7 +67,7 @@
   let grid = $state<HTMLDivElement>();
   let focused = $state(0);
   const rows = new RowPages<Row>(
-    async (offset, limit) => load(offset, limit, sorting),
+    async (offset, limit) => load(offset, limit),
     (): Range => {
       const beyond = scrollTop === 0 ? 0 : ahead;
       const end = Math.min(rows.total ?? 0, first + slotCount + beyond);
@@ -123,7 +119,6 @@
   // A new filter or order starts at the top.
   $effect(() => {
     dependOn(filterKey);
-    dependOn(sorting);
     untrack(restart);
   });
 
@@ -220,7 +215,7 @@
     aria-rowcount={total === undefined ? -1 : total + 1}
     aria-busy={total === undefined && rows.error === undefined}
   >
-    <TableHead {columns} bind:sorting />
+    <TableHead {columns} />
     {#if total !== undefined && total > 0}
       <div class="body" role="rowgroup" style:height={`${total * rowHeight}px`}>
         {#each visible as { slot, index, row, isHere } (slot)}

@@ -10,6 +10,8 @@
   }
   const { value, label, onchange }: Props = $props();
   const { t } = language;
+  /** With the blanks that `value` lacks, because the next word may follow. */
+  let typed = $state('');
 </script>
 
 <label class="filter">
@@ -18,17 +20,20 @@
   <input
     type="search"
     data-filter
-    {value}
+    value={typed.trim() === value ? typed : value}
     placeholder={label}
     aria-keyshortcuts="/"
     spellcheck="false"
     autocomplete="off"
-    oninput={(event) => onchange(event.currentTarget.value.trim())}
+    oninput={(event) => {
+      typed = event.currentTarget.value;
+      onchange(typed.trim());
+    }}
     onkeydown={(event) => {
       if (event.key !== 'Escape') return;
       event.stopPropagation();
       if (value === '') event.currentTarget.blur();
-      else onchange('');
+      else onchange((typed = ''));
     }}
   />
   {#if value === ''}<kbd title={t('ui.filter.key')} aria-hidden="true">/</kbd>{/if}

@@ -1,32 +1,14 @@
-<!-- The headings of DataTable.svelte, which lays them out. A click sorts by a column, and the next click reverses the order. -->
+<!-- The headings of DataTable.svelte, which lays them out. -->
 <script lang="ts" generics="Row">
-  import type { Column, Sorting } from './data-table.ts';
+  import type { Column } from './data-table.ts';
+  import SortButton from './SortButton.svelte';
 
-  interface Props {
-    columns: readonly Column<Row>[];
-    sorting: Sorting;
-  }
-  let { columns, sorting = $bindable() }: Props = $props();
-  const order = $derived(sorting.descending ? 'descending' : 'ascending');
-  const arrows = { ascending: '▴', descending: '▾' };
+  const { columns }: { columns: readonly Column<Row>[] } = $props();
 </script>
 
 <div class="head" role="row" aria-rowindex="1">
-  {#each columns as { id, title, numeric, sortable = true } (id)}
-    {@const isSorted = sorting.by === id}
-    <div role="columnheader" class:numeric aria-sort={isSorted ? order : undefined}>
-      {#if sortable}
-        <button
-          type="button"
-          onclick={() => (sorting = { by: id, descending: isSorted && !sorting.descending })}
-        >
-          {title}
-          <span aria-hidden="true">{isSorted ? arrows[order] : ''}</span>
-        </button>
-      {:else}
-        {title}
-      {/if}
-    </div>
+  {#each columns as { id, title, numeric } (id)}
+    <div role="columnheader" class:numeric><SortButton by={id} text={title} /></div>
   {/each}
 </div>
 
@@ -42,13 +24,5 @@
   }
   .numeric {
     text-align: end;
-  }
-  button {
-    padding: 0;
-    border: 0;
-    background: none;
-    color: inherit;
-    font-weight: inherit;
-    cursor: pointer;
   }
 </style>

@@ -15,7 +15,6 @@ export interface Column<Row> {
   /** The full text of a cell that may be cut off, for hover and screen readers. */
   readonly whole?: (row: Row) => string;
   readonly numeric?: boolean;
-  readonly sortable?: boolean;
   /** If there is too little room, the column with the highest rank is hidden first. Without a rank, it always stays. */
   readonly rank?: number;
   /** It is already hidden if the texts of other columns would be cut off. */
@@ -80,11 +79,6 @@ export function neededWidths<Row>(
       return [id, Math.max(before[id] ?? min, needed)];
     }),
   );
-}
-
-export interface Sorting {
-  readonly by: string;
-  readonly descending: boolean;
 }
 
 export interface RowPage<Row> {

@@ -8,20 +8,21 @@
   } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
-  import type { RowPage, Sorting } from '../components/data-table.ts';
+  import type { RowPage } from '../components/data-table.ts';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
   import ExportMenu from '../components/ExportMenu.svelte';
   import FilterBox from '../components/FilterBox.svelte';
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
+  import { sorted, sortingOf } from '../components/sorting.ts';
   import { getHost } from '../lib/context.ts';
   import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { exportColumns } from './export-columns.ts';
+  import { exportColumns, sortKeys } from './export-columns.ts';
   import InstancePanel from './InstancePanel.svelte';
   import InstanceTable from './InstanceTable.svelte';
   import { statusLabel } from './status.ts';
@@ -63,19 +64,20 @@
       : t('ui.instances.count', { count: total });
   });
 
-  function load(offset: number, limit: number, { by, descending }: Sorting) {
-    return daemon.instances({ ...filter, page: { offset, limit, sortBy: by, descending } });
+  function load(offset: number, limit: number) {
+    return daemon.instances({ ...filter, page: { offset, limit, ...sortingOf() } });
   }
 
-  /** By service, whatever the order on the screen: in other orders rows move while they are read. */
-  function allRows(progress: Progress): Promise<readonly InstanceRow[]> {
+  /** Reads by service and sorts afterwards, because in other orders rows move while they are read. */
+  async function allRows(progress: Progress): Promise<readonly InstanceRow[]> {
     const asked = filter;
-    return loadAllRows(
+    const rows = await loadAllRows<InstanceRow>(
       (offset, limit) =>
         daemon.instances({ ...asked, page: { offset, limit, sortBy: '', descending: false } }),
       (row) => [row.serviceId, row.instanceId, row.originCluster, row.originInstanceId].join('\n'),
       progress,
     );
+    return sorted(rows, sortKeys);
   }
 </script>
 
@@ -147,7 +149,7 @@
         label={t('ui.page.instances')}
         keyOf={(instance: InstanceRow) => instance.instanceId}
         {load}
-        filterKey={JSON.stringify(filter)}
+        filterKey={JSON.stringify([filter, sortingOf()])}
         version={daemonState.pulse}
         selected={router.get('row')}
         onselect={({ instanceId, serviceId }: InstanceRow) =>

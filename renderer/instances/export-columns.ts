@@ -3,10 +3,23 @@
 import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
+import type { SortKeys } from '../components/sorting.ts';
 import { reasonText } from '../lib/labels.ts';
 
 const dateOf = (timeMs: number | undefined): Date | undefined =>
   timeMs === undefined ? undefined : new Date(timeMs);
+
+/** By the ids of the table's columns. */
+export const sortKeys: SortKeys<InstanceRow> = {
+  service: ({ key }) => key?.name,
+  status: (row) => row.status,
+  endpoint: (row) => row.endpoints[0] ?? '',
+  host_name: (row) => row.hostName,
+  origin_cluster: (row) => row.originCluster,
+  state: (row) => row.state,
+  since: (row) => row.sinceMs,
+  lease_until: (row) => row.leaseUntilMs ?? Number.MAX_VALUE,
+};
 
 export function exportColumns(t: Translate): ExportColumn<InstanceRow>[] {
   return [

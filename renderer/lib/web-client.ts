@@ -12,6 +12,15 @@ const answerMs = 65_000;
 /** These take as long as they need: copies may have to be written or removed first. */
 const endless: ReadonlySet<string> = new Set(['leave', 'startMove', 'finishMove', 'cancelMove']);
 
+/**
+ * A browser has six connections to a host, for all its windows together. So many may be held by streams that never end.
+ * The other windows look again and again, which leaves enough connections for calls.
+ */
+const heldConnections = 3;
+const lookAgainMs = 1_000;
+/** The streams that never end. Each begins with all that its reader needs. */
+const watches: ReadonlySet<string> = new Set(['watchState', 'watchManagedSites', 'logs']);
+
 /** Returns the client of the daemon's web server at the page's own origin. */
 export function createWebClient(): DaemonClient {
   const methods = Object.entries(daemonContract).map(([name, { verb }]) => [
@@ -32,12 +41,18 @@ function callOf(name: string): (request: unknown) => Promise<unknown> {
 
 function streamOf(name: string) {
   return (
-    request: unknown,
+    request: object,
     next: (item: unknown) => void,
     end: (error?: RemoteError) => void,
   ): (() => void) => {
     const closing = new AbortController();
-    void read(name, request, next, closing.signal).then(
+    const take = (line: string): void => {
+      closing.signal.throwIfAborted();
+      const { item, failure } = JSON.parse(line) as { item?: unknown; failure?: RemoteFailure };
+      if (failure !== undefined) throw new RemoteError(failure);
+      next(item);
+    };
+    void (watches.has(name) ? watch : read)(name, request, take, closing.signal).then(
       () => end(),
       (error: unknown) => {
         if (!closing.signal.aborted) end(asRemote(error));
@@ -47,28 +62,78 @@ function streamOf(name: string) {
   };
 }
 
-async function read(
+type TakeLine = (line: string) => void;
+
+/** Holds a connection as soon as one is free. Until then, passes on what is new at each look. */
+async function watch(
   name: string,
-  request: unknown,
-  next: (item: unknown) => void,
+  request: object,
+  take: TakeLine,
   signal: AbortSignal,
 ): Promise<void> {
+  let seen: ReadonlySet<string> = new Set();
+  const takeNew: TakeLine = (line) => {
+    if (!seen.has(line)) take(line);
+  };
+  while (!(await holding(() => read(name, request, takeNew, signal)))) {
+    const lines = await look(name, request, signal);
+    for (const line of lines) takeNew(line);
+    seen = new Set(lines);
+    await new Promise((resolve) => setTimeout(resolve, lookAgainMs));
+  }
+}
+
+/** Returns what a stream begins with. */
+async function look(
+  name: string,
+  request: object,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  if (name === 'logs') return Array.fromAsync(linesOf(name, { ...request, follow: false }, signal));
+  for await (const line of linesOf(name, request, signal)) return [line];
+  return [];
+}
+
+/** Runs `work` and returns true, if this browser can spare a connection. */
+async function holding(work: () => Promise<void>): Promise<boolean> {
+  // Behind a proxy without TLS, a browser has no locks.
+  for (let index = 0; index < heldConnections && isSecureContext; index++) {
+    const hasRun = await navigator.locks.request(
+      `stream-${index}`,
+      { ifAvailable: true },
+      async (lock) => {
+        if (lock !== null) await work();
+        return lock !== null;
+      },
+    );
+    if (hasRun) return true;
+  }
+  return false;
+}
+
+async function read(
+  name: string,
+  request: object,
+  take: TakeLine,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const line of linesOf(name, request, signal)) take(line);
+}
+
+async function* linesOf(name: string, request: object, signal: AbortSignal): AsyncIterable<string> {
   const response = await post(name, request, signal);
   if (response.body === null) return;
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-  for (;;) {
-    const { done, value } = await reader.read();
-    if (done) return;
-    const lines = (rest + value).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) {
+  try {
+    let rest = '';
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const lines = (rest + part.value).split('\n');
+      rest = lines.pop() ?? '';
       // An empty line only keeps the connection open.
-      if (line === '') continue;
-      const { item, failure } = JSON.parse(line) as { item?: unknown; failure?: RemoteFailure };
-      if (failure !== undefined) throw new RemoteError(failure);
-      next(item);
+      yield* lines.filter((line) => line !== '');
     }
+  } finally {
+    await reader.cancel();
   }
 }
 

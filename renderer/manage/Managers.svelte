@@ -8,6 +8,8 @@
   import Card from '../components/Card.svelte';
   import Choice from '../components/Choice.svelte';
   import Failed from '../components/Failed.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import Time from '../components/Time.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
@@ -24,6 +26,17 @@
   const pool = $derived(daemonState.state?.pool);
   const members = $derived(
     [...(pool?.workstations?.names ?? []), ...(pool?.sites ?? [])].filter((name) => name !== site),
+  );
+  const rows = $derived(
+    sorted(
+      list.value?.managers ?? [],
+      {
+        member: (manager) => manager.site,
+        role: (manager) => roles.indexOf(manager.role as Role),
+        since: ({ createdMs }) => createdMs,
+      },
+      'managers',
+    ),
   );
   let member = $state('');
   let role = $state<Role>('viewer');
@@ -58,14 +71,14 @@
       <table>
         <thead>
           <tr>
-            <th>{t('ui.managers.member')}</th>
-            <th>{t('ui.tokens.role')}</th>
-            <th>{t('ui.managers.since')}</th>
+            <th><SortButton by="member" list="managers" text={t('ui.managers.member')} /></th>
+            <th><SortButton by="role" list="managers" text={t('ui.tokens.role')} /></th>
+            <th><SortButton by="since" list="managers" text={t('ui.managers.since')} /></th>
             <th><span class="spoken">{t('ui.managers.revoke')}</span></th>
           </tr>
         </thead>
         <tbody>
-          {#each list.value.managers as manager (manager.key)}
+          {#each rows as manager (manager.key)}
             <tr>
               <td>
                 {manager.site}

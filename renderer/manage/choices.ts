@@ -37,10 +37,15 @@ function choicesAt({ name: site, connected, report }: ManagedSite): readonly Sit
   return [whole, ...machines];
 }
 
-/** Stays on the page, without its filters and selection, which belong to one site. */
+/** What a link says of a list at any site. Its selection, and a filter by another site, belong to one. */
+const keptInSwitch = ['text', 'view', 'app', 'state', 'status', 'level', 'part', 'section', 'sort'];
+
+/** Stays on the page, with its filter and order. */
 export function switchTo(at: Target | undefined): void {
   if (isShown(at)) return;
   const page =
     [...pages, 'replicas' as const].find((name) => name === router.route.page) ?? 'overview';
-  router.visit(formatRouteAt(at, { page, query: {} }));
+  const kept = page === router.route.page ? keptInSwitch : [];
+  const query = Object.fromEntries(kept.map((name) => [name, router.get(name)]));
+  router.visit(formatRouteAt(at, { page, query }));
 }

@@ -10,8 +10,9 @@
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import { moveColumns } from '../../proto/text/move-columns.ts';
+  import { sorted } from '../components/sorting.ts';
   import type { End } from './heading.ts';
-  import { endsOf } from './view.ts';
+  import { endsOf, sortKeys } from './view.ts';
 
   interface Props {
     report: MoveReport;
@@ -39,8 +40,8 @@
     ...(finishesHere && !isReady ? [endItem('finish')] : []),
   ]);
 
-  function allServices(progress: Progress) {
-    return loadAllRows(
+  async function allServices(progress: Progress) {
+    const rows = await loadAllRows(
       async (offset, limit) => {
         const { services, total } = await load(offset, limit);
         return { rows: services, total };
@@ -48,6 +49,7 @@
       ({ id }) => id,
       progress,
     );
+    return sorted(rows, sortKeys);
   }
 </script>
 

@@ -15,11 +15,13 @@
   import Card from '../components/Card.svelte';
   import FilterBox from '../components/FilterBox.svelte';
   import Segmented from '../components/Segmented.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted, sortingOf } from '../components/sorting.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { serviceRoute } from '../service/service-route.ts';
   import ServiceRow from './ServiceRow.svelte';
-  import { countsByState, qualifiersOf, rowsOf, serviceCount } from './view.ts';
+  import { countsByState, qualifiersOf, rowsOf, serviceCount, sortKeys } from './view.ts';
 
   interface Props {
     report: MoveReport;
@@ -36,7 +38,7 @@
   const shownState = $derived(router.get('state'));
   const isFiltered = $derived(text !== '' || shownState !== '');
   const all = $derived(serviceCount(report.counts));
-  const { open, folded, more } = $derived(rowsOf(report, isFiltered));
+  const { open, folded, more } = $derived(rowsOf(report, isFiltered || sortingOf().sortBy !== ''));
   const qualifiers = $derived(qualifiersOf(report.services));
   const [old, fresh] = $derived([sideName(report, 'from', t), sideName(report, 'to', t)]);
   const footnote = $derived(unseenCallersText(report, t));
@@ -90,16 +92,20 @@
       <table aria-label={t('ui.page.services')}>
         <thead>
           <tr>
-            <th scope="col">{t('move.column.service')}</th>
-            <th scope="col">{t('move.column.state')}</th>
-            <th scope="col" class="numeric wide">{t('move.column.at', { registry: old })}</th>
-            <th scope="col" class="new wide">{t('move.column.at', { registry: fresh })}</th>
+            <th scope="col"><SortButton by="service" text={t('move.column.service')} /></th>
+            <th scope="col"><SortButton by="state" text={t('move.column.state')} /></th>
+            <th scope="col" class="numeric wide">
+              <SortButton by="old" text={t('move.column.at', { registry: old })} />
+            </th>
+            <th scope="col" class="new wide">
+              <SortButton by="new" text={t('move.column.at', { registry: fresh })} />
+            </th>
             <th scope="col">{t('move.column.asks', { registry: old })}</th>
             <th scope="col" class="roomy">{t('move.column.next')}</th>
           </tr>
         </thead>
         <tbody>
-          {#each open as service (service.id)}{@render row(service)}{/each}
+          {#each sorted(open, sortKeys) as service (service.id)}{@render row(service)}{/each}
           {#if more > 0}
             <tr>
               <td colspan="6">

@@ -3,6 +3,7 @@
 
 import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { sortingOf } from '../components/sorting.ts';
 import { Resource } from '../lib/resource.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
 import { acceptedPlaces } from './accepted.ts';
@@ -20,10 +21,15 @@ export class Moves {
   readonly #daemon: DaemonClient;
   #limit = $state(step);
   readonly list = new Resource(() => this.#daemon.moves({}));
-  readonly report = new Resource(() => this.load(0, this.#limit));
+  readonly report = new Resource(() => this.load(0, this.#loaded));
 
   constructor(daemon: DaemonClient) {
     this.#daemon = daemon;
+  }
+
+  /** The daemon knows one order, so another one needs all rows. */
+  get #loaded(): number {
+    return sortingOf().sortBy === '' ? this.#limit : maxRows;
   }
 
   get pair(): Pair | undefined {
@@ -32,7 +38,7 @@ export class Moves {
 
   /** Undefined if no more rows can be shown. */
   get showMore(): (() => void) | undefined {
-    if (this.#limit >= maxRows) return undefined;
+    if (this.#loaded >= maxRows) return undefined;
     return () => {
       this.#limit += step;
       void this.report.refresh();

@@ -6,12 +6,20 @@ import type {
   MoveReport,
   MoveService,
 } from '../../proto/gen/syncer/control/v1/move.ts';
+import type { SortKeys } from '../components/sorting.ts';
 import type { Tone } from '../components/tone.ts';
 
 export const tones = { ok: 'good', warn: 'warn', unknown: 'unknown' } as const satisfies Record<
   string,
   Tone
 >;
+
+export const sortKeys: SortKeys<MoveService> = {
+  service: ({ name }) => name,
+  state: ({ state }) => state,
+  old: ({ atOld }) => atOld,
+  new: ({ atNew }) => atNew,
+};
 
 /** The names of the old and the new site. */
 export interface Pair {

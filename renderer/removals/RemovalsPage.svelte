@@ -22,6 +22,7 @@
   import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
+  import { sorted, sortingOf } from '../components/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';
@@ -53,10 +54,20 @@
   const chosen = new SvelteSet<string>();
   const cluster = $derived(router.get('cluster'));
   const text = $derived(router.get('text'));
-  const held = new Resource(() => daemon.reviewHeld({ cluster, text, offset: 0, limit }));
+  /** The daemon knows one order, so another one needs all rows. */
+  const loaded = $derived(sortingOf().sortBy === '' ? limit : maxRows);
+  const held = new Resource(() => daemon.reviewHeld({ cluster, text, offset: 0, limit: loaded }));
   const review = $derived(held.value);
   const sites = $derived(review?.sites ?? []);
-  const services = $derived(review?.services ?? []);
+  const services = $derived(
+    sorted(review?.services ?? [], {
+      service: ({ name }) => name,
+      site: (service) => service.cluster,
+      held: (service) => countsOf(service).waiting,
+      left: ({ leftUp }) => leftUp,
+      answer: (service) => countsOf(service).answering,
+    }).slice(0, limit),
+  );
   const missing = $derived(cluster === '' ? review?.missing : undefined);
   const total = $derived(review?.total ?? 0);
   const waiting = $derived(sites.filter((site) => countsOf(site).waiting > 0));

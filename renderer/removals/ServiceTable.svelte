@@ -12,6 +12,7 @@
   import { language } from '../lib/language.svelte.ts';
   import CopyTable from './CopyTable.svelte';
   import { isLosing } from '../../proto/actions/held.ts';
+  import SortButton from '../components/SortButton.svelte';
   import { keyOf, type Decisions } from './decision.ts';
 
   interface Props {
@@ -48,11 +49,13 @@
             />
           </td>
         {/if}
-        <th scope="col">{t('ui.column.service')}</th>
-        <th scope="col">{t('ui.column.cluster')}</th>
-        <th scope="col">{t('ui.column.held')}</th>
-        <th scope="col">{t('ui.held.column.left')}</th>
-        <th scope="col" class="roomy">{t('ui.held.column.answer')}</th>
+        <th scope="col"><SortButton by="service" text={t('ui.column.service')} /></th>
+        <th scope="col"><SortButton by="site" text={t('ui.column.cluster')} /></th>
+        <th scope="col"><SortButton by="held" text={t('ui.column.held')} /></th>
+        <th scope="col"><SortButton by="left" text={t('ui.held.column.left')} /></th>
+        <th scope="col" class="roomy">
+          <SortButton by="answer" text={t('ui.held.column.answer')} />
+        </th>
       </tr>
     </thead>
     <tbody>

@@ -5,6 +5,8 @@
   import type { SiteState } from '../../proto/status/site-state.ts';
   import Name from '../components/Name.svelte';
   import type { Range } from '../components/row-pages.svelte.ts';
+  import SortButton from '../components/SortButton.svelte';
+  import { toggleSorting } from '../components/sorting.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { formatCount } from '../lib/format.ts';
   import { keeping } from '../lib/keep-equal.ts';
@@ -36,6 +38,8 @@
     /** This site first. */
     sites: readonly string[];
     states: ReadonlyMap<string, SiteState>;
+    total: number;
+    /** Empty while it is sorted by a column. */
     groups: readonly Group[];
     hasEnvironments: boolean;
     /** `undefined` while the row is loading. */
@@ -45,16 +49,19 @@
     onview: (rows: Range) => void;
     empty: Snippet;
   }
-  const { sites, states, groups, hasEnvironments, rowAt, filterKey, onview, empty }: Props =
+  const { sites, states, total, groups, hasEnvironments, rowAt, filterKey, onview, empty }: Props =
     $props();
   const { t } = language;
-  const titles = ['ui.column.service', 'ui.services.found-here', 'ui.services.homes'] as const;
+  const headings = [
+    { by: 'service', title: 'ui.column.service' },
+    { by: 'found', title: 'ui.services.found-here' },
+    { by: 'homes', title: 'ui.services.homes' },
+  ] as const;
 
   let viewport = $state<HTMLElement>();
   let [top, left, width, height] = $state([0, 0, 0, 0]);
   let wanted = $state.raw<Position>({ row: 0, column: 0 });
 
-  const total = $derived(groups.reduce((sum, { count }) => sum + count, 0));
   const last = $derived({ row: total - 1, column: fixedColumns + sites.length - 1 });
   // Each cell depends on these, so they must only change when their values do.
   const focus = $derived.by(keeping(() => within(wanted, last)));
@@ -91,7 +98,9 @@
     if (event.altKey || event.metaKey) return;
     if (event.key === 'Enter' || event.key === ' ') {
       event.preventDefault();
-      activate(focus);
+      const heading = focus.row < 0 ? headings[focus.column] : undefined;
+      if (heading === undefined) activate(focus);
+      else toggleSorting(heading.by);
       return;
     }
     const target = moved(focus, event, last);
@@ -160,19 +169,21 @@
     onclick={click}
   >
     <div class="head small quiet" role="row" aria-rowindex="1" style:height={`${headHeight}px`}>
-      {#each [...titles.keys(), ...siteColumns] as column (column)}
-        {@const [title, site] = [titles[column], siteAt(column)]}
+      {#each [...headings.keys(), ...siteColumns] as column (column)}
+        {@const [heading, site] = [headings[column], siteAt(column)]}
         <div
           role="columnheader"
-          class:site={title === undefined}
+          class:site={heading === undefined}
           aria-colindex={column + 1}
           tabindex={tabindexOf(-1, column)}
           style:grid-column={column + 1}
         >
-          {#if title === undefined}
+          {#if heading === undefined}
             <SiteHeading name={site} isOwn={site === sites[0]} state={states.get(site)} />
           {:else}
-            <span class="medium">{t(title)}</span>
+            <span class="medium">
+              <SortButton by={heading.by} text={t(heading.title)} tabindex={-1} />
+            </span>
           {/if}
         </div>
       {/each}

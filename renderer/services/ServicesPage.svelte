@@ -19,6 +19,7 @@
   import { RowPages, type Range } from '../components/row-pages.svelte.ts';
   import Segmented from '../components/Segmented.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
+  import { sortingOf } from '../components/sorting.ts';
   import { getHost } from '../lib/context.ts';
   import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
@@ -51,6 +52,7 @@
     site: router.get('cluster'),
     view,
     id: '',
+    ...sortingOf(),
   });
   const filterKey = $derived(JSON.stringify(filter));
   const rows = new RowPages<MatrixRow, ServiceMatrix>(
@@ -59,7 +61,9 @@
     pageSize,
   );
   const matrix = $derived(rows.answer);
-  const groups = $derived.by(keeping(() => groupsOf(matrix?.groups ?? [])));
+  const groups = $derived.by(
+    keeping(() => groupsOf(filter.sortBy === '' ? (matrix?.groups ?? []) : [])),
+  );
   const total = $derived(matrix?.healths.reduce((sum, { count }) => sum + count, 0) ?? 0);
   const apps = $derived.by(keeping(() => [...new Set(['', ...(matrix?.apps ?? []), filter.app])]));
 
@@ -166,6 +170,7 @@
           {sites}
           {states}
           {groups}
+          total={matrix.total}
           {filterKey}
           hasEnvironments={matrix.hasEnvironments}
           rowAt={(index: number) => rows.at(index)}

@@ -6,6 +6,8 @@
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
@@ -25,6 +27,18 @@
   let made = $state<{ readonly name: string; readonly secret: string } | undefined>();
   let leaving = $state<string | undefined>();
   void tokens.refresh();
+  const rows = $derived(
+    sorted(
+      tokens.value?.tokens ?? [],
+      {
+        name: (token) => token.name,
+        role: (token) => roles.indexOf(token.role as Role),
+        ends: ({ expiresMs }) => expiresMs ?? Infinity,
+        used: ({ usedMs }) => usedMs ?? 0,
+      },
+      'tokens',
+    ),
+  );
 
   async function create(): Promise<void> {
     const life = days === 'endless' ? {} : { forMs: Number(days) * dayMs };
@@ -60,15 +74,15 @@
       <table>
         <thead>
           <tr>
-            <th>{t('ui.tokens.name')}</th>
-            <th>{t('ui.tokens.role')}</th>
-            <th>{t('ui.tokens.ends')}</th>
-            <th>{t('ui.tokens.used')}</th>
+            <th><SortButton by="name" list="tokens" text={t('ui.tokens.name')} /></th>
+            <th><SortButton by="role" list="tokens" text={t('ui.tokens.role')} /></th>
+            <th><SortButton by="ends" list="tokens" text={t('ui.tokens.ends')} /></th>
+            <th><SortButton by="used" list="tokens" text={t('ui.tokens.used')} /></th>
             <th><span class="spoken">{t('ui.tokens.withdraw')}</span></th>
           </tr>
         </thead>
         <tbody>
-          {#each tokens.value.tokens as token (token.name)}
+          {#each rows as token (token.name)}
             <tr>
               <td class="name">{token.name}</td>
               <td>{t(`ui.role.${token.role as Role}`)}</td>

@@ -3,6 +3,8 @@
   import CallsButton from '../calls/CallsButton.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted, sortingOf } from '../components/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
@@ -18,9 +20,20 @@
   const title = $derived(t(isOwn ? 'ui.site.unexported-title' : 'ui.link.differences'));
   const { daemon } = getHost();
   const shown = 50;
+  const maxRows = 10_000;
+  /** The daemon knows one order, so another one needs all rows. */
+  const limit = $derived(sortingOf().sortBy === '' ? shown : maxRows);
   // During a move, many instances are registered twice, as they should be.
-  const found = new Resource(() => daemon.differences({ cluster, except: ['twin'], limit: shown }));
-  const rows = $derived(found.value?.differences ?? []);
+  const found = new Resource(() => daemon.differences({ cluster, except: ['twin'], limit }));
+  const rows = $derived(
+    sorted(found.value?.differences ?? [], {
+      state: ({ kind }) => stateLabel(kind),
+      service: ({ service }) => service?.name,
+      endpoint: ({ endpoints }) => endpoints[0],
+      since: ({ sinceMs }) => sinceMs || undefined,
+      reason: ({ reason }) => reason?.key,
+    }).slice(0, shown),
+  );
   const proposal = $derived(found.value?.proposals.find((one) => one.cluster === cluster));
   const more = $derived((found.value?.total ?? 0) - rows.length);
 
@@ -60,11 +73,11 @@
         <table>
           <thead>
             <tr>
-              <th scope="col">{t('ui.column.state')}</th>
-              <th scope="col">{t('ui.column.service')}</th>
-              <th scope="col">{t('ui.column.endpoint')}</th>
-              <th scope="col">{t('ui.column.since')}</th>
-              <th scope="col">{t('ui.column.reason')}</th>
+              <th scope="col"><SortButton by="state" text={t('ui.column.state')} /></th>
+              <th scope="col"><SortButton by="service" text={t('ui.column.service')} /></th>
+              <th scope="col"><SortButton by="endpoint" text={t('ui.column.endpoint')} /></th>
+              <th scope="col"><SortButton by="since" text={t('ui.column.since')} /></th>
+              <th scope="col"><SortButton by="reason" text={t('ui.column.reason')} /></th>
             </tr>
           </thead>
           <tbody>

@@ -1,9 +1,12 @@
 <!-- Members of the gossip pool, as serf knows them. One that has failed can be removed. -->
 <script lang="ts">
   import type { Member } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { compareNames } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
@@ -20,13 +23,32 @@
   const { members, title }: Props = $props();
   const { t } = language;
   const { daemon } = getHost();
-  let evicted = $state<string | undefined>();
+  const ownSite = $derived(daemonState.state?.identity?.cluster);
+  const hasSites = $derived(members.some(({ cluster }) => cluster !== '' && cluster !== ownSite));
+  const rows = $derived(
+    sorted(
+      members.toSorted((a, b) => compareNames(`${a.cluster} ${a.name}`, `${b.cluster} ${b.name}`)),
+      {
+        site: ({ cluster }) => cluster,
+        member: ({ name }) => name,
+        state: ({ status }) => stateLabel(status),
+        address: ({ address, port }) => `${address}:${port}`,
+        'round-trip': ({ roundTripMs }) => roundTripMs,
+        since: ({ sinceMs }) => sinceMs,
+      },
+      'members',
+    ),
+  );
+  let evicted = $state.raw<Member>();
 
-  function forceLeave(): void {
-    const node = evicted ?? '';
+  /** A member often has a name that nobody has chosen, such as `vm-10.0.0.7-30190`. */
+  const titleOf = ({ name, cluster }: Member): string =>
+    cluster === '' || cluster === name ? name : `${cluster} / ${name}`;
+
+  function forceLeave(member: Member): void {
     evicted = undefined;
-    const order = daemon.forceLeave({ node, prune: false });
-    void carryOut(order, t, () => t('ui.clusters.force-left', { node }));
+    const order = daemon.forceLeave({ node: member.name, prune: false });
+    void carryOut(order, t, () => t('ui.clusters.force-left', { node: titleOf(member) }));
   }
 
   const tagsOf = (tags: Readonly<Record<string, string>>): string =>
@@ -40,19 +62,31 @@
     <table>
       <thead>
         <tr>
-          <th scope="col">{t('ui.column.member')}</th>
-          <th scope="col">{t('ui.column.state')}</th>
-          <th scope="col" class="wide">{t('ui.column.address')}</th>
-          <th scope="col" class="numeric ample">{t('ui.column.round-trip')}</th>
-          <th scope="col" class="ample">{t('ui.column.since')}</th>
+          {#if hasSites}<th scope="col">
+              <SortButton by="site" list="members" text={t('ui.column.cluster')} />
+            </th>{/if}
+          <th scope="col">
+            <SortButton by="member" list="members" text={t('ui.column.member')} />
+          </th>
+          <th scope="col"><SortButton by="state" list="members" text={t('ui.column.state')} /></th>
+          <th scope="col" class="wide">
+            <SortButton by="address" list="members" text={t('ui.column.address')} />
+          </th>
+          <th scope="col" class="numeric ample">
+            <SortButton by="round-trip" list="members" text={t('ui.column.round-trip')} />
+          </th>
+          <th scope="col" class="ample">
+            <SortButton by="since" list="members" text={t('ui.column.since')} />
+          </th>
           <th scope="col" class="roomy">{t('ui.column.tags')}</th>
         </tr>
       </thead>
       <tbody>
-        {#each members as member (member.name)}
+        {#each rows as member (member.name)}
           {@const status = daemonState.connection.state === 'connected' ? member.status : 'unknown'}
           {@const isAway = member.workstation === true && member.status === 'failed'}
           <tr>
+            {#if hasSites}<td class="medium">{member.cluster || '–'}</td>{/if}
             <th scope="row">
               {member.self ? t('ui.clusters.self', { name: member.name }) : member.name}
               {#if member.workstation === true}<span class="tag">
@@ -70,9 +104,9 @@
                   does="forceLeave"
                   kind="danger"
                   size="low"
-                  onclick={() => (evicted = member.name)}
+                  onclick={() => (evicted = member)}
                 >
-                  {t('ui.clusters.force')} …<span class="spoken">{member.name}</span>
+                  {t('ui.clusters.force')} …<span class="spoken">{titleOf(member)}</span>
                 </Button>
               {/if}
             </td>
@@ -97,13 +131,14 @@
 </Card>
 
 {#if evicted !== undefined}
+  {@const member = evicted}
   <Dialog
-    title={t('ui.clusters.force-title', { node: evicted })}
+    title={t('ui.clusters.force-title', { node: titleOf(member) })}
     verb={t('ui.clusters.force')}
     danger
-    typed={evicted}
-    typedLabel={t('ui.clusters.leave-type', { node: evicted })}
-    onconfirm={forceLeave}
+    typed={member.name}
+    typedLabel={t('ui.clusters.leave-type', { node: member.name })}
+    onconfirm={() => forceLeave(member)}
     oncancel={() => (evicted = undefined)}
   >
     <p>{t('ui.clusters.force-about')}</p>

@@ -1,6 +1,5 @@
 <!-- The other sites, one per row. A row opens the page of its site. -->
 <script lang="ts">
-  import { syncerVersions } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
   import { fleet } from '../all-sites/fleet.svelte.ts';
@@ -8,6 +7,7 @@
   import Version from '../all-sites/Version.svelte';
   import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
+  import SortButton from '../components/SortButton.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -17,11 +17,10 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import PauseMenu from '../site/PauseMenu.svelte';
   import Delay from '../topology/Delay.svelte';
-  import { registryText } from './site-list.ts';
+  import { registryText, versionOf } from './site-list.ts';
 
   const { sites }: { sites: readonly SiteState[] } = $props();
   const { t } = language;
-  const versions = $derived(syncerVersions(daemonState.state));
   const isLive = $derived(daemonState.connection.state === 'connected');
   const shown = (value: number | undefined, format: typeof formatCount): string =>
     value === undefined ? '–' : format(value, language.locale);
@@ -30,17 +29,21 @@
 <table>
   <thead>
     <tr>
-      <th scope="col">{t('ui.column.cluster')}</th>
-      <th scope="col">{t('ui.column.state')}</th>
-      <th scope="col" class="ample">{t('ui.column.registry')}</th>
-      <th scope="col" class="ample">{t('ui.clusters.members')}</th>
-      <th scope="col" class="roomy">{t('ui.column.version')}</th>
-      <th scope="col" class="roomy">{t('ui.fleet.seen')}</th>
-      <th scope="col" class="numeric wide">{t('ui.column.copies')}</th>
-      <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}>
-        {t('ui.sites.delay-in')}
+      <th scope="col"><SortButton by="site" text={t('ui.column.cluster')} /></th>
+      <th scope="col"><SortButton by="state" text={t('ui.column.state')} /></th>
+      <th scope="col" class="ample"><SortButton by="registry" text={t('ui.column.registry')} /></th>
+      <th scope="col" class="ample"><SortButton by="syncers" text={t('ui.clusters.members')} /></th>
+      <th scope="col" class="roomy"><SortButton by="version" text={t('ui.column.version')} /></th>
+      <th scope="col" class="roomy"><SortButton by="lastHeard" text={t('ui.fleet.seen')} /></th>
+      <th scope="col" class="numeric wide">
+        <SortButton by="copies" text={t('ui.column.copies')} />
       </th>
-      <th scope="col" class="numeric roomy">{t('ui.sites.delay-out')}</th>
+      <th scope="col" class="numeric roomy" title={t('ui.column.delay-about')}>
+        <SortButton by="delayInMs" text={t('ui.sites.delay-in')} />
+      </th>
+      <th scope="col" class="numeric roomy">
+        <SortButton by="delayOutMs" text={t('ui.sites.delay-out')} />
+      </th>
       <th scope="col"><span class="spoken">{t('ui.column.action')}</span></th>
     </tr>
   </thead>
@@ -71,7 +74,7 @@
         <td class="ample"><SyncerDots {syncers} /></td>
         <td class="roomy second">
           <Version
-            version={known?.version ?? versions.get(name) ?? ''}
+            version={versionOf(name)}
             isBehind={known?.isBehind}
             isOnTrial={known?.isOnTrial}
           />

@@ -1,5 +1,6 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
+import { syncerVersions } from '../../proto/status/fleet.ts';
 import { renderText } from '../../proto/status/health.ts';
 import {
   hasProblem,
@@ -8,8 +9,11 @@ import {
   type SiteState,
 } from '../../proto/status/site-state.ts';
 import { withVersion } from '../../proto/status/registry-name.ts';
+import { fleet } from '../all-sites/fleet.svelte.ts';
 import type { ExportColumn } from '../components/export-list.ts';
+import { sorted } from '../components/sorting.ts';
 import { countedHere } from '../lib/counted-here.ts';
+import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { registryLabel } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 
@@ -18,6 +22,10 @@ const { t } = language;
 /** `Eureka 2.0`; empty if the kind is not known. */
 export function registryText(kind = '', version = ''): string {
   return kind === '' ? '' : withVersion(registryLabel(kind), version);
+}
+
+export function versionOf(site: string): string {
+  return fleet.get(site)?.version ?? syncerVersions(daemonState.state).get(site) ?? '';
 }
 
 export function headlineOf(sites: readonly SiteState[]): string {
@@ -29,7 +37,7 @@ export function headlineOf(sites: readonly SiteState[]): string {
   return synced === count ? t('ui.sites.all', { count }) : t('ui.sites.some', { synced, count });
 }
 
-/** Returns the sites whose name, state, registry, route or syncers contain `text`, problems first. */
+/** Returns the sites whose name, state, registry, route or syncers contain `text`, in the order of the link or problems first. */
 export function listed(sites: readonly SiteState[], text: string): readonly SiteState[] {
   const wanted = text.toLowerCase();
   const words = ({ name, kind, peer, syncers, route }: SiteState): readonly string[] => [
@@ -39,9 +47,16 @@ export function listed(sites: readonly SiteState[], text: string): readonly Site
     route === undefined ? '' : renderText(route, t, 0),
     ...syncers.map((syncer) => syncer.name),
   ];
-  return worstFirst(
-    sites.filter((site) => words(site).some((word) => word.toLowerCase().includes(wanted))),
+  const matching = sites.filter((site) =>
+    words(site).some((word) => word.toLowerCase().includes(wanted)),
   );
+  const keys = Object.fromEntries(exportColumns().map(({ id, value }) => [id, value]));
+  return sorted(worstFirst(matching), {
+    ...keys,
+    version: ({ name }) => versionOf(name),
+    // The last contact of connected sites changes all the time.
+    lastHeard: ({ peer }) => (peer?.link === 'connected' ? Infinity : peer?.lastHeardMs),
+  });
 }
 
 export function exportColumns(): readonly ExportColumn<SiteState>[] {

@@ -10,6 +10,8 @@
     type Syncer,
   } from '../../proto/status/site-state.ts';
   import GoTag from '../components/GoTag.svelte';
+  import SortButton from '../components/SortButton.svelte';
+  import { sorted } from '../components/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
@@ -29,6 +31,20 @@
   const { t } = language;
   const status = $derived(ownStatus(state, isOutdated));
   const ownRoute = $derived(ownRouteText(state.identity));
+  const rows = $derived(
+    sorted(
+      worstFirst(sites),
+      {
+        site: ({ name }) => name,
+        state: stateText,
+        syncers: ({ syncers }) => syncers.length,
+        copies: ({ peer }) => peer?.copies,
+        in: ({ inward }) => inward.delayMs,
+        out: ({ outward }) => outward.delayMs,
+      },
+      'topology',
+    ),
+  );
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : formatCount(value, language.locale);
 
@@ -53,12 +69,24 @@
   <table aria-label={t('ui.topology.label')}>
     <thead>
       <tr>
-        <th scope="col">{t('ui.topology.column.site')}</th>
-        <th scope="col">{t('ui.topology.column.state')}</th>
-        <th scope="col">{t('ui.topology.column.syncers')}</th>
-        <th scope="col" class="numeric">{t('ui.overview.copies')}</th>
-        <th scope="col" class="numeric">{t('ui.topology.column.in')}</th>
-        <th scope="col" class="numeric">{t('ui.topology.column.out')}</th>
+        <th scope="col">
+          <SortButton by="site" list="topology" text={t('ui.topology.column.site')} />
+        </th>
+        <th scope="col">
+          <SortButton by="state" list="topology" text={t('ui.topology.column.state')} />
+        </th>
+        <th scope="col">
+          <SortButton by="syncers" list="topology" text={t('ui.topology.column.syncers')} />
+        </th>
+        <th scope="col" class="numeric">
+          <SortButton by="copies" list="topology" text={t('ui.overview.copies')} />
+        </th>
+        <th scope="col" class="numeric">
+          <SortButton by="in" list="topology" text={t('ui.topology.column.in')} />
+        </th>
+        <th scope="col" class="numeric">
+          <SortButton by="out" list="topology" text={t('ui.topology.column.out')} />
+        </th>
       </tr>
     </thead>
     <tbody>
@@ -92,7 +120,7 @@
           })}
         </td>
       </tr>
-      {#each worstFirst(sites) as site (site.name)}
+      {#each rows as site (site.name)}
         <tr>
           <th scope="row">
             <div class="site">

@@ -1,6 +1,7 @@
 // Sorts a list by the requested column, and returns one page of it.
 
 import { wrongArgument } from '../../../proto/errors.ts';
+import { compareNames } from '../../../proto/status/site-state.ts';
 import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
 
 export interface PageRequest {
@@ -38,7 +39,7 @@ export function takeSortedPage<Row>(
   byIdentity: Compare<Row>,
 ): TakenPage<Row> {
   const { sortBy, descending, ...page } = pageOf(request);
-  const column = columns[sortBy === '' ? 'service' : sortBy];
+  const column = new Map(Object.entries(columns)).get(sortBy === '' ? 'service' : sortBy);
   if (column === undefined) throw wrongArgument('sort_by', sortBy, Object.keys(columns).join(', '));
   /**
    * Reads each cell once, because some are costly, and remaining times would differ between two
@@ -52,7 +53,10 @@ export function takeSortedPage<Row>(
     withCells(),
     (left, right) => {
       if (left.cell === right.cell) return byIdentity(left.row, right.row);
-      return left.cell < right.cell ? -sign : sign;
+      // The default order does without the comparison of numbers in texts, which takes several times as long.
+      if (sortBy === '' || typeof left.cell === 'number')
+        return left.cell < right.cell ? -sign : sign;
+      return sign * compareNames(left.cell, String(right.cell));
     },
     page,
   );

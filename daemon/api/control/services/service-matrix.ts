@@ -22,7 +22,7 @@ import {
 } from '../../../model/service-presence.ts';
 import { compareStrings } from '../../../support/compare-strings.ts';
 import { takePage } from '../page.ts';
-import { pageOf } from '../page-request.ts';
+import { pageOf, takeSortedPage, type Columns } from '../page-request.ts';
 import { ServiceCells } from './service-cells.ts';
 import { ruleDecisions } from './service-rules.ts';
 
@@ -67,13 +67,26 @@ export function serviceMatrix(
   };
   const view = Object.entries(views).find(([name]) => name === (request.view || 'all'));
   if (view === undefined) throw wrongArgument('view', request.view, Object.keys(views).join(', '));
-  const page = pageOf({ ...request, sortBy: '', descending: false });
+  const { offset, limit, sortBy = '', descending = false } = request;
+  const page = pageOf({ offset, limit, sortBy, descending });
+  const columns: Columns<Row> = {
+    service: ({ key }) => key.name,
+    found: ({ found }) => found.up,
+    homes: ({ origins }) => {
+      const homes = cells.homesOf(origins);
+      return `${homes.length} ${homes.toSorted(compareStrings).join()}`;
+    },
+  };
 
   const { all, sites, healths, hasEnvironments, apps } = buildOverview(presence);
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
+  const { rows } =
+    sortBy === ''
+      ? takePage(shown, worstFirst, page)
+      : takeSortedPage(shown, page, columns, worstFirst);
   return {
-    rows: takePage(shown, worstFirst, page).rows.map((row) => ({
+    rows: rows.map((row) => ({
       ...viewRow(row, sites, cells, request),
       ...(request.id !== '' && { rules: { decisions: ruleDecisions(row.versions, presence) } }),
     })),

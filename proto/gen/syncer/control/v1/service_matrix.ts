@@ -33,6 +33,11 @@ export interface ServiceMatrixRequest {
   name?:
     | string
     | undefined;
+  /** `service`, `found` (instances that are up here) or `homes`. Absent: problems first, in `groups`. */
+  sortBy?: string | undefined;
+  descending?:
+    | boolean
+    | undefined;
   /** As in `StateRequest`. */
   strict?: boolean | undefined;
 }
@@ -199,6 +204,8 @@ function createBaseServiceMatrixRequest(): ServiceMatrixRequest {
     id: "",
     compact: undefined,
     name: undefined,
+    sortBy: undefined,
+    descending: undefined,
     strict: undefined,
   };
 }
@@ -231,6 +238,12 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     }
     if (message.name !== undefined) {
       writer.uint32(242).string(message.name);
+    }
+    if (message.sortBy !== undefined) {
+      writer.uint32(250).string(message.sortBy);
+    }
+    if (message.descending !== undefined) {
+      writer.uint32(256).bool(message.descending);
     }
     if (message.strict !== undefined) {
       writer.uint32(160).bool(message.strict);
@@ -323,6 +336,22 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
             message.name = reader.string();
             continue;
           }
+          case 31: {
+            if (tag !== 250) {
+              break;
+            }
+
+            message.sortBy = reader.string();
+            continue;
+          }
+          case 32: {
+            if (tag !== 256) {
+              break;
+            }
+
+            message.descending = reader.bool();
+            continue;
+          }
           case 20: {
             if (tag !== 160) {
               break;
@@ -357,6 +386,8 @@ export const ServiceMatrixRequest: MessageFns<ServiceMatrixRequest> = {
     message.id = object.id ?? "";
     message.compact = object.compact ?? undefined;
     message.name = object.name ?? undefined;
+    message.sortBy = object.sortBy ?? undefined;
+    message.descending = object.descending ?? undefined;
     message.strict = object.strict ?? undefined;
     return message;
   },
