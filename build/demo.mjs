@@ -10,7 +10,7 @@ const changedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?
 
 function isPageCurrent() {
   const builtMs = changedMs('dist/renderer/index.html');
-  return ['renderer', 'proto'].every((folder) =>
+  return ['renderer', 'proto', 'docs'].every((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).every(
       (name) => changedMs(path.join(folder, name)) < builtMs,
     ),

@@ -4,13 +4,17 @@
 import { fileURLToPath } from 'node:url';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
+import { webHelp } from './manual/web-help.ts';
 
 const root = fileURLToPath(new URL('../renderer', import.meta.url));
 
 export default defineConfig({
   root,
   base: './',
-  plugins: [svelte({ configFile: fileURLToPath(new URL('svelte.config.js', import.meta.url)) })],
+  plugins: [
+    svelte({ configFile: fileURLToPath(new URL('svelte.config.js', import.meta.url)) }),
+    webHelp(fileURLToPath(new URL('..', import.meta.url))),
+  ],
   build: {
     outDir: '../dist/renderer',
     emptyOutDir: true,

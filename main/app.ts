@@ -15,6 +15,7 @@ import { stateRoot } from '../proto/control/state-root.ts';
 import { asSyncerError, describeError, SyncerError } from '../proto/errors.ts';
 import { updateSentence } from '../proto/ipc/update.ts';
 import { registeredService } from '../proto/service/service.ts';
+import { manualPageOf } from '../proto/text/manual-pages.ts';
 import { summaryOf, type BundleSources } from './bundle/desktop-bundle.ts';
 import { restartArguments, type CommandLine } from './command-line.ts';
 import { isRunning, openLocalDaemon } from './daemon/local-daemon.ts';
@@ -48,7 +49,6 @@ import {
 import { appImageOf } from './update/installation.ts';
 import { startUpdates } from './update/start-updates.ts';
 import { createDock } from './window/dock.ts';
-import { manualPageOf } from './window/manual-pages.ts';
 import { closeManual, showManual } from './window/manual-window.ts';
 import { servePage } from './window/page-scheme.ts';
 import { isOwnFrame, restrictSession } from './window/restrictions.ts';

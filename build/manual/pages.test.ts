@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { manualPageOf, manualPages } from '../../main/window/manual-pages.ts';
+import { manualPageOf, manualPages } from '../../proto/text/manual-pages.ts';
 import { locales, type Locale } from '../../proto/text/translate.ts';
 import { anchorOf, picturesOf, readPages } from './pages.ts';
 import { sidebarOf } from './sidebar.ts';
+import { htmlPagesOf } from './web-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const site = readPages(root);
@@ -21,6 +23,20 @@ it('has an entry for every page of the window', () => {
     .match(/[\w-]+(?=')/g)!;
   expect(pages).toEqual(expect.arrayContaining(['overview', 'wizard']));
   expect(pages.filter((page) => !routes.includes(page))).toEqual([]);
+});
+
+it('has only links that arrive, as plain HTML', () => {
+  const files = htmlPagesOf(site);
+  const links = [...files].flatMap(([page, html]) =>
+    Array.from(html.matchAll(/<a href="(?!\w+:)([^"#]*)(?:#([^"]*))?"/g), ([, to, anchor]) => ({
+      page,
+      to: to ? path.posix.join(page, '..', to) : page,
+      id: anchor ? `id="${decodeURI(anchor)}"` : '',
+    })),
+  );
+  expect(links.length).toBeGreaterThan(1_000);
+  expect(links.filter(({ to, id }) => files.get(to)?.includes(id) !== true)).toEqual([]);
+  expect(files.get('zh-CN/guides/rules.html')).toContain('<html lang="zh-CN">');
 });
 
 it.each(locales)(

@@ -8,6 +8,7 @@
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
+  import { openHelp } from '../lib/help.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { whyBox } from '../why/why-box.svelte.ts';
@@ -18,7 +19,7 @@
   import RestartButton from '../manage/RestartButton.svelte';
 
   const { t } = language;
-  const { shell } = getHost();
+  const host = getHost();
   const { title, parent } = $derived(breadcrumb);
   const { state: known, heardMs } = $derived(daemonState);
 
@@ -52,14 +53,12 @@
     <kbd class="end wide" aria-hidden="true">{t('ui.why.key')}</kbd>
   </button>
   {#if target !== undefined}<RestartButton />{/if}
-  {#if shell !== undefined}
-    <Button
-      kind="quiet"
-      icon={CircleQuestionMark}
-      label={t('desktop.menu.help')}
-      onclick={() => void shell.openHelp({})}
-    />
-  {/if}
+  <Button
+    kind="quiet"
+    icon={CircleQuestionMark}
+    label={t('desktop.menu.help')}
+    onclick={() => openHelp(host)}
+  />
 </header>
 
 <style>

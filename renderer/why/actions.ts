@@ -10,6 +10,7 @@ import { callDialogs } from '../calls/dialogs.svelte.ts';
 import { callsActions } from '../calls/view.ts';
 import { access } from '../lib/access.svelte.ts';
 import { canSend } from '../lib/can-send.ts';
+import { openHelp } from '../lib/help.ts';
 import type { Host } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { pause, resume } from '../actions/pause.ts';
@@ -42,16 +43,13 @@ export function actionsOf(host: Host, state: State | undefined): readonly Result
     .map(([name, , page, query]) =>
       action(name, language.t(`ui.search.do.${name}` as MessageKey), () => router.go(page, query)),
     );
-  const { shell } = host;
-  const help =
-    shell && action('help', language.t('desktop.menu.help'), () => void shell.openHelp({}));
   return [
     ...opening,
     ...machines(state),
     action('topology', language.t('ui.search.do.topology'), () => {
       location.hash = `#/${topologyRoute(target === undefined && hasAllSites())}`;
     }),
-    ...(help ? [help] : []),
+    action('help', language.t('desktop.menu.help'), () => openHelp(host)),
     ...appearance(),
     ...(isOffered('services') ? [...pauses(host, state), ...calls(state)] : []),
   ];

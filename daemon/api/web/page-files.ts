@@ -16,7 +16,7 @@ export interface PageFile {
 /** Maps URL paths, such as `/` and `/assets/index-1a2b.js`, to files. */
 export type PageFiles = ReadonlyMap<string, PageFile>;
 
-/** Size limit of the page. The built page has about 1 MiB. */
+/** Size limit of the page. The built page has about 7 MiB with its manual. */
 const maxPageBytes = 64 * 1024 * 1024;
 
 const types: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 // Which page of the manual explains which route of the window.
 
-import type { Locale } from '../../proto/text/translate.ts';
+import type { Locale } from './translator.ts';
 
 /** The first entry that fits decides. A value in a query only has to begin like this. */
 export const manualPages: readonly (readonly [route: string, en: string, zhCN?: string])[] = [
