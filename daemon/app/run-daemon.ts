@@ -91,6 +91,7 @@ export async function runDaemon(run: DaemonRun): Promise<number> {
       const isReplaced =
         error.code === 'data-dir.held' && error.parameters.pid !== String(process.pid);
       if (isReplaced && !trials.isChanged(loaded)) throw thrown;
+      await trials.adoptEdit(error, loaded);
       if (!trials.failStart(error, loaded)) {
         if (!isRestart && !(systemd !== undefined && error.code === 'listen.not-ours'))
           throw thrown;
@@ -177,8 +178,6 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
       return syncer.isMassLoss(losses, other.guard) ? copies : 0;
     },
   });
-  const { undone } = configAccess.status();
-  if (undone) logger.warn({}, renderText(undone, createTranslator('en'), clock.nowMs()));
   const syncer = createSyncer(config, {
     version: run.version,
     clock,
@@ -203,7 +202,9 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     await stop(syncer, logger);
     return addresses === 'restart' ? addresses : exitCodes.ok;
   }
-  keepNodeName(config.dataDir, run.loaded, logger);
+  recordStart(run, logger);
+  const { undone } = configAccess.status();
+  if (undone) logger.warn({}, renderText(undone, createTranslator('en'), clock.nowMs()));
   logger.info(
     {
       ...addresses,
@@ -249,11 +250,15 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
 }
 
 /** Only after a successful start: a second daemon that fails on the ports of the first must not claim a directory. */
-function keepNodeName(dataDir: string, { nodeRecord }: LoadedConfig, logger: Logger): void {
+function recordStart({ config, loaded, trials }: OneRun, logger: Logger): void {
   try {
-    if (nodeRecord !== undefined) rememberNode(dataDir, nodeRecord);
+    if (loaded.nodeRecord !== undefined) rememberNode(config.dataDir, loaded.nodeRecord);
+    trials.started(loaded);
   } catch (error) {
-    logger.warn({ error: String(error) }, 'the name of this node could not be stored');
+    logger.warn(
+      { error: String(error) },
+      'the name or the addresses of this node could not be stored',
+    );
   }
 }
 

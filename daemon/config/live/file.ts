@@ -28,6 +28,10 @@ export class ConfigFile {
     this.path = configFileOf(input) ?? '';
   }
 
+  get previousPath(): string {
+    return `${this.path}.previous`;
+  }
+
   /** Returns `undefined` if the file cannot be read. Loading it reports why. */
   read(path = this.path): string | undefined {
     if (this.path === '') return '';
@@ -42,7 +46,7 @@ export class ConfigFile {
 
   /** Returns the version before the last change, if there is one. */
   previous(): string | undefined {
-    const path = `${this.path}.previous`;
+    const path = this.previousPath;
     const text = existsSync(path) ? this.read(path) : undefined;
     // Going back to no settings is deliberate, and must not look like a file that lost its content.
     return text !== undefined && isBlank(text) ? `${text}{}\n` : text;
@@ -100,7 +104,7 @@ export class ConfigFile {
   /** Throws `settings.unwritable`. */
   write(text: string, previous: string): void {
     makeDirectory(dirname(this.path));
-    replaceConfig(`${this.path}.previous`, this.sealed(previous), this.path);
+    replaceConfig(this.previousPath, this.sealed(previous), this.path);
     replaceConfig(this.path, text, this.path);
   }
 

@@ -24,9 +24,21 @@ export async function startProblems(
   const isDaemon = trials !== undefined;
   // A file with which no daemon has run here may be for another machine.
   if (!before || !after || !(isDaemon || hasDataFile(before.dataDir, 'site.json'))) return [];
-  const open = listenersOf(before);
-  const errors: unknown[] = [after.dataDir !== before.dataDir && unwritable(after.dataDir)];
-  for (const { key, host, port } of listenersOf(after)) {
+  const problems = [
+    after.dataDir === before.dataDir ? [] : (unwritable(after.dataDir) ?? []),
+    await listenProblems(after, listenersOf(before)),
+  ].flat();
+  // The service may open ports that a command may not.
+  return problems.filter(({ code }) => isDaemon || code !== 'listen.permission');
+}
+
+/** Tries the addresses of `config`, except those that this process has `open`. */
+export async function listenProblems(
+  config: Config,
+  open: ReturnType<typeof listenersOf>,
+): Promise<readonly SyncerError[]> {
+  const errors: unknown[] = [];
+  for (const { key, host, port } of listenersOf(config)) {
     const ours = open.filter((one) => one.port === port);
     if (ours.some((one) => one.host === host)) continue;
     const at = { host, port: ours.length > 0 ? 0 : port };
@@ -34,14 +46,11 @@ export async function startProblems(
       errors.push(error),
     );
   }
-  // The service may open ports that a command may not.
-  return errors
-    .filter((error) => error instanceof SyncerError)
-    .filter(({ code }) => isDaemon || code !== 'listen.permission');
+  return errors.filter((error) => error instanceof SyncerError);
 }
 
 /** Calls through the pool skip a port that is in use, so they never stop a start. */
-function listenersOf({ gossip, rpc, metrics, ui, mode, cluster }: Config) {
+export function listenersOf({ gossip, rpc, metrics, ui, mode, cluster }: Config) {
   const hasEtcd = mode === 'cluster' && cluster.etcd.length === 0;
   return Object.entries({
     'gossip.bind': gossip.bind,

@@ -38,6 +38,10 @@ export function reportOf(record: TrialRecord | undefined, nowMs: number) {
   if (undone === undefined)
     return ageMs < graceMs ? {} : { missing: { by, fields, sites: sites.join(', ') } };
   const cause = readReason(undone.cause);
+  if (record.isEdit === true)
+    return {
+      undone: because('trial-edit-undone', { fields, cause, kept: record.keptAs ?? 'none' }),
+    };
   return { undone: because('trial-undone', { by, keys: keys.join(', '), fields, cause }) };
 }
 

@@ -17,7 +17,7 @@ import type { ConfigFile } from './file.ts';
 import { localReasonOf } from './remote-keys.ts';
 
 export type TrialRecord = ContentOf<'trial.json'>;
-type Change = Pick<TrialRecord, 'by' | 'isLocal' | 'keys' | 'values' | 'sites'> &
+type Change = Pick<TrialRecord, 'by' | 'isLocal' | 'isEdit' | 'keys' | 'values' | 'sites'> &
   Record<'former' | 'candidate', string>;
 
 /** Returns true for success, the cause of a failure, or `undefined` while that is open. */
@@ -190,6 +190,7 @@ export class Trial {
     return {
       by: change.by,
       isLocal: change.isLocal,
+      isEdit: change.isEdit,
       // While a trial runs, the health from before it stays the measure.
       health: this.#running && earlier?.health,
       keys: [...new Set([...(earlier?.keys ?? []), ...change.keys])],
@@ -208,11 +209,15 @@ export class Trial {
     const text = this.#formerText(record);
     try {
       if (text !== undefined) this.#file.write(text, this.#file.read() ?? '');
+      const isKept = record.isEdit === true && text !== undefined;
+      const keptAs = isKept ? this.#file.previousPath : undefined;
       // The texts may have secrets.
-      this.store({ ...record, texts: undefined, sites: undefined });
+      this.store({ ...record, keptAs, texts: undefined, sites: undefined });
     } catch (error) {
       // The syncer starts with the text anyway, and its next start writes the file.
       if (!(error instanceof SyncerError)) throw error;
+      // A file that is read-only gets another chance at each start, when its port may be free.
+      if (record.isEdit === true) this.store({ ...record, texts: undefined });
     }
     return text === undefined ? undefined : this.#file.load(text);
   }

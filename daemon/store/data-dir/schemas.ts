@@ -16,6 +16,10 @@ const trialRecord = () =>
     by: z.string(),
     /** Made at the machine, and not by a manager. */
     isLocal: z.boolean().optional(),
+    /** Made in the file, and only found when a start failed. */
+    isEdit: z.boolean().optional(),
+    /** Where the edited file is, after its undo. */
+    keptAs: z.string().optional(),
     /** What worked before it. */
     health: healthSchema.optional(),
     keys: strings(),
@@ -344,4 +348,12 @@ export const schemas = {
 
   /** A change of the settings that is on trial, was undone, or has left sites missing. */
   'trial.json': z.lazy(trialRecord),
+
+  /** The listen addresses of the last start, as its configuration file had them. */
+  'listening.json': z.lazy(() =>
+    z.object({
+      file: z.string(),
+      addresses: z.array(z.object({ key: z.string(), value: z.unknown().optional() })),
+    }),
+  ),
 } satisfies Partial<Record<DataFileName, z.ZodType>>;

@@ -67,6 +67,7 @@ const table = {
   retired: { owner: 'machine' },
   'switch.json': { owner: 'machine', ifDamaged: 'ignore' },
   'trial.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
+  'listening.json': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'setup.pending': { owner: 'machine', ifDamaged: 'ignore', backup: 'optional' },
   'site-files': { owner: 'machine' },
   // An old copy would undo later upgrades.
