@@ -29,7 +29,7 @@ export interface Site extends Waiting {
 export interface Replicas {
   /** Returns `undefined` for one that cannot be reached from here. */
   daemonOf(node: string): Daemon | undefined;
-  /** For a manager: those that did not join with a manager's invitation. */
+  /** For a manager: those that did not join with another manager's invitation. */
   readonly trusted?: readonly string[];
 }
 

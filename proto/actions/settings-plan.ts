@@ -56,7 +56,7 @@ export async function planSettings(site: Site, change: SettingsChange): Promise<
     !/^(?:log|notify)\b/.test(key) && entriesOf(config, key).every(({ live }) => live);
   const own = changes.filter(({ key }) => !isShared(key));
   const ofSite = own.filter(({ key }) => isSiteKey(key));
-  // A manager that has invited a replica may be the one who runs it.
+  // Another manager that has invited a replica may be the one who runs it.
   const isSecret = all.length > 1 && changes.some((one) => hasSecret(config, one));
   const { true: allowed = [], false: withheld = [] } = Object.groupBy(all, ({ node }) =>
     String(!isSecret || (site.replicas?.trusted?.includes(node) ?? true)),

@@ -49,6 +49,27 @@ it('admits roots that members have admitted, back to the founder', () => {
   expect(names([admit(a, a, 'a'), admit(d, c, 'c'), admit(e, e, 'e')])).toEqual(['a']);
 });
 
+it('trusts a replica that a manager has invited only for who names its invitation', () => {
+  const invited = (by: SiteKey, who: SiteKey, invitation: string) =>
+    admission(by, {
+      site: 'b',
+      node: invitation,
+      root: who.root,
+      atMs: ++nowMs,
+      consent: who.sign(consentText('b')),
+      invitation,
+      isByManager: true,
+    });
+  const replicas = [invited(b, d, 'aaaaaaaa00'), invited(d, e, 'bbbbbbbb00')];
+  const roster = new Roster(a.id, texts([...founding, ...replicas]));
+  const untrusted = (...ids: string[]) => new Set(roster.untrustedBy(b.id, ids));
+  expect(untrusted()).toEqual(new Set([d.id, e.id]));
+  expect(untrusted('aaaaaaaa')).toEqual(new Set([e.id]));
+  // A replica of another manager could give any machine our invitation.
+  expect(untrusted('bbbbbbbb')).toEqual(new Set([d.id, e.id]));
+  expect(untrusted('aaaaaaaa', 'bbbbbbbb')).toEqual(new Set());
+});
+
 it('passes a grant on to replicas and successors, but not to guests, namesakes or expelled keys', () => {
   const heirs = (statements: Statement[]) => {
     const roster = new Roster(a.id, texts(statements));

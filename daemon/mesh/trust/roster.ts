@@ -131,9 +131,10 @@ export class Roster {
 
   /**
    * Returns the roots of a syncer's own site that must not give it local rights, because a manager may hold them. It trusts
-   * those that it has joined through, and whom a trusted one has admitted without a manager.
+   * those that it has joined through, and whom a trusted one has admitted without a manager. A manager that asks also trusts
+   * the invitations that it has had made, and names them by the start of their hashes.
    */
-  untrustedBy(own: RootId): readonly RootId[] {
+  untrustedBy(own: RootId, invitations: readonly string[] = []): readonly RootId[] {
     const site = this.siteOf(own);
     const ofSite = this.rootIds.filter((root) => this.siteOf(root) === site);
     const isOrWasOfSite = (root: RootId): boolean =>
@@ -145,7 +146,9 @@ export class Roster {
     }
     for (const root of trusted) {
       for (const one of this.#list.counted) {
-        if (one.kind !== 'admit' || one.by !== root || one.isByManager === true) continue;
+        if (one.kind !== 'admit' || one.by !== root) continue;
+        const isOurs = invitations.some((start) => one.invitation?.startsWith(start));
+        if (one.isByManager === true && !isOurs) continue;
         const id = one.admits?.id ?? '';
         if (isOrWasOfSite(id)) trusted.add(id);
       }

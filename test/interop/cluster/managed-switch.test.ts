@@ -115,8 +115,8 @@ it('switches to three syncers and back from afar', { tags: 'etcd', timeout: 600_
   expect(await resultOf('restart')).toMatchObject({ code: 0, restarted: true, nodes });
   await expect
     .poll(() => resultOf('config', 'set', 'notify.secret=hunter33'), patience)
-    .toMatchObject({ code: 1, nodes: ['first'], left: { length: 2 } });
-  expect([second, third].map(fileOf).join()).not.toContain('hunter33');
+    .toMatchObject({ code: 0, nodes });
+  for (const daemon of [first, second, third]) expect(fileOf(daemon)).toContain('hunter33');
 
   await Promise.all([second.stop(), third.stop()]);
   await expect(remote.call('revokeInvitation', { id })).rejects.toMatchObject({

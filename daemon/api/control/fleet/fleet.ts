@@ -48,10 +48,10 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const managers = new Managers(options.site, auth.tokens, channels, clock);
   const saved = await store.loadState();
   const unheard = new UnheardSites(options.site, channels, store, saved);
-  const sites = new ManagedSites(store, saved, clock, (site) => {
+  const sites = new ManagedSites(store, saved, clock, (site, invitations) => {
     const { roster } = channels;
     return roster.rootIds.flatMap((root) =>
-      roster.siteOf(root) === site ? roster.untrustedBy(root) : [],
+      roster.siteOf(root) === site ? roster.untrustedBy(root, invitations) : [],
     );
   });
   const activity = new RemoteActivity(options.audit, clock);

@@ -26,7 +26,12 @@ async function sendTo(version: string, failure: object, node = ''): Promise<unkn
     version: '0.4.0',
     clock: systemClock,
     activity: { answered: () => undefined, failed: () => undefined },
-    sites: { reporters: () => [], forget: () => undefined, noteRequest: () => undefined },
+    sites: {
+      reporters: () => [],
+      forget: () => undefined,
+      noteRequest: () => undefined,
+      noteInvitations: () => undefined,
+    },
     channels: {
       roster: { has: () => true } as never,
       presentName: (site) => site,

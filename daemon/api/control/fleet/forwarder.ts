@@ -10,6 +10,7 @@ import {
   type ForwardRequest,
   type Person,
 } from '../../../../proto/gen/syncer/control/v1/control.ts';
+import type { InviteReplicasResponse } from '../../../../proto/gen/syncer/control/v1/replicas.ts';
 import { compareVersions } from '../../../../proto/versions.ts';
 import type { MemberChannels, SyncerEndpoint } from '../../../mesh/member-channels.ts';
 import type { Clock } from '../../../support/clock.ts';
@@ -26,7 +27,7 @@ export interface ForwarderOptions {
   readonly site: string;
   readonly version: string;
   readonly channels: Pick<MemberChannels, 'roster' | 'syncers' | 'presentName' | 'connect'>;
-  readonly sites: Pick<ManagedSites, 'reporters' | 'forget' | 'noteRequest'>;
+  readonly sites: Pick<ManagedSites, 'reporters' | 'forget' | 'noteRequest' | 'noteInvitations'>;
   readonly activity: Pick<RemoteActivity, 'answered' | 'failed'>;
   readonly clock: Clock;
 }
@@ -47,13 +48,18 @@ export class Forwarder {
     person: Person,
     signal: AbortSignal,
   ): AsyncIterable<Buffer> {
-    const { activity } = this.#options;
+    const { activity, sites, channels } = this.#options;
     const rpc = ControlServiceService[method] as MethodDefinition<unknown, unknown>;
     const request = rpc.requestDeserialize(Buffer.from(order.request));
     const sent = { method, site: order.site, node: order.node, person, request };
     try {
       for await (const answer of this.#answers(rpc, order, person, signal)) {
         activity.answered(sent, answer);
+        if (method === 'inviteReplicas')
+          sites.noteInvitations(
+            channels.presentName(order.site),
+            (answer as InviteReplicasResponse).ids,
+          );
         yield rpc.responseSerialize(answer);
       }
     } catch (error) {

@@ -66,6 +66,18 @@ it('does not believe an open stream without heartbeats', async () => {
   ]);
 });
 
+it('remembers its invitations over a restart, but no id that would match others', async () => {
+  sites.noteInvitations('lab', ['', 'a', '0123abcd']);
+  const untrusted = (_site: string, ids: readonly string[]) =>
+    ids.join() === '0123abcd' ? ['three'] : ['two', 'three'];
+  sites = new ManagedSites(store, saved, clock, untrusted);
+  for (const node of ['one', 'two', 'three'])
+    await connect(node).send({ report: reportWith('good') });
+  expect(sites.list()).toMatchObject([{ trustedSyncers: ['one', 'two'] }]);
+  sites.forget('lab');
+  expect(saved.size).toBe(0);
+});
+
 it('knows a site after a crash, as unknown, until it is forgotten', async () => {
   await connect('one').send({ report: reportWith('good') });
   expect(tones(new ManagedSites(store, saved, clock))).toEqual(['unknown']);

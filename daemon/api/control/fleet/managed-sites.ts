@@ -17,12 +17,14 @@ import { heartbeatMs } from './reporter.ts';
 import { acceptReport, asAway } from '../../../../proto/status/site-report.ts';
 
 const prefix = stateKeys.managedSite;
+const invitedPrefix = 'invited-at/';
 /** For a stream that stays open and says nothing. A lost connection is noticed much sooner. */
 const silenceMs = heartbeatMs * 1.5;
 /** A smaller difference between the clocks may be the time on the way. */
 const clockToleranceMs = 5_000;
 /** A site that starts or stops fails requests for a moment, although it reports. */
 const confirmFailureMs = 5_000;
+const maxInvitations = 100;
 
 /** The last word of one syncer. */
 interface Heard {
@@ -55,27 +57,33 @@ interface Failing {
   readonly firstMs: number;
 }
 
+/** Returns the roots of a site that another manager may hold. */
+type Untrusted = (site: string, ownInvitations: readonly string[]) => readonly string[];
+
 export class ManagedSites {
   readonly #store: StateStore;
   readonly #clock: Clock;
-  readonly #untrusted: (site: string) => readonly string[];
+  readonly #untrusted: Untrusted;
+  /** By site: the ids of our invitations for its replicas. */
+  readonly #invitations = new Map<string, readonly string[]>();
   readonly #clockSteps: ClockSteps;
   readonly #sites = new Map<string, Site>();
   readonly #changes = new Emitter();
   readonly onChange = this.#changes.on;
 
-  /** `untrusted` returns the roots of a site that a manager may hold. */
   constructor(
     store: StateStore,
     saved: ReadonlyMap<string, string>,
     clock: Clock,
-    untrusted: (site: string) => readonly string[] = () => [],
+    untrusted: Untrusted = () => [],
   ) {
     this.#untrusted = untrusted;
     this.#store = store;
     this.#clock = clock;
     this.#clockSteps = new ClockSteps(clock);
     for (const [key, value] of saved) {
+      if (key.startsWith(invitedPrefix))
+        this.#invitations.set(key.slice(invitedPrefix.length), value.split(' '));
       if (!key.startsWith(prefix)) continue;
       const { name, report, ...rest } = ManagedSite.decode(Buffer.from(value, 'base64'));
       if (report) this.#sites.set(name, { streams: new Map(), last: { ...rest, report } });
@@ -110,6 +118,16 @@ export class ManagedSites {
         ? 'answered'
         : { detail: failure, since, firstMs, lastedMs: nowMs - firstMs };
     this.#changes.emit();
+  }
+
+  /** Takes the ids of invitations that we have had made. The replicas that join with them may have our secrets. */
+  noteInvitations(name: string, ids: readonly string[]): void {
+    // A shorter id would stand for the invitations of others, too.
+    const valid = ids.filter((id) => /^[\da-f]{8}$/.test(id));
+    if (valid.length === 0) return;
+    const all = [...(this.#invitations.get(name) ?? []), ...valid].slice(-maxInvitations);
+    this.#invitations.set(name, all);
+    this.#store.putState(invitedPrefix + name, all.join(' '));
   }
 
   /** Whether a site that reports should get a request now. The pauses double, because each attempt costs a handshake. */
@@ -162,6 +180,7 @@ export class ManagedSites {
 
   forget(name: string): void {
     for (const root of this.#sites.get(name)?.streams.keys() ?? []) this.#end(name, root);
+    if (this.#invitations.delete(name)) this.#store.deleteState(invitedPrefix + name);
     if (!this.#sites.delete(name)) return;
     this.#store.deleteState(prefix + name);
     this.#changes.emit();
@@ -212,7 +231,7 @@ export class ManagedSites {
   #trustedAt(name: string): string[] {
     const streams = [...(this.#sites.get(name)?.streams ?? [])];
     if (streams.every(([, { heard }]) => heard?.report.syncers.length === 1)) return [];
-    const roots = this.#untrusted(name);
+    const roots = this.#untrusted(name, this.#invitations.get(name) ?? []);
     // A syncer names itself, so it may claim the name of another.
     const claimed = streams.flatMap(([root, { heard }]) =>
       roots.includes(root) ? heard?.node : [],

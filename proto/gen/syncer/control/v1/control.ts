@@ -1885,7 +1885,7 @@ export interface ManagedSite {
   lastVerdict?:
     | Verdict
     | undefined;
-  /** Its reporting syncers that did not join with the invitation of a manager. Only these get a secret unasked. */
+  /** Its reporting syncers that did not join with another manager's invitation. Only these get a secret unasked. */
   trustedSyncers: string[];
   /** Whether it has answered a request since its reports began, and none has failed since. Absent before 0.6.0. */
   answers?:
