@@ -41,7 +41,9 @@ export function createUpgrades(context: StartContext, parts: ControlParts, exami
     measureHealth: () => measureHealth(examined, partsOfProgram),
     watchTrial: (): void => {
       const stopping = new AbortController();
-      upgrades.watchTrial(examined, stopping.signal).catch((error: unknown) => {
+      const announce = (): void => parts.membership.announceTrial(upgrades.trial !== undefined);
+      announce();
+      upgrades.watchTrial(examined, stopping.signal).then(announce, (error: unknown) => {
         if (!stopping.signal.aborted) logger.error({ err: error }, 'the trial cannot be judged');
       });
       onStop('upgrade', async () => {

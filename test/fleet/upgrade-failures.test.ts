@@ -40,6 +40,19 @@ describe.concurrent('an upgrade', { timeout: 600_000 }, () => {
     );
   });
 
+  it('is shown at the other sites while its crash lasts', async (context) => {
+    const site = await start(context);
+    site.startUpgrade(await site.release('9.1.0'));
+    await until(() => isHealthy(site));
+    await until(async () => JSON.stringify(await site.manage('members')).includes('syncer-trial'));
+    await site.service.stop('by a power cut');
+    const conditions = async () => JSON.stringify((await site.manage('status')).summary.conditions);
+    await until(async () => (await conditions()).includes('with version 9.1.0 on trial'));
+    site.service.start();
+    await site.expectWorking(packaged);
+    context.expect(await conditions()).not.toContain('with version 9.1.0 on trial');
+  });
+
   it.for<[Defect, string]>([
     ['no-pool', 'is not connected with ops'],
     ['hangs', 'did not respond for a minute. Its last output: migrating'],

@@ -25,6 +25,8 @@ const keys = {
   etcdTls: 'syncer-etcd-tls',
   /** The version of the syncer. */
   version: 'syncer-version',
+  /** Present while that version is on trial. One that crashes cannot say so afterwards. */
+  trial: 'syncer-trial',
   /** Its claim to the site name (claim.ts). */
   claim: 'syncer-claim',
   /** `host:port` at which other sites reach its RPC port, if that is not its own address (`rpc.advertise`). */
@@ -62,6 +64,7 @@ export interface SyncerTags {
   readonly etcdKey?: string;
   /** Missing for a Go syncer. */
   readonly version?: string;
+  readonly isOnTrial?: boolean;
   /** Missing for a Go syncer. */
   readonly claim?: ClaimTag;
   /** Missing if it is the member's address with `rpcPort`. */
@@ -93,6 +96,7 @@ export function writeTags(tags: SyncerTags): Readonly<Record<string, string>> {
     ...(tags.etcdKey === undefined ? {} : { [keys.etcdTls]: tags.etcdKey }),
     ...(tags.etcdTls === true ? { [keys.etcdTls]: 'true' } : {}),
     ...(tags.version === undefined ? {} : { [keys.version]: tags.version }),
+    ...(tags.isOnTrial === true ? { [keys.trial]: '1' } : {}),
     ...(tags.claim === undefined ? {} : { [keys.claim]: claimText(tags.claim) }),
     ...(tags.rpcAddress === undefined ? {} : { [keys.rpcAddress]: tags.rpcAddress }),
     ...(tags.hasLinks === true ? { [keys.links]: '1' } : {}),
@@ -122,6 +126,7 @@ export function readTags(member: Pick<PoolMember, 'tags'>): SyncerTags | undefin
     ...(etcd === undefined ? {} : { etcd }),
     ...etcdTlsOf(tags[keys.etcdTls]),
     ...(version === undefined ? {} : { version }),
+    ...(keys.trial in tags ? { isOnTrial: true } : {}),
     ...claimOf(tags[keys.claim] ?? ''),
     ...(rpcAddress === undefined ? {} : { rpcAddress }),
     ...(awayForMs > 0 ? { awayForMs } : {}),

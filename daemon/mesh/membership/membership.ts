@@ -72,6 +72,8 @@ export interface Membership {
   stop(): void;
   /** Tells gossip for how long this site will be away, because the news that it has left may overtake its goodbye. */
   announceAbsence(forMs: number): Promise<void>;
+  /** Tells the pool whether our version is on trial. */
+  announceTrial(isOnTrial: boolean): void;
   onChange(listener: () => void): () => void;
 }
 
@@ -102,6 +104,7 @@ export function createMembership(options: MembershipOptions): Membership {
   const self = { cluster: own.cluster, registry: own.registry, node };
   /** Our published sample. */
   let holds = '';
+  let isOnTrial = false;
   let published = JSON.stringify(writeTags(own));
   /** The address of each member at the last refresh. */
   let lastAddresses = new Map<string, string>();
@@ -203,6 +206,7 @@ export function createMembership(options: MembershipOptions): Membership {
     writeTags({
       ...own,
       claim: claim.tag,
+      isOnTrial,
       ...(holds === '' ? {} : { holds }),
       ...(options.rules && { rules: options.rules.mark() }),
     });
@@ -293,6 +297,10 @@ export function createMembership(options: MembershipOptions): Membership {
       gossip.setTags(withAbsence(currentTags(), forMs)).catch((error: unknown) => {
         logger.debug({ error: String(error) }, 'the absence could not be gossiped');
       }),
+    announceTrial(now) {
+      isOnTrial = now;
+      publish();
+    },
     onChange: changes.on,
   };
 }

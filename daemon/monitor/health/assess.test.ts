@@ -4,7 +4,7 @@ import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { conditionTable, type HealthCode } from '../../../proto/status/condition-table.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
 import { verbatim } from '../../model/reason.ts';
-import type { SyncStatus } from '../../sync/types.ts';
+import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { ClusterProblem } from '../../ha/diagnosis.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { assess } from './assess.ts';
@@ -48,6 +48,24 @@ describe('conditions', () => {
       `${site} runs a version before 0.5.0 on old. ${effect}`,
       'Upgrade old to version 0.5.0 or newer.',
     ]);
+  });
+
+  it.each<[string, Partial<PeerStatus>, boolean[], HealthCode[]]>([
+    ['has crashed', {}, [true], ['peer-silent']],
+    ['was confirmed', {}, [false], []],
+    ['is one of two replicas', {}, [true, false], []],
+    ['is still starting', { awayUntilMs: nowMs + 1_000 }, [true], ['peer-away']],
+  ])('of a lost stream, if a version on trial %s', (_name, more, areOnTrial, expected) => {
+    const members = areOnTrial.map((isOnTrial, index) => {
+      const { tags } = poolMember('', 'shanghai');
+      const trial = { 'syncer-version': '9.1.0', ...(isOnTrial && { 'syncer-trial': '1' }) };
+      return poolMember(`sh-${index}`, 'shanghai', { tags: { ...tags, ...trial } });
+    });
+    const lost = peer({ link: 'connecting', linkReason: 'reset', sinceMs: nowMs, ...more });
+    const found = assess(input({ peers: [lost] }, { members }));
+    expect(found.map(({ code }) => code)).toEqual(expected);
+    const texts = found.map(({ text }) => renderText(text, english, nowMs)).join();
+    expect(texts.includes('with version 9.1.0 on trial')).toBe(expected[0] === 'peer-silent');
   });
 
   it('ask nobody to upgrade an expelled site', () => {

@@ -47,7 +47,7 @@ import {
 import { viewConditions } from './view-conditions.ts';
 import { visibilityConditions } from './visibility-conditions.ts';
 import { workstationConditions } from './workstation.ts';
-import { upgradeConditions } from './upgrade-conditions.ts';
+import { triedVersion, upgradeConditions } from './upgrade-conditions.ts';
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
@@ -79,6 +79,7 @@ export function assess(input: HealthInput): readonly Condition[] {
             withoutCalled(peer, input),
             input.nowMs,
             input.admissions?.get(peer.cluster),
+            peer.link === 'connected' ? undefined : triedVersion(peer.cluster, input.members),
           ).map((found) => withCause(found, peer, input)),
     ),
     ...outageConditions(input.outages ?? []),

@@ -4,7 +4,7 @@ import type { TextValue } from '../../../proto/status/health.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import type { Admission } from '../../mesh/directory/types.ts';
 import { unsupportedReason } from '../../model/go-site.ts';
-import { causeOf } from '../../model/reason.ts';
+import { because, causeOf } from '../../model/reason.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { condition, type Condition } from './condition.ts';
 
@@ -22,13 +22,14 @@ const longStopMs = 5 * 60_000;
 /** Clocks further apart than this make times in the two logs incomparable. */
 const skewMs = 2_000;
 
-/** Returns the conditions of one peer. */
+/** Returns the conditions of one peer. `tried` is the version that it has on trial. */
 export function peerConditions(
   peer: PeerStatus,
   nowMs: number,
   admission?: Admission,
+  tried?: string,
 ): readonly Condition[] {
-  const found = [...streamConditions(peer, nowMs, admission)];
+  const found = [...streamConditions(peer, nowMs, admission, tried)];
   const subject = peer.cluster;
   // What a silent peer last said about its registry is outdated.
   if (peer.link === 'connected' && peer.originHealth === 'unknown' && !hasPausedExport(peer)) {
@@ -100,6 +101,7 @@ function streamConditions(
   peer: PeerStatus,
   nowMs: number,
   admission: Admission | undefined,
+  tried: string | undefined,
 ): readonly Condition[] {
   const subject = peer.cluster;
   if (admission?.state === 'expelled') {
@@ -116,16 +118,13 @@ function streamConditions(
       ? [away('peer-away', peer, { back: { remainingUntilMs: awayUntilMs } })]
       : [away('peer-overdue', peer, { late: { elapsedSinceMs: awayUntilMs } })];
   }
+  // The former version is back before the usual wait for a new stream has ended.
+  const isBroken = peer.link === 'silent' || (peer.link === 'connecting' && detail !== 'none');
+  if (tried !== undefined && isBroken)
+    return [silence(peer, because('lost-on-trial', { version: tried }))];
   switch (peer.link) {
     case 'silent':
-      return [
-        condition('peer-silent', {
-          subject,
-          // Silence starts at the last message, not when it was noticed.
-          sinceMs: peer.lastHeardMs ?? peer.absence?.sinceMs ?? peer.sinceMs,
-          values: { ...countdown(peer), detail },
-        }),
-      ];
+      return [silence(peer, detail)];
     case 'connecting':
       if (peer.unheard === true) {
         const isLate = nowMs - peer.sinceMs >= unheardAfterMs;
@@ -150,6 +149,15 @@ function streamConditions(
       if (!isStale(peer, nowMs)) return [];
       return [condition('peer-stale', { subject, sinceMs: peer.lastHeardMs ?? peer.sinceMs })];
   }
+}
+
+function silence(peer: PeerStatus, detail: TextValue): Condition {
+  return condition('peer-silent', {
+    subject: peer.cluster,
+    // Silence starts at the last message, not when it was noticed.
+    sinceMs: peer.lastHeardMs ?? peer.absence?.sinceMs ?? peer.sinceMs,
+    values: { ...countdown(peer), detail },
+  });
 }
 
 /** Whether the heartbeat of a connected site is overdue. */
