@@ -40,6 +40,7 @@ const cases: readonly (readonly [string, Case, string | undefined])[] = [
   ['the contents of a site that is offline', { list: [orders] }, 'beijing'],
   ['the same among many newer ones', { list: [orders, ...Array.from({ length: 500 }, (_, n) => native(`${n}`))] }, 'beijing'],
   ['the same beside copies of that site', { list: [orders, copy('beijing', 'pay')] }, undefined],
+  ['the same beside copies of those very instances', { list: [orders, copy('beijing', 'orders')] }, 'beijing'],
   ['the canary that it writes when asked', { list: [orders], answers: { beijing: claims }, later: [canaryOf('beijing')] }, 'beijing'],
   ['its contents without that canary', { list: [orders], answers: { beijing: claims } }, undefined],
   ['the contents of a site that cannot write', { list: [orders], answers: { beijing: { ...claims, showsCanary: undefined } } }, 'beijing'],
@@ -51,6 +52,7 @@ const cases: readonly (readonly [string, Case, string | undefined])[] = [
   ['our own canary', { list: [canaryOf('shanghai')] }, undefined],
   ['the canary of our own trial', { list: [copy('shanghai', 'shanghai.trial', { [stampKeys.canary]: '1' })] }, undefined],
   ['copies of our instances', { list: [copy('shanghai', 'cart')] }, ''],
+  ['copies of our instances, reported before the rest', { list: [copy('shanghai', 'cart')], later: [orders] }, 'beijing'],
   ['an echo of our instances', { list: [native('cart'), copy('shanghai', 'cart')] }, undefined],
 ];
 

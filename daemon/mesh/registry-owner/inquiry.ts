@@ -47,9 +47,8 @@ export async function findOwner(signs: Signs, inquiry: Inquiry): Promise<string 
   const answers = await inquiry.ask(question);
   // So one `syncer accept` is enough for three replicas, and a new replica needs none.
   if (answers.get(inquiry.site)?.some(({ vouches }) => vouches) === true) return undefined;
-  const named = [...answers.values()].flat().flatMap(({ alike }) => alike);
-  const suspects = suspectsOf(signs, inquiry, named);
-  if (signs.hasOurCopies) return suspects[0] ?? '';
+  const suspects = suspectsOf(signs, inquiry, namedIn(answers));
+  if (signs.hasOurCopies) return suspects[0] ?? suspectOfWhole(inquiry);
   const claiming = suspects.filter((site) => !answers.get(site)?.every(({ yields }) => yields));
   const writer = claiming.find((site) => signs.writers.has(site));
   if (writer !== undefined || claiming.length === 0) return writer;
@@ -68,6 +67,18 @@ export async function findOwner(signs: Signs, inquiry: Inquiry): Promise<string 
   return hasTwin && signs.copied.size === 0
     ? undefined
     : claiming.find((site) => !tested.includes(site));
+}
+
+function namedIn(answers: ReadonlyMap<string, readonly Answer[]>): readonly string[] {
+  return [...answers.values()].flat().flatMap(({ alike }) => alike);
+}
+
+/** A driver may report the copies in a registry before its natives, and only those tell whose it is. */
+async function suspectOfWhole(inquiry: Inquiry): Promise<string> {
+  const whole = await inquiry.read();
+  if (whole === undefined) return '';
+  const question = { sample: whole.sample, ageMs: inquiry.ageMs, wantsCanary: false };
+  return suspectsOf(whole, inquiry, namedIn(await inquiry.ask(question)))[0] ?? '';
 }
 
 /** Has a site put its canary into its own registry. Returns whether it has read it there. */
