@@ -9,7 +9,7 @@ import type { LoadedConfig } from '../load.ts';
 import { isLocked } from './diff.ts';
 import { editedText } from './edit.ts';
 import type { ConfigFile } from './file.ts';
-import { listenersOf, listenProblems } from './start-check.ts';
+import { listenersOf, listenProblems } from './listeners.ts';
 
 /** Not `cluster.port`, on which the other replicas rely. */
 const listenKeys = ['gossip.bind', 'rpc.bind', 'metrics.bind', 'ui.bind'];
