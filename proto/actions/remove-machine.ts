@@ -86,10 +86,11 @@ export const removeMachine = (name: string, fleet: Fleet) =>
         return { ...left, notes: [t('action.remove.expelled', { site }), ...left.notes], typed };
       }
       const how = withdrawing.length > 0 ? 'now' : plan.hasReplicas ? 'leases' : 'itself';
-      const own = t('action.remove.registry', { how, count: plan.withdrawn });
+      const isEmpty = how === 'now' && plan.withdrawn === 0;
+      const own = isEmpty ? [] : [t('action.remove.registry', { how, count: plan.withdrawn })];
       return {
         ...copies,
-        notes: [t('action.remove.about', { site }), own, ...copies.notes],
+        notes: [t('action.remove.about', { site }), ...own, ...copies.notes],
         warnings: edges.length > 0 ? [cutOff, ...warnings] : warnings,
         typed,
       };
