@@ -3,6 +3,7 @@
 
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
+import { needsNotice, parseQuantity } from '../../proto/text/quantity.ts';
 import {
   expandedPath,
   withoutBrackets,
@@ -14,7 +15,6 @@ import {
   wordsOf,
 } from '../../proto/text/typed-text.ts';
 import { bareSchema } from './keys.ts';
-import { parseQuantity } from './quantity.ts';
 import { callers } from './rule-schema.ts';
 import { textForms, type TextForm } from './values.ts';
 
@@ -84,8 +84,7 @@ function listOf(typed: string, element: z.ZodType, reader: Reader): unknown {
 function numberOf(typed: string, name: string, { changed }: Reader): unknown {
   const number = parseQuantity(typed, name);
   if (number === undefined) return typed;
-  // Some write a thousand as 1.000.
-  if (Number(typed) !== number || typed.endsWith('.000')) changed(typed, String(number));
+  if (needsNotice(typed)) changed(typed, String(number));
   return number;
 }
 

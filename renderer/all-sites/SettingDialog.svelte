@@ -12,6 +12,7 @@
   import type { TypedRule } from '../rules/slots.ts';
   import { fromText, kindOf, toText } from '../settings/keys.ts';
   import { helpOf, labelOf, places } from '../settings/layout.ts';
+  import { describeUnreadable } from '../settings/problem.ts';
   import ValueControl from '../settings/ValueControl.svelte';
   import { valueWords } from '../settings/value-words.ts';
 
@@ -104,7 +105,7 @@
       />
       {#if value === undefined}
         <p class="small toned" data-tone="bad" role="alert">
-          {t('ui.many.setting.unreadable', { type: kindOf(entry).type })}
+          {describeUnreadable(kindOf(entry), t)}
         </p>
       {/if}
     </div>

@@ -1,8 +1,10 @@
 <!-- Asks for confirmation before an action that is hard to undo. Its buttons are verbs. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import { language } from '../lib/language.svelte.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import Button from './Button.svelte';
+  import Toasts from './Toasts.svelte';
   import TypedConfirmation from './TypedConfirmation.svelte';
   import { isManaging, shownPlace } from '../manage/names.ts';
 
@@ -56,6 +58,22 @@
     return () => focusAgain(before);
   });
 
+  let noteId = $state(Infinity);
+  $effect(() => {
+    const entered = (noteId = untrack(() => toasts.enter()));
+    return () => toasts.leave(entered);
+  });
+
+  function confirm(): void {
+    toasts.dismissFailure();
+    onconfirm?.();
+  }
+
+  function cancel(): void {
+    toasts.dismissFailure();
+    oncancel();
+  }
+
   /** The browser returns the focus from a dialog that is closed, but not from one that is removed. */
   function focusAgain(before: Element | null): void {
     if (before instanceof HTMLElement) before.focus({ preventScroll: true });
@@ -71,15 +89,15 @@
   aria-labelledby={id}
   oncancel={(event) => {
     event.preventDefault();
-    oncancel();
+    cancel();
   }}
 >
   <form
     method="dialog"
     onsubmit={(event) => {
       event.preventDefault();
-      if (verb === undefined) oncancel();
-      else if (ready) onconfirm?.();
+      if (verb === undefined) cancel();
+      else if (ready) confirm();
     }}
   >
     <h2 {id}>
@@ -89,6 +107,7 @@
       {title}
     </h2>
     <div class="content">{@render children()}</div>
+    <Toasts dialog={noteId} />
     {#if typed !== ''}
       <TypedConfirmation
         expected={typed}
@@ -99,10 +118,10 @@
     <footer>
       {@render actions?.()}
       {#if verb === undefined}
-        <Button onclick={oncancel}>{t('ui.do.close')}</Button>
+        <Button onclick={cancel}>{t('ui.do.close')}</Button>
       {:else}
-        <Button onclick={oncancel}>{t(running ? 'ui.do.close' : 'ui.do.cancel')}</Button>
-        <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={() => onconfirm?.()}>
+        <Button onclick={cancel}>{t(running ? 'ui.do.close' : 'ui.do.cancel')}</Button>
+        <Button kind={danger ? 'danger' : 'main'} disabled={!ready} onclick={confirm}>
           {verb}
         </Button>
       {/if}

@@ -1,6 +1,7 @@
 <!-- Something that the reader should know, with what to do about it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { reveal } from '../lib/reveal.ts';
   import StateBadge from './StateBadge.svelte';
   import type { Tone } from './tone.ts';
 
@@ -14,9 +15,19 @@
     children?: Snippet;
   }
   const { tone, word, text, remedy = '', actions, children }: Props = $props();
+
+  /** The content of a dialog scrolls, and its buttons stay. */
+  function revealInDialog(notice: Element): void {
+    if (tone === 'bad' && notice.closest('dialog') !== null) reveal(notice);
+  }
 </script>
 
-<div class="notice" data-tone={tone} role={tone === 'bad' ? 'alert' : 'status'}>
+<div
+  class="notice"
+  data-tone={tone}
+  role={tone === 'bad' ? 'alert' : 'status'}
+  {@attach revealInDialog}
+>
   <span class="sign"><StateBadge {tone} {word} compact /></span>
   <div class="words">
     <p class="medium">{text}</p>

@@ -1,4 +1,4 @@
-<!-- Short notes about completed actions, below the page so that they cover nothing. Screen readers read them. -->
+<!-- Short notes about completed actions, below the page or a dialog's content, so that they cover nothing. Screen readers read them. -->
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { language } from '../lib/language.svelte.ts';
@@ -7,11 +7,13 @@
   import Button from './Button.svelte';
   import StateBadge from './StateBadge.svelte';
 
+  /** The id of the dialog that it is in. */
+  const { dialog }: { dialog?: number } = $props();
   const { t } = language;
 </script>
 
-<div class="toasts" role="status" aria-live="polite">
-  {#each toasts.list as toast (toast.id)}
+<div class="toasts" class:inset={dialog !== undefined} role="status" aria-live="polite">
+  {#each toasts.shownIn(dialog) as toast (toast.id)}
     <div class="toast">
       <StateBadge
         tone={toast.tone}
@@ -40,6 +42,15 @@
   }
   .toasts:empty {
     border: 0;
+  }
+  .inset {
+    flex: none;
+    margin-inline: calc(-1 * var(--space-6));
+    border-bottom: 1px solid var(--line);
+  }
+  /* Takes no gap of the dialog, and stays a live region. */
+  .inset:empty {
+    position: absolute;
   }
   .toast {
     display: flex;

@@ -25,5 +25,5 @@ it.each([
   });
   await copyText('44DG8-ZR000', createTranslator('en'));
   expect(field.value).toBe('44DG8-ZR000');
-  expect(toasts.list.at(-1)?.text).toBe(said);
+  expect(toasts.shownIn().at(-1)?.text).toBe(said);
 });

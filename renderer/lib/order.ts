@@ -17,6 +17,7 @@ export async function carryOut<T>(
   translate: Translate,
   said: (outcome: T) => string,
 ): Promise<boolean> {
+  toasts.dismissFailure();
   try {
     toasts.done(said(await order));
     return true;

@@ -3,6 +3,7 @@
 
 import type { Target } from '../../proto/control/transport.ts';
 import { isShown, target, targetOf } from './target.ts';
+import { toasts } from './toasts.svelte.ts';
 import { unsaved } from './unsaved.svelte.ts';
 
 export const pages = [
@@ -74,6 +75,7 @@ class Router {
       return;
     }
     const next = parseRoute(location.hash);
+    if (next.page !== this.#route.page) toasts.dismissFailure();
     if (formatRoute(next) !== formatRoute(this.#route)) this.#route = next;
   }
 

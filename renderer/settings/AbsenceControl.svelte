@@ -2,15 +2,7 @@
 <script lang="ts">
   import Choice from '../components/Choice.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import {
-    hasDuration,
-    readAbsence,
-    units,
-    writeAbsence,
-    type Absence,
-    type Unit,
-  } from './absence.ts';
-  import { unitLabel } from './value-words.ts';
+  import { absenceOf } from './keys.ts';
 
   interface Props {
     options: readonly { readonly value: string; readonly text: string }[];
@@ -18,56 +10,43 @@
     onwrite: (text: string) => void;
     id: string;
     disabled: boolean;
+    'aria-describedby': string;
+    'aria-invalid': boolean;
   }
-  const { options, text, onwrite, ...attributes }: Props = $props();
+  const { options, text, onwrite, id, 'aria-invalid': isInvalid, ...attributes }: Props = $props();
   const { t } = language;
-  /** The text has no unit while the amount is empty. */
-  let lastUnit = $state<Unit>('m');
-  const absence = $derived(readAbsence(text));
-  const unit = $derived(absence.unit ?? lastUnit);
+  const { kind, duration } = $derived(absenceOf(text));
 
-  function change(changes: Partial<Absence>): void {
-    lastUnit = changes.unit ?? unit;
-    onwrite(writeAbsence({ ...absence, unit: lastUnit, ...changes }));
-  }
+  const hasDuration = (of: string): boolean => of === 'grace' || of === 'quarantine';
+  const write = (of: string, typed: string): void => onwrite(typed === '' ? of : `${of} ${typed}`);
 
-  function choose(kind: string): void {
-    change(
-      kind === 'grace' && absence.amount === '' ? { kind, amount: '10', unit: 'm' } : { kind },
-    );
+  function choose(chosen: string): void {
+    if (chosen === 'grace') write(chosen, duration || '10m');
+    else write(chosen, hasDuration(chosen) ? duration : '');
   }
 </script>
 
-<Choice {...attributes} value={absence.kind} {options} onchange={choose} />
-{#if hasDuration(absence.kind)}
-  <div class="row">
-    <label class="row second">
-      {t('ui.settings.remove-after')}
-      <input
-        class="num"
-        inputmode="decimal"
-        value={absence.amount}
-        disabled={attributes.disabled}
-        placeholder={absence.kind === 'quarantine' ? t('ui.settings.never') : ''}
-        oninput={(event) => change({ amount: event.currentTarget.value.replace(/[^\d.]/g, '') })}
-      />
-    </label>
-    <Choice
-      aria-label={t('ui.settings.time-unit')}
-      value={unit}
-      disabled={attributes.disabled}
-      options={units.map((value) => ({ value, text: unitLabel(value, t) }))}
-      onchange={(unit: Unit) => change({ unit })}
+<Choice {id} {...attributes} value={kind} {options} onchange={choose} />
+{#if hasDuration(kind)}
+  <label class="row second">
+    {t('ui.settings.remove-after')}
+    <input
+      {...attributes}
+      aria-invalid={isInvalid}
+      autocomplete="off"
+      spellcheck="false"
+      value={duration}
+      placeholder={kind === 'quarantine' ? t('ui.settings.never') : '10m'}
+      oninput={(event) => write(kind, event.currentTarget.value)}
     />
-  </div>
+  </label>
 {/if}
 
 <style>
-  div {
+  label {
     margin-top: var(--space-1);
   }
   input {
-    width: 72px;
-    text-align: end;
+    width: 112px;
   }
 </style>

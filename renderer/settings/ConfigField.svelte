@@ -3,6 +3,7 @@
   import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Lock from '@lucide/svelte/icons/lock';
   import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
+  import { needsNotice } from '../../proto/text/quantity.ts';
   import {
     addressesKey,
     parseRegistryAddress,
@@ -18,7 +19,7 @@
   import { isPreset } from '../../proto/setup/presets.ts';
   import { helpOf, labelOf } from './layout.ts';
   import { otherPageOf } from './other-pages.ts';
-  import { describeAnswer } from './problem.ts';
+  import { describeAnswer, describeUnreadable } from './problem.ts';
   import SettingRow from './SettingRow.svelte';
   import { valueWords } from './value-words.ts';
   import ValueControl from './ValueControl.svelte';
@@ -38,17 +39,15 @@
   );
   const errors = $derived(
     draft !== undefined && 'unreadable' in draft.meaning
-      ? [{ text: unreadableText(), remedy: '' }]
-      : problems.map((problem) => describeAnswer(problem, t)),
+      ? [{ text: describeUnreadable(field, t), remedy: '' }]
+      : problems.map((problem) => describeAnswer(problem, entry.key, t)),
   );
-
-  function unreadableText(): string {
-    if (field.type !== 'number') return t('ui.settings.unreadable');
-    const expected = t(
-      field.unit === 'share' ? 'ui.settings.a-percentage' : 'config.expects.number',
-    );
-    return t('ui.wizard.wrong', { value: text, expected });
-  }
+  /** A single change is applied without a review, so the field says what it has understood. */
+  const meantJson = $derived(
+    field.type === 'number' && errors.length === 0 && needsNotice(text)
+      ? drafts.changes.find(({ key }) => key === entry.key)?.valueJson
+      : undefined,
+  );
 
   let errorList = $state<HTMLElement>();
   const row = $derived(errorList?.closest<HTMLElement>('[data-key]'));
@@ -107,6 +106,9 @@
       {#each errors as error, index (index)}
         <p class="note" data-tone="bad">{error.text} {error.remedy}</p>
       {/each}
+      {#if meantJson !== undefined}
+        <p class="quiet">{t('ui.settings.read-as', { value: valueWords(entry, meantJson, t) })}</p>
+      {/if}
     </div>
     {#if unused !== undefined}
       <p class="quiet">{t('notices.config.unused-parameters', unused)}</p>

@@ -12,7 +12,6 @@
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
-  import { describeFailure } from '../lib/failure.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { processState } from '../lib/process-state.svelte.ts';
@@ -29,8 +28,8 @@
   import { focusKey } from './focus-key.ts';
   import InForce from './InForce.svelte';
   import { isDefault } from './keys.ts';
-  import { fieldKeyOf, fieldsOf, inGroups, placeOf, sections } from './layout.ts';
-  import { describeProblem, problemKeyOf } from './problem.ts';
+  import { fieldsOf, inGroups, placeOf, sections } from './layout.ts';
+  import { describeProblem, fieldOfProblem } from './problem.ts';
   import { findSettings, rankOfKey } from './search.ts';
   import SectionList from './SectionList.svelte';
   import Tokens from './Tokens.svelte';
@@ -72,8 +71,16 @@
   /** Problems of the current file, shown here if no daemon runs that could report them. */
   let fileProblems = $state.raw<readonly ConfigProblem[]>([]);
   const problems = $derived(drafts.changes.length > 0 ? drafts.problems : fileProblems);
-  const problemsAt = (key: string | undefined): readonly ConfigProblem[] =>
-    problems.filter((problem) => fieldKeyOf(problemKeyOf(problem), shown) === key);
+  const fieldOf = (problem: ConfigProblem): string | undefined =>
+    fieldOfProblem(problem, entries, [...drafts.all.keys()]);
+  const problemsAt = (key: string): readonly ConfigProblem[] =>
+    problems.filter((problem) => fieldOf(problem) === key);
+  /** The bar with the buttons leads to those of a draft. */
+  const problemsElsewhere = $derived(
+    problems === fileProblems
+      ? problems.filter((problem) => !shown.some(({ key }) => key === fieldOf(problem)))
+      : [],
+  );
   const isDown = $derived(
     processState.process?.state === 'stopped' || processState.process?.state === 'failed',
   );
@@ -158,13 +165,10 @@
       onretry={() => void config.refresh()}
     />
   {/if}
-  {#each problemsAt(undefined) as problem, index (index)}
+  {#each problemsElsewhere as problem, index (index)}
     <Notice tone="bad" word={stateLabel('error')} {...describeProblem(problem, t)} />
   {/each}
   {#if fileProblems.length > 0}<FileProblem onended={() => void readFile()} />{/if}
-  {#if drafts.error !== undefined}
-    <Notice tone="bad" word={stateLabel('error')} {...describeFailure(drafts.error, t)} />
-  {/if}
 
   <div class="body">
     <SectionList current={section} setCount={set.length} />
@@ -200,7 +204,7 @@
       {/each}
     </div>
   </div>
-  <ApplyBar version={config.value?.version ?? ''} {onapplied} />
+  <ApplyBar version={config.value?.version ?? ''} {fieldOf} {onapplied} />
 </Page>
 
 <style>

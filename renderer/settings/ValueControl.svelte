@@ -91,7 +91,7 @@
     rows={Math.min(maxRows, (text || placeholder).split('\n').length)}></textarea>
 {:else if field.type === 'number'}
   <div class="row">
-    <input class="number num" inputmode="decimal" autocomplete="off" {...typed} />
+    <input class="number num" autocomplete="off" {...typed} />
     <span class="quiet">{unitLabel(field.unit, t)}</span>
   </div>
 {:else}

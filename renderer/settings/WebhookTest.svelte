@@ -32,7 +32,7 @@
 
 <div class="test">
   <div class="tools">
-    <Button does="testWebhooks" icon={Send} disabled={drafts.unreadable > 0} onclick={send}>
+    <Button does="testWebhooks" icon={Send} disabled={drafts.unreadable.length > 0} onclick={send}>
       {t('ui.settings.test.send')}
     </Button>
     <span class="small quiet">{t('ui.settings.test.about')}</span>

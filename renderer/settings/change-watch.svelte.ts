@@ -112,9 +112,9 @@ export async function undoWatched(host: Host): Promise<EarlierChange | undefined
   const { entries = [] } = (await daemon.activity(filter).catch(() => undefined)) ?? {};
   const { change, node } = entries.find((one) => version && one.change?.version === version) ?? {};
   if (change !== undefined) return { change, node };
-  toasts.failed(language.t('ui.watch.not-last'), language.t('ui.watch.not-last-remedy'));
   changeWatch.end();
   router.go('activity');
+  toasts.failed(language.t('ui.watch.not-last'), language.t('ui.watch.not-last-remedy'));
   return undefined;
 }
 

@@ -60,9 +60,9 @@ class Drafts {
     });
   }
 
-  /** The number of fields whose text cannot be parsed. */
-  get unreadable(): number {
-    return this.all.size - this.changes.length;
+  /** The keys of the fields whose text cannot be parsed. */
+  get unreadable(): readonly string[] {
+    return [...this.all].flatMap(([key, { meaning }]) => ('unreadable' in meaning ? key : []));
   }
 
   write(entry: ConfigEntry, text: string): void {

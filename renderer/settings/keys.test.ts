@@ -2,9 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
-import { readAbsence, writeAbsence } from './absence.ts';
 import { fromText, kindOf, toText } from './keys.ts';
+import { valueWords } from './value-words.ts';
 import { isPreset } from '../../proto/setup/presets.ts';
+import { createTranslator } from '../../proto/text/translate.ts';
 
 const of = (type: string, unit = '') => ConfigField.create({ type, unit });
 const guessed = (key: string, value: unknown) =>
@@ -90,12 +91,39 @@ describe('a key of the configuration as a field', () => {
 });
 
 it.each([
-  ['keep', 'keep'],
-  ['quarantine', 'quarantine'],
-  ['grace 120s', 'grace 120s'],
-  ['Grace 1h30m', 'grace 90m'],
-  ['quarantine 2 hours', 'quarantine 2h'],
-  ['grace 10 分钟', 'grace 10m'],
-])('reads the policy “%s” into the inputs of its field', (text, written) => {
-  expect(writeAbsence(readAbsence(text))).toBe(written);
+  ['guard.count', '', '1,000', '1000'],
+  ['guard.count', '', '1 000', '1000'],
+  ['guard.windowSeconds', 's', '2m', '120'],
+  ['guard.windowSeconds', 's', '10 分钟', '600'],
+  ['registry.pollMinMs', 'ms', '1.5s', '1500'],
+  ['registry.options.requestTimeoutMs', 'ms', '10 s', '10000'],
+  ['log.fileMaxMb', 'MB', '1 GB', '1024'],
+  ['guard.share', 'share', '20 percent', '0.2'],
+  ['guard.share', 'share', '２０％', '0.2'],
+  ['guard.share', 'share', '0,5', '0.005'],
+  ['guard.share', 'share', '1,5', undefined],
+  ['guard.count', '', '1,5', undefined],
+  ['guard.count', '', '2m', undefined],
+])('reads a number as a file does: %s (%s) of “%s”', (key, unit, text, valueJson) => {
+  const meaning = valueJson === undefined ? { unreadable: true } : { valueJson };
+  expect(fromText(of('number', unit), text, key)).toEqual(meaning);
 });
+
+it.each([
+  ['keep', 'Keep its copies'],
+  ['quarantine', 'Mark its copies out of service'],
+  ['grace 90s', 'Remove its copies after 90 s'],
+  ['Grace 1h30m', 'Remove its copies after 90 min'],
+  ['grace 1.5 hours', 'Remove its copies after 90 min'],
+  ['grace 10 分钟', 'Remove its copies after 10 min'],
+])('reads the policy “%s”', (text, words) => {
+  const entry = ConfigEntry.create({ key: 'rules.absence', field: of('absence') });
+  const valueJson = JSON.stringify(text);
+  expect(fromText(of('absence'), text)).toEqual({ valueJson });
+  expect(valueWords(entry, valueJson, createTranslator('en'))).toBe(words);
+});
+
+it.each(['grace', 'grace 1,5', 'grace 1,5h', 'grace 10', 'quarantine -5m'])(
+  'guesses no duration for “%s”',
+  (text) => expect(fromText(of('absence'), text)).toEqual({ unreadable: true }),
+);

@@ -4,7 +4,8 @@ import { stringify } from 'yaml';
 import { parseLimited } from '../../proto/text/yaml-limits.ts';
 import type { ConfigEntry } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { ConfigField } from '../../proto/gen/syncer/control/v1/settings.ts';
-import { withPlainSigns } from '../../proto/text/typed-text.ts';
+import { durationMs } from '../../proto/text/duration.ts';
+import { parseQuantity } from '../../proto/text/quantity.ts';
 import { withTypedDigits } from '../../proto/text/typed-yaml.ts';
 import { isPreset } from '../../proto/setup/presets.ts';
 
@@ -59,17 +60,31 @@ export function fromText({ type, unit }: ConfigField, text: string, key = ''): M
   }
   if (trimmed === '') return { valueJson: undefined };
   if (type === 'structure') return fromYaml(text, key);
-  if (type === 'number') return fromNumber(withPlainSigns(trimmed), unit);
+  if (type === 'number') return fromNumber(trimmed, unit, key);
+  if (type === 'absence' && lacksDuration(trimmed)) return { unreadable: true };
   return { valueJson: JSON.stringify(type === 'boolean' ? trimmed === 'true' : trimmed) };
 }
 
-function fromNumber(text: string, unit: string): Meaning {
-  const number = Number(unit === 'share' ? text.replace(/(?<=\d) ?%$/, '') : text);
-  if (!Number.isFinite(number)) return { unreadable: true };
+function fromNumber(text: string, unit: string, key: string): Meaning {
+  const number = parseQuantity(text, key);
+  if (number === undefined) return { unreadable: true };
   if (unit !== 'share') return { valueJson: String(number) };
+  // The field has a percent sign beside it, so a number without one is in percent, too.
+  const share = /[%％]|percent|pct/i.test(text) ? number : number / 100;
   // The daemon would name the limits as 0 and 1.
-  if (number < 0 || number > 100) return { unreadable: true };
-  return { valueJson: String(rounded(number / 100)) };
+  if (share < 0 || share > 1) return { unreadable: true };
+  return { valueJson: String(rounded(share)) };
+}
+
+/** Splits the policy for a silent site, such as `grace 10m`. The duration stays as it is typed. */
+export function absenceOf(text: string): { readonly kind: string; readonly duration: string } {
+  const [, kind = '', duration = ''] = /^\s*(\S*) ?(.*)$/s.exec(text) ?? [];
+  return { kind: kind.toLowerCase(), duration };
+}
+
+function lacksDuration(text: string): boolean {
+  const { kind, duration } = absenceOf(text);
+  return (kind === 'grace' || duration !== '') && durationMs(duration) === undefined;
 }
 
 /** Removes the error of binary fractions: 0.07 * 100 is 7.000000000000001. */

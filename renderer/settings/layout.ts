@@ -115,7 +115,10 @@ export function fieldsOf(
 }
 
 /** Returns the field that shows a problem with `key`, such as `gossip.join` for `gossip.join[1]`. */
-export function fieldKeyOf(key: string, fields: readonly ConfigEntry[]): string | undefined {
+export function fieldKeyOf(
+  key: string,
+  fields: readonly Pick<ConfigEntry, 'key'>[],
+): string | undefined {
   const isWithin = (outer: string): boolean =>
     key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length));
   return (fields.find((field) => field.key === key) ?? fields.find((field) => isWithin(field.key)))

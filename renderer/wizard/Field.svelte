@@ -1,9 +1,11 @@
 <!-- A field of the wizard. If a flag or a variable fixes its key, the field is only shown. -->
 <script lang="ts">
-  import type { ComponentProps } from 'svelte';
+  import { untrack, type ComponentProps } from 'svelte';
   import { flagsOf } from '../../proto/flags.ts';
   import TextField from '../components/TextField.svelte';
   import { language } from '../lib/language.svelte.ts';
+  import { describeAnswer, isNoAddress } from '../settings/problem.ts';
+  import Checked from './Checked.svelte';
   import { draft } from './draft.svelte.ts';
 
   interface Props extends ComponentProps<typeof TextField> {
@@ -12,8 +14,17 @@
     /** The key of this syncer that it is about. */
     key?: string | undefined;
   }
-  let { value = $bindable(), key = '', hint = '', ...field }: Props = $props();
+  let { value = $bindable(), key = '', hint = '', children, ...field }: Props = $props();
   const lock = $derived(draft.lockOf(key));
+  const problems = $derived(
+    draft.problems.filter((problem) => draft.fieldOf(problem) === key && !isNoAddress(problem)),
+  );
+  $effect(() => {
+    const shown = key;
+    if (shown === '') return undefined;
+    untrack(() => draft.shownKeys.add(shown));
+    return () => draft.shownKeys.delete(shown);
+  });
 </script>
 
 <TextField
@@ -22,4 +33,9 @@
   flag={flagsOf(key)[0]}
   disabled={lock !== undefined}
   hint={lock === undefined ? hint : language.t('ui.settings.locked', { source: lock })}
-/>
+>
+  {#each problems as problem, index (index)}
+    <Checked tone="bad" {...describeAnswer(problem, key, language.t)} />
+  {/each}
+  {@render children?.()}
+</TextField>

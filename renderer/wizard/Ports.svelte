@@ -18,6 +18,7 @@
     { field: 'bind', key: 'gossip.bind' },
     { field: 'rpc', key: 'rpc.bind' },
   ] as const;
+  const folded = new Set<unknown>([...ports.map(({ key }) => key), 'gossip.advertise']);
   const probe = new Probe((address) => (desktop ?? daemon).probeListen({ address }));
 
   const portOf = (address: string): string => address.trim().replace(/^.*:/, '');
@@ -42,7 +43,8 @@
 
   let open = $state(router.get('open') === 'ports');
   $effect(() => {
-    if (draft.checks.ports === 'failed') open = true;
+    const isWrong = draft.problems.some((one) => folded.has(draft.fieldOf(one)));
+    if (draft.checks.ports === 'failed' || isWrong) open = true;
   });
 </script>
 

@@ -4,7 +4,7 @@
   import FileProblem from '../settings/FileProblem.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { describeAnswer, isNoAddress } from '../settings/problem.ts';
+  import { describeProblem } from '../settings/problem.ts';
   import Checked from './Checked.svelte';
   import { draft, type Step } from './draft.svelte.ts';
 
@@ -20,7 +20,7 @@
   const { step, title, sentence, onsubmit, children, footer }: Props = $props();
   const { t } = language;
   const { daemon } = getHost();
-  const problems = $derived(draft.problemsOf(step).filter((problem) => !isNoAddress(problem)));
+  const problems = $derived(draft.problemsOf(step).filter((problem) => !draft.fieldOf(problem)));
   const id = $props.id();
 
   /** A choice that is made already may still lack its text. The last step asks nothing, and is read from its heading. */
@@ -54,7 +54,7 @@
   </div>
   <div class="problems" aria-live="polite">
     {#each problems as problem, index (index)}
-      <Checked tone="bad" {...describeAnswer(problem, t)} />
+      <Checked tone="bad" {...describeProblem(problem, t)} />
     {/each}
     {#if problems.some(({ code }) => code.startsWith('config.file-'))}
       <FileProblem onended={() => void draft.check(daemon)} />

@@ -1,13 +1,14 @@
 // The answers in the wizard. They last as long as the page, so that people can return to any step.
 // Nothing is written before the last step.
 
+import { SvelteSet } from 'svelte/reactivity';
 import type { ConfigEntry, ConfigProblem } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
 import type { ProbeResult } from '../../proto/probes/result.ts';
 import { parseRegistryAddress } from '../../proto/text/registry-address.ts';
 import type { Change } from '../settings/drafts.svelte.ts';
 import { isPreset } from '../../proto/setup/presets.ts';
-import { problemKeyOf } from '../settings/problem.ts';
+import { fieldOfProblem, problemKeyOf } from '../settings/problem.ts';
 import { readAddresses, readInviteCode } from './invitation.ts';
 import type { Check } from './probe.svelte.ts';
 import { noRegistry } from '../../proto/status/workstation.ts';
@@ -264,6 +265,16 @@ class Draft {
       const key = problemKeyOf(problem);
       return (placeOf.find(([prefix]) => key.startsWith(prefix))?.[1] ?? place) === place;
     });
+  }
+
+  /** The keys that have a field on the screen. */
+  readonly shownKeys = new SvelteSet<string>();
+
+  /** Returns the field on the screen at which a problem stands, if there is one. */
+  fieldOf(problem: ConfigProblem): string | undefined {
+    const fields = [...this.shownKeys].map((key) => ({ key }));
+    const changed = this.changes.map(({ key }) => key);
+    return fieldOfProblem(problem, fields, changed);
   }
 
   /** Passes if all that can be tried in a step has. */

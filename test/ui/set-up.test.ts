@@ -190,7 +190,7 @@ it('names what is no number, and goes on watching a change on other pages', asyn
   const { page, visit } = await open('calm', 'settings?key=guard.count');
   const field = page.locator('.field', { hasText: 'guard.count' }).locator('input');
   await field.fill('many');
-  await page.getByText('many is not valid: it must be a number.').waitFor();
+  await page.getByText('Enter a number').waitFor();
   await field.fill('８０');
   await page.getByRole('button', { name: 'Apply', exact: true }).click();
   const note = page.locator('main').getByText('Applied.', { exact: true });

@@ -58,7 +58,7 @@ it('checks a setting while it is typed, applies it, and undoes it', async ({ ope
   const field = page.getByLabel('Number of copies');
   await eventually(() => field.evaluate((input) => input.matches(':focus'))).toBe(true);
   await field.fill('many');
-  await page.getByText('many is not valid: it must be a number.').waitFor();
+  await page.getByText('Enter a number').waitFor();
   // In a low and narrow window, too, nothing is beside the page or behind the bar with the buttons.
   await page.setViewportSize({ width: 700, height: 480 });
   await field.fill('');
@@ -155,7 +155,9 @@ it('finds settings, offers a control that suits each, and reviews them in words'
   await page.getByRole('searchbox', { name: 'Search settings' }).fill('copies');
   await page.getByLabel('Share of copies').fill('35');
   await page.getByLabel('When a site is silent').selectOption('Remove its copies later');
-  await page.getByLabel('Unit of time').selectOption('h');
+  await page.getByLabel('Remove after').pressSequentially(' 1,5');
+  await page.getByText('Enter a duration with its unit').waitFor();
+  await page.getByLabel('Remove after').fill('10 hours');
   expect(await axeFindings(page)).toEqual([]);
 
   // The mode has no field: choosing `cluster` before two more machines run would stop the synchronisation.

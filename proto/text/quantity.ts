@@ -1,8 +1,8 @@
 // Reads numbers as people type them: `1_000`, `20%`, or with a unit if the name of the key contains one
 // (`windowSeconds: 2m`, `fileMaxMb: 1 GB`).
 
-import { durationMs } from '../../proto/text/duration.ts';
-import { withoutQuotes, withPlainSigns } from '../../proto/text/typed-text.ts';
+import { durationMs } from './duration.ts';
+import { withoutQuotes, withPlainSigns } from './typed-text.ts';
 
 const megabytes: Readonly<Record<string, number>> = { k: 1 / 1_024, m: 1, g: 1_024, t: 1_048_576 };
 
@@ -32,4 +32,9 @@ export function parseQuantity(typed: string, name: string): number | undefined {
   if (ms === undefined) return undefined;
   if (/seconds$/i.test(name)) return ms / 1_000;
   return /ms$/i.test(name) ? ms : undefined;
+}
+
+/** Whether a person should be told how `typed` was read. Some write a thousand as 1.000. */
+export function needsNotice(typed: string): boolean {
+  return !Number.isFinite(Number(typed)) || typed.endsWith('.000');
 }
