@@ -50,14 +50,21 @@ export class SyncerError extends Error {
   }
 }
 
-/** Returns the error for an argument of a request or command that cannot be used. */
+/**
+ * Returns the error for an argument of a request or command that cannot be used. For what people type into a form,
+ * `expected` is a message, which each reader gets in their language.
+ */
 export function wrongArgument(
   argument: string,
   value: string | number,
-  expected: string,
+  expected: string | { readonly key: MessageKey },
   cause?: unknown,
 ): SyncerError {
-  return new SyncerError('request.wrong-argument', { argument, value, expected }, cause);
+  const words =
+    typeof expected === 'string'
+      ? { expected }
+      : { expected: english(expected.key), expects: JSON.stringify(expected) };
+  return new SyncerError('request.wrong-argument', { argument, value, ...words }, cause);
 }
 
 /** Names that remedies have in commands to copy. A shell would take one with blanks apart. */

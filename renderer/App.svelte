@@ -22,6 +22,7 @@
   import { target } from './lib/target.ts';
   import DiscardDialog from './manage/DiscardDialog.svelte';
   import PageView from './PageView.svelte';
+  import { samples } from './samples/samples.svelte.ts';
   import SamplesBar from './samples/SamplesBar.svelte';
   import { isOffered, workstationHome } from './shell/navigation.ts';
   import Sidebar from './shell/Sidebar.svelte';
@@ -34,7 +35,6 @@
 
   /** The wizard has a frame of its own. */
   const isAlone = $derived(router.route.page === 'wizard');
-  const demo = $derived(daemonState.state?.demo);
   let main = $state<HTMLElement>();
 
   onMount(() => {
@@ -82,6 +82,12 @@
     if (!isOffered(router.route.page)) router.replace({ page: workstationHome, query: {} });
   });
 
+  const connection = $derived(daemonState.connection.state);
+  $effect(() => {
+    dependOn(connection);
+    untrack(() => void samples.refresh());
+  });
+
   // A new page starts at the top, also for screen readers.
   let shown: Page | undefined;
   $effect(() => {
@@ -116,7 +122,7 @@
 <div class="app" class:alone={isAlone}>
   {#if !isAlone}<Sidebar />{/if}
   <div class="frame">
-    {#if demo !== undefined}<SamplesBar {demo} />{/if}
+    {#if samples.demo !== undefined}<SamplesBar demo={samples.demo} />{/if}
     {#if !isAlone}<TopBar /><WhyBox />{/if}
     <main id="main" tabindex="-1" bind:this={main}>
       <!-- An error on one page must not take the others away. -->

@@ -24,7 +24,7 @@ export async function renameSite(
 ): Promise<void> {
   const { config, input, logger } = context;
   if (poolName.safeParse(name).data !== name)
-    throw wrongArgument('name', name, '1 … 128 bytes, without spaces at the ends');
+    throw wrongArgument('name', name, { key: 'config.expects.new-name' });
   const obstacle = findObstacle(context, parts, name);
   if (obstacle !== undefined) {
     throw new SyncerError('pool.cannot-rename', { name: shellWord(name), sites: '', ...obstacle });

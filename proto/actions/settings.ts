@@ -4,6 +4,8 @@ import { listOf } from '../control/held-facts.ts';
 import { errorMessage } from '../error-message.ts';
 import { describeError, isErrorCode, type SyncerError } from '../errors.ts';
 import type { ApplyConfigResponse } from '../gen/syncer/control/v1/control.ts';
+import type { AddressCheck } from '../gen/syncer/control/v1/settings.ts';
+import { pagePathOf } from '../text/registry-address.ts';
 import type { Translate } from '../text/translate.ts';
 import { codeOf, defineAction, type Report, type Site, type Summary } from './action.ts';
 import { amountsOf, describeConsequences, problemLines } from './settings-effects.ts';
@@ -85,7 +87,7 @@ export function describeSettings(
     machines.flatMap(({ node, verdict: { trial, own } }) =>
       ((trial ?? own)?.checks ?? [])
         .filter(({ result }) => (result === 'failed') === isFailed)
-        .map((check) => at(node)(t('remote.check', { ...check }))),
+        .map((check) => at(node)(checkText(check, t))),
     );
   const { lines, warnings, ...rest } = describeConsequences(plan, t);
   // A list of rules is too long for a line, and the warnings say what it loses.
@@ -182,4 +184,11 @@ function hasValues({ config, changes }: Machine): boolean {
     const [entry] = entriesOf(config, key);
     return entry?.field?.secret !== true && entry?.valueJson === valueJson;
   });
+}
+
+function checkText(check: AddressCheck, t: Translate): string {
+  const text = t('remote.check', { ...check });
+  const [first = ''] = check.address.split(', ');
+  const page = check.detail.includes('HTTP 404') ? pagePathOf(first) : undefined;
+  return page === undefined ? text : `${text}. ${t('doctor.remedy.registry-path', page)}`;
 }

@@ -1,7 +1,7 @@
 // Converts errors for the page, and validates its requests.
 
 import type { z } from 'zod';
-import { asSyncerError, wrongArgument } from '../errors.ts';
+import { asSyncerError, SyncerError, wrongArgument } from '../errors.ts';
 import type { RemoteFailure } from './verbs.ts';
 
 /** Returns what the page is told of a thrown value: a code, its parameters, an English text. */
@@ -14,7 +14,7 @@ export function remoteFailure(thrown: unknown): RemoteFailure {
   return { code, parameters: Object.fromEntries(plain) as RemoteFailure['parameters'], message };
 }
 
-/** Returns a checked request. Throws `request.wrong-argument` with the path of the first error. */
+/** Returns a checked request. Throws `request.wrong-argument` or `request.too-long` with the path of the first error. */
 export function parseRequest<Request>(
   name: string,
   schema: z.ZodType<Request>,
@@ -25,11 +25,22 @@ export function parseRequest<Request>(
   const parsed = schema.safeParse(payload);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  throw wrongArgument(
-    [name, ...(issue?.path.map(String) ?? [])].join('.'),
-    typeof payload,
-    issue?.message ?? 'another shape',
-  );
+  const path = issue?.path ?? [];
+  const field = [name, ...path.map(String)].join('.');
+  const value = path.reduce((inner, step): unknown => Reflect.get(Object(inner), step), payload);
+  if (issue?.code === 'too_big' && (typeof value === 'string' || Array.isArray(value))) {
+    const limit = Number(issue.maximum);
+    throw new SyncerError('request.too-long', { field, length: value.length, limit });
+  }
+  throw wrongArgument(field, shown(value), issue?.message ?? 'another shape');
+}
+
+/** A text may be a secret, so only its kind is named. */
+function shown(value: unknown): string {
+  if (typeof value === 'string') return value === '' ? 'empty' : 'this text';
+  if (typeof value === 'number' || typeof value === 'boolean') return String(value);
+  if (value === undefined || value === null) return 'missing';
+  return Array.isArray(value) ? 'this list' : 'this object';
 }
 
 /** More than any request may have. A schema checks every entry of a list before its length, which takes seconds. */

@@ -3,6 +3,7 @@
 
 import {
   accountKey,
+  pagePathOf,
   parseRegistryAddress,
   passwordKey,
   usualPorts,
@@ -71,5 +72,6 @@ async function registriesAt(
 function near(address: string): readonly string[] {
   const { origin, protocol } = new URL(address);
   const otherScheme = address.replace(protocol, protocol === 'http:' ? 'https:' : 'http:');
-  return [origin.replace(/:9848$/, ':8848'), otherScheme].filter((other) => other !== address);
+  const api = pagePathOf(address)?.instead ?? origin;
+  return [api.replace(/:9848$/, ':8848'), otherScheme].filter((other) => other !== address);
 }

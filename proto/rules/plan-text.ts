@@ -219,6 +219,7 @@ export function warningText(
 ): string {
   if (kind === 'shadowed') return t('ui.rules.warning.shadowed', { earlier: earlier + 1 });
   if (kind === 'wider') return t('ui.rules.warning.wider', { earlier: earlier + 1, value });
+  if (kind === 'own') return t('ui.rules.warning.own', { value });
   if (kind !== 'name') return t('ui.rules.warning.idle');
   if (/[*?]/.test(value)) return t('ui.rules.warning.pattern', { value });
   if (field === 'environment' && value === '') return t('ui.rules.warning.no-environment');

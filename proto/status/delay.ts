@@ -16,3 +16,11 @@ export function oldDelay(lag: Peer['lag'], nowMs: number): OldDelay | undefined 
   if (ms === undefined || atMs === undefined) return undefined;
   return p50Ms === undefined || nowMs - atMs > currentMs ? { ms, atMs } : undefined;
 }
+
+/** Returns the sites whose delay counts for the headline. One without instances sends only canaries, which no caller waits for. */
+export function withCopies<Site extends { readonly copies: number }>(
+  sites: readonly Site[],
+): readonly Site[] {
+  const some = sites.filter(({ copies }) => copies > 0);
+  return some.length > 0 ? some : sites;
+}

@@ -2,7 +2,13 @@
 // `defaultZone` with a login, ZooKeeper's connect string. What is no address stays in the list, for the caller to refuse.
 
 import { redact, redacted } from './redact.ts';
-import { withDefaultPort, withoutQuotes, withPlainScheme, wordsOf } from './typed-text.ts';
+import {
+  withDefaultPort,
+  withoutQuotes,
+  withPlainScheme,
+  withScheme,
+  wordsOf,
+} from './typed-text.ts';
 
 export const addressesKey = 'registry.addresses';
 export const accountKey = 'registry.credentials.account';
@@ -122,6 +128,16 @@ export function parseRegistryAddress(typed: string, givenKind = ''): RegistryAdd
 export function unusedParameters({ unused }: RegistryAddress) {
   if (unused.length === 0) return undefined;
   return { names: unused.join(', ') };
+}
+
+/** For an address that may be copied from a registry's web page, returns its path and the usual address of the API. */
+export function pagePathOf(address: string): { path: string; instead: string } | undefined {
+  const url = URL.parse(withScheme(address));
+  const path = url === null ? '' : (url.pathname + url.hash).replace(/\/+$/, '');
+  const api = /^\/(?:nacos|eureka(?:\/v2)?)(?=\/|$)/.exec(path)?.[0] ?? '';
+  if (url === null || path === api) return undefined;
+  // The web page of a ServiceCenter has a port of its own.
+  return { path, instead: url.origin.replace(/:30103$/, ':30100') + api };
 }
 
 /** Returns the logins in a text, as they are written there. */

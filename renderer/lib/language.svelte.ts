@@ -14,6 +14,7 @@ import { isolated } from './isolated.ts';
 import { loadPart } from './load-part.ts';
 import { noteFailure } from './order.ts';
 import { target } from './target.ts';
+import { inWindowWords } from './window-words.ts';
 
 const catalogues: Readonly<Record<Locale, () => Promise<{ default: Catalogue }>>> = {
   en: () => Promise.resolve({ default: englishCatalogue }),
@@ -22,7 +23,7 @@ const catalogues: Readonly<Record<Locale, () => Promise<{ default: Catalogue }>>
 
 class Language {
   #locale = $state<Locale>('en');
-  #translate = $state.raw(translatorOf('en', englishCatalogue));
+  #translate = $state.raw(inWindowWords(translatorOf('en', englishCatalogue)));
   #wanted: Locale = 'en';
 
   get locale(): Locale {
@@ -36,7 +37,7 @@ class Language {
     try {
       const catalogue = await loadPart(catalogues[locale]());
       if (locale !== this.#wanted || locale === this.#locale) return;
-      this.#translate = translatorOf(locale, catalogue.default);
+      this.#translate = inWindowWords(translatorOf(locale, catalogue.default));
       this.#locale = locale;
       document.documentElement.lang = locale;
     } catch (error) {

@@ -6,8 +6,8 @@
   import { language } from '../lib/language.svelte.ts';
   import Field from '../wizard/Field.svelte';
   import RegistryField from '../wizard/RegistryField.svelte';
-  import Outcome from './Outcome.svelte';
-  import { Step } from './step.svelte.ts';
+  import Outcome from '../components/Outcome.svelte';
+  import { Step } from '../lib/step.svelte.ts';
 
   interface Props {
     /** The name of this site's registry. */

@@ -1,5 +1,6 @@
 // The figures of the overview that are derived from the states of the sites.
 
+import { withCopies } from '../../proto/status/delay.ts';
 import { worstFirst, type Direction, type SiteState } from '../../proto/status/site-state.ts';
 
 /** Returns how many sites are in each state other than in sync, the worst first. */
@@ -17,6 +18,9 @@ export function keptCopies(sites: readonly SiteState[]): number {
     .reduce((sum, { copies, held }) => sum + Math.max(0, copies - held), 0);
 }
 
+const senders = (sites: readonly SiteState[]) =>
+  withCopies(sites.map((site) => ({ ...site, copies: site.peer?.copies ?? 0 })));
+
 export interface Delay {
   /** Of the site with the highest median: an average would hide a slow site. */
   readonly medianMs: number;
@@ -29,7 +33,7 @@ export interface Delay {
 
 /** Returns the delay of the changes that arrive here, or `undefined` if none was measured. */
 export function delayOf(sites: readonly SiteState[]): Delay | undefined {
-  const lags = sites.flatMap(({ inward, peer }) =>
+  const lags = senders(sites).flatMap(({ inward, peer }) =>
     inward.delayMs === undefined ? [] : (peer?.lag ?? []),
   );
   if (lags.length === 0) return undefined;
@@ -44,5 +48,7 @@ export function delayOf(sites: readonly SiteState[]): Delay | undefined {
 
 /** Returns the delay of the last change that has arrived here, while all streams are quiet. */
 export function lastDelayOf(sites: readonly SiteState[]): Direction['lastDelay'] {
-  return sites.flatMap(({ inward }) => inward.lastDelay ?? []).sort((a, b) => b.atMs - a.atMs)[0];
+  return senders(sites)
+    .flatMap(({ inward }) => inward.lastDelay ?? [])
+    .sort((a, b) => b.atMs - a.atMs)[0];
 }

@@ -123,6 +123,7 @@ it('takes tags, ports and numbers as they are typed', () => {
   });
   const ports = ['endpoints', 0, 'ports'];
   expect(typedText(withText(rule, ports, '80:8080，443=8443'), ports)).toBe('80=8080, 443=8443');
+  expect(typedText(withText(rule, ports, '80=81=82'), ports)).toBe('80=81=82');
   expect(withText(rule, ['reserve'], '3').reserve).toBe(3);
   expect(withText(rule, ['merge'], 'false').merge).toBe(false);
   expect(withText(rule, ['match', 'version'], '1.10').match).toMatchObject({ version: '1.10' });

@@ -69,7 +69,9 @@ export function withText(rule: TypedRule, path: Path, text: string): TypedRule {
     );
   }
   if (path.at(-1) === 'ports') {
-    const pairs = text.split(/[,，]/).map((pair) => pair.split(/[=:→]/).map((port) => port.trim()));
+    const pairs = text
+      .split(/[,，]/)
+      .map((pair) => pair.split(/[=:→](.*)/).map((port) => port.trim()));
     return withValue(
       rule,
       path,

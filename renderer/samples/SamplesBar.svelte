@@ -7,11 +7,13 @@
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
   import { noteFailure } from '../lib/order.ts';
-  import { router } from '../lib/router.svelte.ts';
+  import { formatRouteAt, router, type Route } from '../lib/router.svelte.ts';
+  import { target } from '../lib/target.ts';
+  import { samples } from './samples.svelte.ts';
 
   const { demo }: { demo: Demo } = $props();
   const { t } = language;
-  const { daemon, shell } = getHost();
+  const { shell } = getHost();
   let isBusy = $state(false);
 
   const actions: readonly DemoAction[] = $derived([
@@ -30,9 +32,12 @@
   async function take(action: DemoAction): Promise<void> {
     isBusy = true;
     try {
-      const text = (await daemon.changeDemo({ action })).demo?.lastInstance ?? '';
-      if (text === '') router.go(action.endsWith('-site') ? 'all-sites' : 'overview');
-      else router.go('instances', { text });
+      const text = (await samples.change(action))?.lastInstance ?? '';
+      const route: Route =
+        text === ''
+          ? { page: action.endsWith('-site') ? 'all-sites' : 'overview', query: {} }
+          : { page: 'instances', query: { text } };
+      router.visit(formatRouteAt(undefined, route));
     } catch (error) {
       noteFailure(error, t);
     }
@@ -46,7 +51,7 @@
     {#each actions as action, index (index)}
       <Button
         size="low"
-        does="changeDemo"
+        does={target === undefined ? 'changeDemo' : undefined}
         disabled={isBusy || (wayBack !== '' && action !== wayBack)}
         onclick={() => void take(action)}
       >

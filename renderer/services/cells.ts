@@ -95,7 +95,12 @@ export function exportColumns(sites: readonly string[], t: Translate): ExportCol
       title: t('ui.column.version'),
       value: (row) => row.versions.map(({ version }) => version),
     },
-    { id: 'health', title: t('ui.services.health'), value: (row) => row.health },
+    {
+      id: 'health',
+      title: t('ui.services.health'),
+      value: ({ health }) => t('ui.services.health-word', { health: health.replace('-', '_') }),
+      json: (row) => row.health,
+    },
     { id: 'found', title: t('ui.services.found-here'), value: (row) => foundText(row, t) },
     { id: 'instances', title: t('ui.column.instances'), value: (row) => row.instances },
     { id: 'up', title: t('ui.services.up'), value: (row) => row.up },

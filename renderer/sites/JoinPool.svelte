@@ -2,10 +2,12 @@
 <script lang="ts">
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
+  import Outcome from '../components/Outcome.svelte';
   import Switch from '../components/Switch.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { carryOut } from '../lib/order.ts';
+  import { Step } from '../lib/step.svelte.ts';
+  import { toasts } from '../lib/toasts.svelte.ts';
   import CodeField from '../wizard/CodeField.svelte';
   import { readInviteCode } from '../wizard/invitation.ts';
 
@@ -16,21 +18,23 @@
   let typed = $state('');
   let confirmedCode = $state<string>();
   let leavePool = $state(false);
-  let busy = $state(false);
+  const step = new Step();
   /** Nobody joins before they have seen whom. */
-  const isReady = $derived(!busy && confirmedCode === readInviteCode(typed));
+  const isReady = $derived(!step.isBusy && confirmedCode === readInviteCode(typed));
 
   async function join(): Promise<void> {
     if (!isReady) return;
-    busy = true;
     const request = { code: readInviteCode(typed), ...(leavePool && { leavePool }) };
-    const isIn = await carryOut(daemon.joinPool(request), t, ({ site, newAddress: address }) =>
-      address === undefined
-        ? t('ui.invite.joined', { site })
-        : t('cli.say.join-new-address', { site, address }),
+    await step.run(
+      daemon.joinPool(request).then(({ site, newAddress: address }) => {
+        toasts.done(
+          address === undefined
+            ? t('ui.invite.joined', { site })
+            : t('cli.say.join-new-address', { site, address }),
+        );
+        typed = '';
+      }),
     );
-    busy = false;
-    if (isIn) typed = '';
   }
 </script>
 
@@ -46,9 +50,10 @@
       <CodeField bind:value={typed} onconfirmed={(code: string) => (confirmedCode = code)} />
     </div>
     <Button size="high" does="joinPool" disabled={!isReady} onclick={() => void join()}>
-      {busy ? t('ui.invite.joining') : t('ui.invite.join')}
+      {step.isBusy ? t('ui.invite.joining') : t('ui.invite.join')}
     </Button>
   </form>
+  <Outcome {step} />
   {#if isMember}
     <label>
       <Switch checked={leavePool} onchange={(checked: boolean) => (leavePool = checked)} />

@@ -3,6 +3,7 @@
   import { redact } from '../../proto/text/redact.ts';
   import {
     accountKey,
+    pagePathOf,
     parseRegistryAddress,
     passwordKey,
     unusedParameters,
@@ -162,10 +163,13 @@
         remedy={t('ui.wizard.registry.no-port-remedy')}
       />
     {:else if found === 'http'}
+      {@const page = pagePathOf(address)}
       <Checked
         tone="bad"
         text={t('ui.wizard.registry.other', { address, status: String(detail.status) })}
-        remedy={t('ui.wizard.registry.other-remedy')}
+        remedy={page
+          ? t('doctor.remedy.registry-path', page)
+          : t('ui.wizard.registry.other-remedy')}
       >
         {@render offer(asked, detail.instead)}
       </Checked>

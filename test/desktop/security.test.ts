@@ -41,7 +41,7 @@ describeShell('the security of the shell', () => {
       href: URL.createObjectURL(new Blob(['x'])), download: 'notes.txt' }).click()`);
     await inPage("location.hash = '#/instances'");
     const page = await shell.window();
-    await page.getByRole('button', { name: 'CSV or JSON' }).click();
+    await page.getByRole('button', { name: 'Download', exact: true }).click();
     await page.getByRole('menuitem', { name: 'CSV' }).click();
     const saved = async (): Promise<string[]> => {
       const names = (await readdir(shell.folder)).filter((name) => name.startsWith('saved-'));

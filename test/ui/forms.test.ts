@@ -58,3 +58,12 @@ it('shows the error of a dialog in it, and leaves none on other pages', async ({
   await dialog.getByRole('button', { name: 'Cancel' }).click();
   await eventually(() => page.getByText(failure).count()).toBe(0);
 });
+
+it('shows an error of the wizard at its field', async ({ open }) => {
+  const { page } = await open('calm', 'wizard?step=pool&open=ports');
+  const gossip = page.getByLabel('Gossip address');
+  await eventually(() => gossip.inputValue()).toMatch(/:\d+$/);
+  await gossip.fill('0.0.0.0:30191');
+  await page.locator('.field', { has: gossip }).getByText('This conflicts with').waitFor();
+  expect(await page.locator('.problems').textContent()).not.toContain('30191');
+});

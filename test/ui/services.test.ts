@@ -10,7 +10,7 @@ const rowAt = (page: Page, index: number) => page.locator(`[role=row][data-index
 const focused = (page: Page) => page.locator(':focus');
 
 async function exported(page: Page, format: 'CSV' | 'JSON'): Promise<string> {
-  await page.getByRole('button', { name: 'CSV or JSON' }).click();
+  await page.getByRole('button', { name: 'Download', exact: true }).click();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
     page.getByRole('menuitem', { name: format }).click(),

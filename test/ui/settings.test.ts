@@ -10,7 +10,7 @@ import { axeFindings } from './flows/accessibility.ts';
 import { eventually, it } from './support/open-page.ts';
 
 async function exportedJson(page: Page): Promise<readonly Record<string, string>[]> {
-  await page.getByRole('button', { name: 'CSV or JSON' }).click();
+  await page.getByRole('button', { name: 'Download', exact: true }).click();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
     page.getByRole('menuitem', { name: 'JSON' }).click(),

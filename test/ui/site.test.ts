@@ -15,7 +15,7 @@ it('lists problems first, and leads to the page that says what to do', async ({ 
 
   await page.locator('[data-filter]').fill('SILENT');
   await eventually(() => names.allInnerTexts()).toEqual(['guangzhou']);
-  await page.getByRole('button', { name: 'CSV or JSON' }).click();
+  await page.getByRole('button', { name: 'Download', exact: true }).click();
   const download = page.waitForEvent('download');
   await page.getByRole('menuitem', { name: /JSON/ }).click();
   const exported: unknown = JSON.parse(await readFile(await (await download).path(), 'utf8'));

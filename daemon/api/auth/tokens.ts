@@ -130,7 +130,7 @@ export class Tokens {
   } {
     const { name, role, forMs, by } = request;
     if (!/^[\p{L}\p{N}][\p{L}\p{N} ._@-]{0,63}$/u.test(name)) {
-      throw wrongArgument('name', name, '1 to 64 letters, digits, blanks and . _ @ -');
+      throw wrongArgument('name', name, { key: 'config.expects.token-name' });
     }
     if (!isRole(role)) throw wrongArgument('role', role, 'viewer, operator, administrator');
     if (forMs !== undefined && !(forMs >= 1_000))

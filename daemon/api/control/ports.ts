@@ -97,6 +97,8 @@ export interface UiLink {
   readonly expiresMs: number;
   /** The same for browsers on this machine, which then do not ask about a private certificate. */
   readonly localUrl?: string;
+  /** That of the sample sites opens it any number of times. */
+  readonly isReusable?: boolean;
 }
 
 /** Whether decisions are durable. */

@@ -143,9 +143,10 @@ export async function startWebServer(settings: WebServerSettings): Promise<WebSe
       const { secret, expiresMs } = sessions.makeLink(visitor, settings.reusesLinks);
       // On loopback, links use HTTP, because browsers warn about private certificates.
       const url = `${linkBase(listenAddress, isLoopback(bind.host) ? 'http' : 'https')}open/${secret}`;
+      const link = { url, expiresMs, ...(settings.reusesLinks === true && { isReusable: true }) };
       return isWildcard(bind.host) && publicUrl === undefined
-        ? { url, expiresMs, localUrl: `http://127.0.0.1:${port}/open/${secret}` }
-        : { url, expiresMs };
+        ? { ...link, localUrl: `http://127.0.0.1:${port}/open/${secret}` }
+        : link;
     },
     async stop() {
       closing.abort();

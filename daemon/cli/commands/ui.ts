@@ -12,7 +12,12 @@ export const uiCommand: CommandSpec = {
   async run(session, _args, options) {
     const client = await session.connect();
     const role = textOption(options, 'role') ?? '';
-    const { url, expiresMs, localUrl } = await client.call('makeUiLink', { role });
+    const {
+      url,
+      expiresMs,
+      localUrl,
+      isReusable = false,
+    } = await client.call('makeUiLink', { role });
     if (session.json) {
       session.printJson({ url, expiresMs, localUrl });
       return;
@@ -22,6 +27,6 @@ export const uiCommand: CommandSpec = {
     session.line(url);
     if (localUrl !== undefined) io.error(`${t('cli.say.ui-local', { url: localUrl })}\n`);
     const left = formatDuration(expiresMs - session.nowMs(), t);
-    io.error(`${t('cli.say.ui-expires', { left })}\n`);
+    io.error(`${t('cli.say.ui-expires', { left, isReusable })}\n`);
   },
 };

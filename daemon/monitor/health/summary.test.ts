@@ -78,6 +78,13 @@ describe('the whole', () => {
     );
   });
 
+  it('leaves the delay of a site without instances out', () => {
+    const lag = { ...peer().lag, p50Ms: 1_940, worstMs: 12_900 };
+    expect(t({ peers: [peer(), peer({ cluster: 'lab-1', copies: 0, lag })] })).toBe(
+      'In sync with 2 sites; median delay 84 ms, worst 310 ms.',
+    );
+  });
+
   it('says that a delay was not measured', () => {
     const none = { windowSeconds: 300, samples: 0, lastSampleMs: undefined };
     const lag = { ...none, p50Ms: undefined, p99Ms: undefined, worstMs: undefined };

@@ -1,7 +1,7 @@
 // The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
 // supervisor.
 
-import { oldDelay } from '../../../proto/status/delay.ts';
+import { oldDelay, withCopies } from '../../../proto/status/delay.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
@@ -171,10 +171,11 @@ function isInDoubt({ condition }: SyncStatus): boolean {
 
 /** Returns the median and the worst delay of all measured peers, or that the delay is unknown. */
 function delay(sync: SyncStatus, nowMs: number): readonly Text[] {
-  const measured = sync.peers.filter((peer) => isPresent(peer) && peer.lag.samples > 0);
+  const peers = withCopies(sync.peers.filter(isPresent));
+  const measured = peers.filter(({ lag }) => lag.samples > 0);
   const medians = measured.flatMap(({ lag }) => (lag.p50Ms === undefined ? [] : [lag.p50Ms]));
   const worsts = measured.flatMap(({ lag }) => (lag.worstMs === undefined ? [] : [lag.worstMs]));
-  if (medians.length === 0 || worsts.length === 0) return [lastDelay(sync, nowMs)];
+  if (medians.length === 0 || worsts.length === 0) return [lastDelay(peers, nowMs)];
   // The slowest median counts: an average over several streams would hide it.
   const medianMs = Math.max(...medians);
   const old = oldDelay(measured.find(({ lag }) => lag.p50Ms === medianMs)?.lag, nowMs);
@@ -189,9 +190,8 @@ function delay(sync: SyncStatus, nowMs: number): readonly Text[] {
   ];
 }
 
-function lastDelay({ peers }: SyncStatus, nowMs: number): Text {
+function lastDelay(peers: SyncStatus['peers'], nowMs: number): Text {
   const [last] = peers
-    .filter(isPresent)
     .flatMap(({ lag }) => oldDelay(lag, nowMs) ?? [])
     .sort((a, b) => b.atMs - a.atMs);
   if (last === undefined) return textOf('health.sentence.delay-unknown');

@@ -65,7 +65,8 @@ export function sharingEdits(
     Object.values<string | undefined>({ ...target }),
   );
   const pattern = [site, ...names].find((name) => /[*?]/.test(name ?? ''));
-  if (pattern !== undefined) throw wrongArgument('name', pattern, 'a name without * and ?');
+  if (pattern !== undefined)
+    throw wrongArgument('name', pattern, { key: 'config.expects.exact-name' });
   const deciding = new Set(
     present.map(
       ({ service }) =>

@@ -63,6 +63,11 @@ it('tells a mistyped site from the right one, and suggests the right one', () =>
   ]);
 });
 
+it('does not call this site unknown', () => {
+  const { effects } = review({}, bankTo('beijing'));
+  expect(effects.warnings).toMatchObject([{ kind: 'own', field: 'to', value: 'beijing' }]);
+});
+
 it('shows that deleting a rule opens its services, even if only to sites that join later', () => {
   expect(review(bankTo('shanghai'), {}).effects.changes).toMatchObject([
     { sites: ['frankfurt', 'wuxi'], laterSites: true },

@@ -122,6 +122,8 @@ export function* ruleWarnings(
           if (value === undefined) return [];
           const fits = compilePattern(value);
           if (names.some((name) => fits(name) !== undefined)) return [];
+          if (value === inventory.cluster && !partNames.some((part) => part === field))
+            return [{ ...warning, kind: 'own', field, value }];
           const suggestion = /[*?]/.test(value) ? '' : (nearest(value, names) ?? '');
           return [{ ...warning, kind: 'name', field, value, suggestion }];
         });

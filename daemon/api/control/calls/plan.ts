@@ -156,16 +156,17 @@ function checkArguments({ action, site, services, serve, all }: CallsChange): vo
   if (all === true && (action !== 'allow' || services.length > 0 || serve.length === 0))
     throw refused('all', site);
   if (!actions.includes(action)) throw wrongArgument('action', action, actions.join(', '));
-  if (site === '' || !isExact(site)) throw wrongArgument('site', site, 'a name without * and ?');
+  if (site === '' || !isExact(site))
+    throw wrongArgument('site', site, { key: 'config.expects.exact-name' });
   for (const name of services) {
     if (action === 'cancel' || action === 'revoke')
       throw wrongArgument('service', name, `none with ${action}`);
-    if (!isExact(name)) throw wrongArgument('service', name, 'a name without * and ?');
+    if (!isExact(name)) throw wrongArgument('service', name, { key: 'config.expects.exact-name' });
   }
   for (const entry of serve) {
     if (action !== 'allow') throw wrongArgument('serve', entry, `none with ${action}`);
     if (readServeEntry(entry) === undefined)
-      throw wrongArgument('serve', entry, 'NETWORK:PORTS, such as 192.168.1.0/24:8000-8999');
+      throw wrongArgument('serve', entry, { key: 'config.expects.served' });
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { ownerValues } from '../../health/assess.ts';
 import { findRedirect } from '../../../../proto/probes/registry-probe.ts';
+import { pagePathOf } from '../../../../proto/text/registry-address.ts';
 import { because, inOneReason, type Reason } from '../../../model/reason.ts';
 import { testedInsteadOf } from '../../../registry/catalog/tested-versions.ts';
 import { badServerText, balancerIn } from '../../health/sync-conditions.ts';
@@ -142,7 +143,7 @@ async function findingOf(kind: string, probed: RegistryProbe): Promise<CheckFind
   if (error === undefined) return answering(kind, probed);
   const { reason, detail } = error;
   if (reason === 'replaced') return wrongRegistry(error);
-  const redirect = await redirectOf(address, detail);
+  const redirect = await otherAddress(address, detail);
   if (redirect !== undefined) return redirect;
   return reason === 'refused-rights'
     ? fail('doctor.text.registry-refuses', 'doctor.remedy.registry-rights', { address, detail })
@@ -168,7 +169,7 @@ async function probe(
       status: answer.status,
     });
   }
-  const redirect = await redirectOf(address, `HTTP ${answer.status}`);
+  const redirect = await otherAddress(address, `HTTP ${answer.status}`);
   if (redirect !== undefined) return redirect;
   if (answer.status >= 400 || answer.version === '') {
     return warn('doctor.text.registry-strange', 'doctor.remedy.registry-strange', {
@@ -179,7 +180,10 @@ async function probe(
   return answering(kind, { address, version: answer.version, tookMs: answer.roundTripMs });
 }
 
-async function redirectOf(address: string, detail: string): Promise<CheckFinding | undefined> {
+async function otherAddress(address: string, detail: string): Promise<CheckFinding | undefined> {
+  const page = detail.includes('HTTP 404') ? pagePathOf(address) : undefined;
+  if (page !== undefined)
+    return fail('doctor.text.registry-path', 'doctor.remedy.registry-path', { address, ...page });
   const instead = await findRedirect(address, detail);
   if (instead === undefined) return undefined;
   return fail('doctor.text.registry-redirects', 'doctor.remedy.registry-redirects', {

@@ -1,7 +1,7 @@
-// A long request of a dialog. Its error stays in the dialog, beside the answers that have caused it.
+// The request of a form. Its error stays in the form, beside the answers that have caused it.
 
-import { noteFailure } from '../lib/order.ts';
-import { language } from '../lib/language.svelte.ts';
+import { noteFailure } from './order.ts';
+import { language } from './language.svelte.ts';
 import { onDestroy } from 'svelte';
 
 /** Create it while a component is initialised. */
@@ -14,7 +14,7 @@ export class Step {
     onDestroy(() => (this.#isClosed = true));
   }
 
-  /** Returns whether the request has succeeded. It goes on if the dialog is closed, and then fails with a note. */
+  /** Returns whether the request has succeeded. It goes on if the form is closed, and then fails with a note. */
   async run(request: Promise<unknown>): Promise<boolean> {
     this.isBusy = true;
     this.error = undefined;
