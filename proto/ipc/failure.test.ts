@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseRequest } from './failure.ts';
 
 const schema = z.object({ name: z.string().max(8), limit: z.number().min(1).optional() });

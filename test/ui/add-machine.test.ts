@@ -105,7 +105,7 @@ it(
     await dialog.getByLabel('Name of the new site').fill(name);
     await dialog.getByLabel('Address of its registry').fill(await registry());
     await page.keyboard.press('Enter');
-    await dialog.getByText('cannot be hub:99999').waitFor();
+    await dialog.getByText('“hub:99999” is not valid').waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await dialog.getByLabel('Public address of hub').clear();
     await press('Show the command');

@@ -27,7 +27,7 @@ it('shows an error at the field that has caused it, and leads there', async ({ o
   await visit('settings?section=pool');
   const gossip = page.locator('[data-key="gossip.bind"]');
   await gossip.getByRole('textbox').fill('0.0.0.0:30191');
-  const conflict = gossip.getByText('This conflicts with “Replication address”');
+  const conflict = gossip.getByText('This conflicts with “RPC address”');
   await conflict.waitFor();
   await visit('settings?section=alerts');
   await page.locator('main footer').getByRole('link', { name: 'Gossip address' }).click();

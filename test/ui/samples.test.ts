@@ -20,17 +20,22 @@ describe.skipIf(missing !== undefined)(`the sample sites${skipNote(missing)}`, (
       const page = await browser.newPage({ locale: 'en-GB' });
       page.setDefaultTimeout(flowPatienceMs);
       await page.goto(pageLink);
+      await button(page, 'Stop the hub').waitFor();
       const hub = new URL('/#/overview?at=guangzhou', pageLink).href;
+      // The page of another site is another document.
+      const openHub = async () => {
+        await page.goto('about:blank');
+        await page.goto(hub);
+      };
       const place = () => new URL(page.url()).hash;
 
-      await page.goto(hub);
+      await openHub();
       await page.locator('header > .measured').waitFor({ state: 'attached' });
       await button(page, 'Stop the hub').click();
       await eventually(place).toBe('#/all-sites');
       await page.getByRole('heading', { level: 1, name: /guangzhou/ }).waitFor();
 
-      await page.goto(hub);
-      await page.reload();
+      await openHub();
       await button(page, 'Start guangzhou again').click();
       await eventually(place).toBe('#/all-sites');
       await button(page, 'Stop the hub').waitFor();

@@ -1980,7 +1980,11 @@ export interface UiLinkResponse {
   url: string;
   expiresMs: number;
   /** For browsers on the daemon's machine, without its certificate; absent where `url` is that already. */
-  localUrl?: string | undefined;
+  localUrl?:
+    | string
+    | undefined;
+  /** It can be opened more than once, as that of the sample sites. */
+  isReusable?: boolean | undefined;
 }
 
 export interface ShutdownRequest {
@@ -19399,7 +19403,7 @@ export const UiLinkRequest: MessageFns<UiLinkRequest> = {
 };
 
 function createBaseUiLinkResponse(): UiLinkResponse {
-  return { url: "", expiresMs: 0, localUrl: undefined };
+  return { url: "", expiresMs: 0, localUrl: undefined, isReusable: undefined };
 }
 
 export const UiLinkResponse: MessageFns<UiLinkResponse> = {
@@ -19412,6 +19416,9 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
     }
     if (message.localUrl !== undefined) {
       writer.uint32(26).string(message.localUrl);
+    }
+    if (message.isReusable !== undefined) {
+      writer.uint32(32).bool(message.isReusable);
     }
     return writer;
   },
@@ -19453,6 +19460,14 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
             message.localUrl = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isReusable = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19473,6 +19488,7 @@ export const UiLinkResponse: MessageFns<UiLinkResponse> = {
     message.url = object.url ?? "";
     message.expiresMs = object.expiresMs ?? 0;
     message.localUrl = object.localUrl ?? undefined;
+    message.isReusable = object.isReusable ?? undefined;
     return message;
   },
 };

@@ -148,6 +148,7 @@ export interface RuleWarning {
   /**
    * `name`: `value` matches no known name; `shadowed`: an earlier rule decides first; `idle`: nothing matches.
    * `wider`: an earlier rule offers some of its services, which `value` names, to more sites.
+   * `own`: `value` names this site, where only other sites match.
    */
   kind: string;
   /** Of `name`: a key of `match`, or `to` or `except`. */
