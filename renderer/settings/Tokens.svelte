@@ -8,6 +8,7 @@
   import Failed from '../components/Failed.svelte';
   import SortButton from '../components/SortButton.svelte';
   import { sorted } from '../components/sorting.ts';
+  import Outcome from '../components/Outcome.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
@@ -15,12 +16,14 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { Resource } from '../lib/resource.svelte.ts';
+  import { Step } from '../lib/step.svelte.ts';
 
   const { t } = language;
   const { daemon } = getHost();
   const dayMs = 86_400_000;
   const validities = ['7', '90', '365', 'endless'] as const;
   const tokens = new Resource(() => daemon.tokens({}));
+  const step = new Step();
   let name = $state('');
   let role = $state<Role>('viewer');
   let days = $state<(typeof validities)[number]>('90');
@@ -42,12 +45,14 @@
 
   async function create(): Promise<void> {
     const life = days === 'endless' ? {} : { forMs: Number(days) * dayMs };
-    const order = daemon.createToken({ name: name.trim(), role, ...life });
-    const isDone = await carryOut(order, t, ({ secret }) => {
-      made = { name: name.trim(), secret };
-      return t('ui.tokens.made', { name: name.trim() });
-    });
-    if (isDone) name = '';
+    const asked = name.trim();
+    const order = daemon.createToken({ name: asked, role, ...life });
+    await step.run(
+      order.then(({ secret }) => {
+        made = { name: asked, secret };
+        name = '';
+      }),
+    );
     await tokens.refresh();
   }
 
@@ -144,6 +149,7 @@
       {t('ui.tokens.make')}
     </Button>
   </form>
+  <Outcome {step} />
 </Card>
 
 {#if made !== undefined}

@@ -67,3 +67,16 @@ it('shows an error of the wizard at its field', async ({ open }) => {
   await page.locator('.field', { has: gossip }).getByText('This conflicts with').waitFor();
   expect(await page.locator('.problems').textContent()).not.toContain('30191');
 });
+
+it('says in the form why a token is refused, without a command', async ({ open }) => {
+  const { page } = await open('calm', 'settings?section=people');
+  const card = page.getByRole('region', { name: 'Tokens' });
+  await card.getByRole('textbox').fill('a/b');
+  await page.keyboard.press('Enter');
+  await card.getByText('“a/b” is not valid. Expected: 1 to 64 letters').waitFor();
+  await card.getByText('Correct it, and try again.').waitFor();
+  await card.getByRole('textbox').fill('grafana-2');
+  await page.keyboard.press('Enter');
+  await page.getByRole('dialog', { name: 'The token grafana-2 was created' }).waitFor();
+  expect(await card.getByRole('alert').count()).toBe(0);
+});
