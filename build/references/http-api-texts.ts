@@ -38,8 +38,8 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     'zh-CN': '服务或实例如何同步到此处，或为何没有同步。',
   },
   why: {
-    en: 'Why a service, an application or an address cannot be reached.',
-    'zh-CN': '为什么访问不到某个服务、应用或地址。',
+    en: 'Why a service, an application or an address cannot be reached. Tries its addresses, within `reach.try`.',
+    'zh-CN': '为什么访问不到某个服务、应用或地址。会在 `reach.try` 范围内尝试其地址。',
   },
   serviceUse: {
     en: 'Who calls a service here, and its name at each site.',

@@ -1,7 +1,10 @@
 // What a site reports to the origin of its copies: how many there are, and how fast changes arrive. Only the
 // importing side can measure that.
 
-import type { HeldCopies } from '../../proto/gen/syncer/replication/v1/replication.ts';
+import type {
+  HeldCopies,
+  WithheldOfService,
+} from '../../proto/gen/syncer/replication/v1/replication.ts';
 import { hash52 } from '../support/hash.ts';
 import type { RequestedCalls } from './call-consent.ts';
 
@@ -46,6 +49,8 @@ export interface Coverage {
     readonly leftOut: number[];
     /** The same of the services whose copies differ from their origin in another way. */
     readonly incomplete: number[];
+    /** Those of `incomplete` that lack withheld fallbacks, with the copies that they do have. */
+    readonly withheld: WithheldOfService[];
   }[];
 }
 

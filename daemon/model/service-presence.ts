@@ -55,6 +55,8 @@ export interface Presence {
   readonly limited: ReadonlySet<string>;
   /** The other sites at which removals wait. */
   readonly holding?: ReadonlySet<string>;
+  /** The other sites that may have lost instances: their registry has lost data, or removals of their copies wait here. */
+  readonly doubted?: ReadonlySet<string>;
   /** By site, the networks that only exist there, as far as is known. */
   readonly privateNetworks?: ReadonlyMap<string, readonly string[]>;
   readonly services: readonly ServicePresence[];
@@ -72,6 +74,8 @@ export const serviceHealths = [
   'unreachable',
   /** The same is likely, because they are in private networks of their sites. */
   'private',
+  /** Beside confirmed instances, consumers get copies that their site may have lost. */
+  'doubtful',
   /** Consumers cannot call some copies as at their origin. */
   'differs',
   /** Some instances are UP, and some are not. */
@@ -96,14 +100,21 @@ export interface Found {
 
 export function foundHere(
   origins: readonly OriginCounts[],
-  { site, current, privateNetworks }: Pick<Presence, 'site' | 'current' | 'privateNetworks'>,
+  {
+    site,
+    current,
+    doubted,
+    privateNetworks,
+  }: Pick<Presence, 'site' | 'current' | 'doubted' | 'privateNetworks'>,
 ): Found {
   let [total, up, kept, unreachable, registered, leftOut] = [0, 0, 0, 0, 0, 0];
+  let isDoubtful = false;
   for (const origin of origins) {
     const confirmed = current.has(origin.site) ? origin.foundUp - origin.outdated : 0;
     total += origin.found;
     up += confirmed;
     kept += origin.foundUp - confirmed;
+    isDoubtful ||= origin.foundUp > confirmed && doubted?.has(origin.site) === true;
     unreachable += Math.min(confirmed, origin.unreachable);
     registered += origin.registered;
     leftOut += origin.leftOut + (origin.withheld ?? 0);
@@ -125,6 +136,7 @@ export function foundHere(
     if (up === 0) return kept === 0 ? 'down' : 'unknown';
     if (unreachable === up) return 'unreachable';
     if (origins.every(isOutOfReach)) return 'private';
+    if (isDoubtful) return 'doubtful';
     const differs = (origin: OriginCounts): boolean =>
       (origin.impaired ?? 0) > 0 || (origin.foundUp > 0 && isOutOfReach(origin));
     if (origins.some(differs)) return 'differs';

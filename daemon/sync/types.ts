@@ -16,7 +16,7 @@ import type { Presence } from '../model/service-presence.ts';
 import type { SiteIdentities, Successions } from '../model/succession.ts';
 import type { ToolCopy } from '../registry/other-writers.ts';
 import type { Steps } from '../support/steps.ts';
-import type { Difference, Explanation } from './types/differences.ts';
+import type { Difference, ExplainStep } from './types/differences.ts';
 import type { CallChain, ImportedCalls } from './types/imported-calls.ts';
 import type { PlanView } from './types/plan.ts';
 import type {
@@ -31,6 +31,7 @@ import type {
   Rewritten,
   ServiceRow,
   Trace,
+  Probe,
   TriedAddress,
 } from './types/rows.ts';
 import type { SyncStatus } from './types/status.ts';
@@ -74,7 +75,12 @@ export interface Queries {
    * whether more is left.
    */
   prepareDifferences(): boolean;
-  explain(subject: string): Promise<Explanation>;
+  /** How an instance came here, or why it did not. */
+  instanceSteps(row: InstanceRow): readonly ExplainStep[];
+  /** The same for the services here and at peers that pass the test, by a key or an id. */
+  serviceSteps(isMeant: (key: InstanceRow['key'], id: string) => boolean): readonly ExplainStep[];
+  /** The records of peers with this id that were invalid. */
+  refusedSteps(id: string): readonly ExplainStep[];
   trace(row: InstanceRow): Trace;
   /** `undefined` if the registry here does not know the frameworks of its applications. */
   frameworkFacts(key: InstanceRow['key']): FrameworkFacts | undefined;
@@ -88,6 +94,14 @@ export interface Queries {
     site: string | undefined,
     signal: AbortSignal,
   ): Promise<{ readonly addresses: TriedAddress[]; readonly omitted: number }>;
+  /**
+   * The same for the first of these instances that are called directly. Returns the attempts by endpoint. With
+   * `isRepeated`, a recent attempt is not made again.
+   */
+  tryInstances(
+    rows: readonly InstanceRow[],
+    isRepeated: boolean,
+  ): Promise<ReadonlyMap<string, Probe | undefined>>;
   /** The rewritten endpoints that have this host, in lower case, at the other end. */
   rewrittenAt(host: string): Iterable<Rewritten>;
   /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */

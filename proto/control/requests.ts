@@ -123,12 +123,14 @@ export const requests = {
   explain: {
     ...managed('viewer'),
     replicas: 'leader',
-    routes: { explain: body({ subject: name }) },
+    routes: { explain: body({ subject: name, withoutVerdict: z.boolean().optional() }) },
   },
   why: {
     ...managed('viewer'),
     replicas: 'leader',
-    routes: { why: body({ subject: name, service: name.optional() }) },
+    routes: {
+      why: body({ subject: name, service: name.optional(), repeated: z.boolean().optional() }),
+    },
   },
   getImpact: {
     ...managed('viewer'),

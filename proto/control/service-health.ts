@@ -9,6 +9,7 @@ const tones: Readonly<Record<string, HealthTone>> = {
   down: 'bad',
   missing: 'bad',
   unreachable: 'warn',
+  doubtful: 'warn',
   differs: 'warn',
   partial: 'warn',
   empty: 'off',

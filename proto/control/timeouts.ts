@@ -14,6 +14,7 @@ const moveTimeoutMs = (): number => 600_000;
 /** The requests that need more than the default. */
 const timeouts: { readonly [Method in ControlMethod]?: (request: RequestOf<Method>) => number } = {
   why: slow,
+  explain: slow,
   planCalls: slow,
   changeCalls: slow,
   getImpact: slow,

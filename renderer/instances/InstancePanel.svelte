@@ -37,7 +37,9 @@
   const { daemon } = getHost();
 
   const detail = new Resource(() => daemon.instance({ instanceId, serviceId }));
-  const explanation = new Resource(() => daemon.explain({ subject: instanceId }));
+  const explanation = new Resource(() =>
+    daemon.explain({ subject: instanceId, withoutVerdict: true }),
+  );
   /** Only what is not written yet may differ from its origin. */
   const plan = new Resource(() => daemon.plan({}));
 

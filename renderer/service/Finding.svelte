@@ -1,14 +1,15 @@
-<!-- What is wrong with a service, in the words of `syncer why`, and what to do. Also the chain of a call through the pool. -->
+<!-- The answer of `syncer why` about a service, and what to do. Also the chain of a call through the pool. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { healthTone } from '../../proto/control/service-health.ts';
+  import type { WhyAnswer } from '../../proto/gen/syncer/control/v1/control.ts';
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import { renderText } from '../../proto/status/health.ts';
-  import type { MessageKey } from '../../proto/text/translate.ts';
   import { whyNotes } from '../../proto/text/why-notes.ts';
   import Chain from '../calls/Chain.svelte';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
+  import Failed from '../components/Failed.svelte';
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
@@ -25,23 +26,22 @@
   const { name, app, row }: { name: string; app: string; row: MatrixRow | undefined } = $props();
   const { t } = language;
   const { daemon } = getHost();
-  /** Other parts of the page say these. */
-  const calmCodes = ['here', 'kept-home', 'framework'];
   /** The page has buttons for these anyway. */
   const shownVerbs = ['show-instances', 'show-services', 'show-activity'];
   /** An answer with a chain connects to instances at another site, so it is not renewed with each change. */
   const chainRefreshMs = 30_000;
 
-  const why = new Resource(() =>
-    daemon.why({ subject: app === '' ? name : `${app}/${name}`, service: row?.id }),
-  );
+  const why = new Resource<WhyAnswer>(() => {
+    const subject = app === '' ? name : `${app}/${name}`;
+    return daemon.why({ subject, service: row?.id, repeated: why.value !== undefined });
+  });
   const registryReason = $derived(daemonState.state?.registry?.reason);
-  const chainOccasion = $derived(
-    `${Math.floor(clock.daemonMs / chainRefreshMs)} ${row?.health ?? ''}`,
-  );
+  const health = $derived(row?.health ?? 'unknown');
+  const chainOccasion = $derived(`${Math.floor(clock.daemonMs / chainRefreshMs)} ${health}`);
   let askedAt = '';
   $effect(() => {
     dependOn(registryReason);
+    dependOn(health);
     // Without instances, every other site has to answer.
     if (row !== undefined && row.instances + row.homes.length > 0) dependOn(daemonState.pulse);
     untrack(() => {
@@ -52,31 +52,31 @@
   });
 
   const answer = $derived(why.error === undefined ? why.value : undefined);
-  /** The registry may have forgotten such a service, and `why` would then suggest other names. */
-  const isLost = $derived(row?.health === 'down' && row.instances + row.homes.length === 0);
-  // For the sake of scripts, invisible copies may have the code `here`.
-  const isCalm = $derived(
-    calmCodes.includes(answer?.code ?? '') && answer?.action?.verb !== 'add-rule',
-  );
-  const finding = $derived(isLost || isCalm ? undefined : answer);
   const action = $derived(
-    shownVerbs.includes(finding?.action?.verb ?? '') ? undefined : finding?.action,
+    shownVerbs.includes(answer?.action?.verb ?? '') ? undefined : answer?.action,
   );
-  const tone = $derived(healthTone(row?.health ?? 'unknown'));
-  const text = $derived.by(() => {
-    if (isLost) return t('ui.service.lost');
-    if (finding?.sentence !== undefined) return renderText(finding.sentence, t, clock.daemonMs);
-    return row === undefined || row.health === 'well'
-      ? ''
-      : t(`ui.services.about.${row.health}` as MessageKey);
-  });
+  const stateTone = $derived(healthTone(health));
+  /** Instances that are up may still be of no use to a caller, or not reach another site. */
+  const isCalm = $derived(
+    ['here', 'kept-home'].includes(answer?.code ?? '') && action?.verb !== 'add-rule',
+  );
+  const tone = $derived(stateTone === 'good' && !isCalm ? 'warn' : stateTone);
+  // Frameworks and the chain have their own places on the page.
   const notes = $derived(
-    finding === undefined ? [] : whyNotes({ ...finding, probe: undefined, frameworks: [] }),
+    answer === undefined
+      ? []
+      : whyNotes({ ...answer, frameworks: [], probe: answer.chain ? undefined : answer.probe }),
   );
 </script>
 
-{#if text !== ''}
-  <Notice tone={tone === 'good' ? 'warn' : tone} word={t('ui.service.finding')} {text}>
+{#if why.error !== undefined}
+  <Failed what={t('ui.service.finding')} error={why.error} onretry={() => void why.refresh()} />
+{:else if answer?.sentence !== undefined}
+  {@const text =
+    answer.code === 'framework'
+      ? t('ui.service.framework')
+      : renderText(answer.sentence, t, clock.daemonMs)}
+  <Notice {tone} word={t('ui.service.finding')} {text}>
     {#if row?.downSinceMs !== undefined}
       <p class="second">
         {t('ui.service.down-since', {

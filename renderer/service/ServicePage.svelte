@@ -8,6 +8,7 @@
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
+  import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
@@ -18,6 +19,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import FoundHere from '../services/FoundHere.svelte';
+  import { whyBox } from '../why/why-box.svelte.ts';
   import Finding from './Finding.svelte';
   import History from './History.svelte';
   import { loadServices, serviceRoute, tenantOf } from './service-route.ts';
@@ -94,6 +96,18 @@
       shownSinceMs={rows === undefined ? 0 : found.loadedMs}
       onretry={() => void found.refresh()}
     />
+  {/if}
+  {#if router.get('typed') !== ''}
+    {@const typed = router.get('typed')}
+    <Notice
+      tone="unknown"
+      word={t('ui.search.title')}
+      text={t('ui.service.other-name', { typed, name })}
+    >
+      {#snippet actions()}
+        <Button onclick={() => whyBox.open(typed)}>{t('why.do.ask', { target: typed })}</Button>
+      {/snippet}
+    </Notice>
   {/if}
   {#if rows !== undefined && rows.length > 1}
     <Card>

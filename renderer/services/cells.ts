@@ -65,7 +65,7 @@ export function sharingsOf(row: Pick<MatrixRow, 'cells'>, site: string, own: str
     const source = sources.find((each) => each.site === from);
     if (source === undefined) return [];
     const isLast =
-      kind === 'copies' && sources.every((each) => each === source || each.instances === 0);
+      kind === 'copies' && sources.every((each) => each.site === from || each.instances === 0);
     return [
       {
         site: from === own ? to : from,

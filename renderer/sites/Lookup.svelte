@@ -3,6 +3,7 @@
   because they may have some.
 -->
 <script lang="ts">
+  import { unansweredNotes } from '../../proto/text/query-notes.ts';
   import { plainReason } from '../../proto/text/system-reason.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
@@ -56,17 +57,16 @@
   {#if answer.error !== undefined}
     <Failed what={t('ui.lookup.title')} error={answer.error} onretry={() => void ask()} />
   {:else if answer.value !== undefined}
-    {@const { answers, silent, asked: members } = answer.value}
-    <p>{t('ui.lookup.outcome', { members, holding: answers.length, service: asked })}</p>
-    {#if silent.length > 0}
-      <Notice
-        tone="unknown"
-        word={stateLabel('unknown')}
-        text={t('ui.lookup.silent', { clusters: silent.join(t('ui.app.list-separator')) })}
-      />
-    {/if}
+    {@const { answers, answered } = answer.value}
+    <p>
+      {t('ui.lookup.outcome', { sites: answered.length, holding: answers.length, service: asked })}
+    </p>
+    {#each unansweredNotes(answer.value, t) as text (text)}
+      <Notice tone="unknown" word={stateLabel('unknown')} {text} />
+    {/each}
     {#each answers as one (one.cluster)}
-      <h3>{t('ui.lookup.cluster', { cluster: one.cluster, total: one.total })}</h3>
+      <h3>{t('ui.lookup.cluster', { cluster: one.cluster, total: one.instances })}</h3>
+      {#if one.truncated && one.error === ''}<p class="quiet">{t('ui.lookup.first')}</p>{/if}
       {#if one.error !== ''}<p class="quiet">{plainReason(one.error, t)}</p>{/if}
       <ul>
         {#each one.hits as hit (hit.serviceId)}

@@ -9,6 +9,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { serviceRoute } from '../service/service-route.ts';
+  import FoundHere from '../services/FoundHere.svelte';
   import { methodOf } from './take-action.ts';
   import { whyBox } from './why-box.svelte.ts';
 
@@ -46,18 +47,24 @@
   </div>
 {/if}
 
-<section class="section">
-  <h3>{t('ui.why.sites')}</h3>
-  <dl class="pairs">
-    {#each sites as { cluster, text, route } (cluster)}
-      <dt>{cluster === '' ? t('ui.why.all-others') : cluster}</dt>
-      <dd>
-        {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
-        {#if route !== undefined}<span class="quiet">· {renderText(route, t, 0)}</span>{/if}
-      </dd>
-    {/each}
-  </dl>
-</section>
+{#if answer.state !== undefined}
+  <p class="row tight">{t('ui.services.found-here')} <FoundHere row={answer.state} /></p>
+{/if}
+
+{#if sites.length > 0}
+  <section class="section">
+    <h3>{t('ui.why.sites')}</h3>
+    <dl class="pairs">
+      {#each sites as { cluster, text, route } (cluster)}
+        <dt>{cluster === '' ? t('ui.why.all-others') : cluster}</dt>
+        <dd>
+          {text === undefined ? '' : renderText(text, t, clock.daemonMs)}
+          {#if route !== undefined}<span class="quiet">· {renderText(route, t, 0)}</span>{/if}
+        </dd>
+      {/each}
+    </dl>
+  </section>
+{/if}
 
 {#if services.length > 0}
   <section class="section">

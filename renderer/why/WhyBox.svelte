@@ -3,7 +3,10 @@
   import Search from '@lucide/svelte/icons/search';
   import { Command } from 'bits-ui';
   import { tick, untrack } from 'svelte';
-  import type { WhyAction } from '../../proto/gen/syncer/control/v1/control.ts';
+  import type {
+    WhyAction,
+    WhyAnswer as Answer,
+  } from '../../proto/gen/syncer/control/v1/control.ts';
   import Failed from '../components/Failed.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
@@ -33,7 +36,9 @@
   let selected = $state('');
   /** The subject whose answer is shown. Empty while the results of the search are shown instead. */
   let asked = $state('');
-  const answer = new Resource(() => daemon.why({ subject: asked }));
+  const answer = new Resource<Answer>(() =>
+    daemon.why({ subject: asked, repeated: answer.value !== undefined }),
+  );
   const suggested = new Resource(async () => ({ text, ...(await daemon.suggest({ text })) }));
   /** Whether somebody has moved the selection since the last letter. */
   let hasMoved = false;
@@ -116,8 +121,8 @@
     whyBox.close();
   }
 
-  function choose(result: Result): void {
-    result.choose();
+  function choose(result: Result, typed?: string): void {
+    result.choose(typed);
     if (asked === '') finish();
   }
 
@@ -126,10 +131,11 @@
     if (['ArrowUp', 'ArrowDown', 'Home', 'End'].includes(event.key)) hasMoved = true;
     if (event.key !== 'Enter' || event.isComposing || hasMoved || asked !== '') return;
     const [typed, [best]] = [text, results];
-    if (best === undefined || typed.trim() === '' || suggested.value?.text === typed) return;
+    if (best === undefined || typed.trim() === '') return;
     event.preventDefault();
     event.stopPropagation();
-    if (best.kind !== 'page' || rankOf(typed, best) !== ranks.exact) {
+    const isPage = best.kind === 'page' && rankOf(typed, best) === ranks.exact;
+    if (!isPage && suggested.value?.text !== typed) {
       await Promise.race([
         suggested.refresh(),
         new Promise((resolve) => {
@@ -137,7 +143,7 @@
         }),
       ]);
     }
-    if (whyBox.isOpen && text === typed) choose(results[0] ?? best);
+    if (whyBox.isOpen && text === typed) choose(results[0] ?? best, typed.trim());
   }
 
   function act(action: WhyAction): void {

@@ -19,7 +19,8 @@ export interface Result {
   readonly fallback?: number;
   /** It only comes before the question if the text has one of its `names` in full, so that Enter takes it by no accident. */
   readonly needsWholeWord?: boolean;
-  readonly choose: () => void;
+  /** Gets the text if Enter has taken this result without anybody choosing it. */
+  readonly choose: (typed?: string) => void;
 }
 
 /** From the best. A setting that only mentions the text comes after the question about it. */

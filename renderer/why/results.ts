@@ -59,7 +59,10 @@ export function findResults(
     hint: about,
     // 10.0.0.1 is no misspelt 10.0.0.12:80.
     ...(kind === 'address' && { names: [name], needsWholeWord: true }),
-    choose: () => (kind === 'service' ? router.go('service', { name }) : ask(name)),
+    choose: (typed = name) =>
+      kind === 'service'
+        ? router.go('service', { name, typed: typed === name ? '' : typed })
+        : ask(name),
   }));
   const settings = findSettings(text, t, { isDesktop: host.desktop !== undefined }).map(
     ({ label, names, section, route: { page, query } }): Result => ({

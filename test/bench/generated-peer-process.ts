@@ -34,7 +34,12 @@ function withAllCopies(cluster: string, others: typeof played): MemoryImport {
   const report = sink.report.bind(sink);
   sink.report = () => {
     const names = [cluster, ...others.map((site) => site.cluster)];
-    const origins = names.map((name) => ({ cluster: name, leftOut: [], incomplete: [] }));
+    const origins = names.map((name) => ({
+      cluster: name,
+      leftOut: [],
+      incomplete: [],
+      withheld: [],
+    }));
     return { ...report(), ...noDifferences, coverage: { origins } };
   };
   return sink;

@@ -35,6 +35,7 @@ interface Found {
   readonly answers: readonly {
     readonly cluster: string;
     readonly total: number;
+    readonly instances: number;
     readonly hits: readonly { readonly instances: readonly { readonly instanceId: string }[] }[];
   }[];
 }
@@ -46,7 +47,9 @@ async function found(service: string, total: number): Promise<readonly string[]>
       const { answers } = await run<Found>(one, 'query', service).catch(() => ({ answers: [] }));
       const answer = answers.find(({ cluster }) => cluster === two.cluster);
       const ids = answer?.hits.flatMap((hit) => hit.instances.map(({ instanceId }) => instanceId));
-      return answer?.total === total + 1 && ids?.length === total ? ids : undefined;
+      return answer?.instances === total && answer.total === total + 1 && ids?.length === total
+        ? ids
+        : undefined;
     },
     limitMs,
     500,

@@ -212,7 +212,7 @@ describe('the importer of a quiet stream', () => {
   it('reports a pause and its coverage within a second, and the coverage only once', () => {
     const { clock, sink, exported, sentIn } = settled();
     const origins = Array.from({ length: 19 }, (_, index) => {
-      return { cluster: `factory-${index}`, leftOut: [], incomplete: [] };
+      return { cluster: `factory-${index}`, leftOut: [], incomplete: [], withheld: [] };
     });
     sink.reported = { coverage: { origins } };
     clock.advance(1_020);

@@ -165,19 +165,6 @@ it('compares the rest without a pause for somebody who waits for the differences
   expect(engine.status().peers[0]).toMatchObject({ unchecked: 0 });
 });
 
-it('says whether the address was tried, and with what result', async () => {
-  let result: 'open' | 'refused' = 'open';
-  const { pass, shown } = await site(1, {}, async () => result);
-  await pass(1_000);
-  expect((await shown()).words).toContain('has not tried rest://10.0.0.0:80 yet');
-  await pass(30_000);
-  expect((await shown()).words).toMatch(/tried 10.0.0.0:80 \d+ s ago: it accepted/);
-  result = 'refused';
-  const other = await site(1, {}, async () => result);
-  await other.pass(30_000);
-  expect((await other.shown()).words).toContain('it refused the connection');
-});
-
 it('names a service that cannot be exported, at its own site and at another', async () => {
   const unexported = [{ name: 'shop/legacy', reason: verbatim('it is an ExternalName') }];
   const own = await site(1, { blindSpots: () => ({ unexported }) });
@@ -265,18 +252,13 @@ it('names the further names of a virtual address, which consumers here do not fi
   });
 });
 
-it('says whether the address of a copy was tried that its site no longer offers', async () => {
-  for (const [triedMs, words] of [
-    [1_000, 'it only tries copies that their site offers'],
-    [30_000, 'it accepted the connection'],
-  ] as const) {
-    const { engine, pass, shown, snapshot } = await site(1, {}, async () => 'open');
-    await pass(triedMs);
-    snapshot(engine, 0);
-    await pass(100);
-    expect([...engine.instances({})].map(({ state }) => state)).toEqual(['kept']);
-    expect((await shown()).words).toContain(words);
-  }
+it('tries the address of a copy that its site no longer offers', async () => {
+  const { engine, pass, shown, snapshot } = await site(1, {}, async () => 'open');
+  await pass(1_000);
+  snapshot(engine, 0);
+  await pass(100);
+  expect([...engine.instances({})].map(({ state }) => state)).toEqual(['kept']);
+  expect((await shown()).words).toContain('just now: it accepted the connection');
 });
 
 const parts = ['', 'a', 'b', 'a|b', 'b|a', '|', 'a/b', '¦!', 'A', '订单', 'a\nb'];

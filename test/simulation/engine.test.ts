@@ -6,12 +6,13 @@ import { decodeInstance, encodeInstance, encodeService } from '../../daemon/mode
 import { defaultRules } from '../../daemon/model/rules.ts';
 import { readInstanceStamp, stampInstance } from '../../daemon/model/stamp.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
-import { MemoryDisk } from './memory-store.ts';
+import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 describe('the engine', () => {
   it('holds a mass removal until a person approves it, even after a restart', async () => {
-    const { clock, start, snapshot, copies } = setUp();
+    const disk = new MemoryDisk();
+    const { clock, start, snapshot, copies } = setUp(disk);
     const first = await start();
     snapshot(first, 10);
     await clock.advanceAsync(2000);
@@ -35,7 +36,7 @@ describe('the engine', () => {
     ).toMatchObject({ state: 'held', stateReason: because('person-keeps') });
     // It no longer waits, and its history shows the decision.
     expect(second.status().peers.map(({ held }) => held)).toEqual([7]);
-    const { history } = await second.explain(keep!.id);
+    const history = await new MemoryStore(disk, clock).audit.read({ instance: keep!.id, limit: 9 });
     expect(history.map(({ action, service }) => [action, service])).toEqual([
       ['kept', keep!.service],
       ['held', keep!.service],
@@ -213,24 +214,6 @@ describe('the engine', () => {
     await clock.advanceAsync(1000);
   });
 
-  it('explains a copy, and an id that nobody knows', async () => {
-    const { clock, start, snapshot } = setUp();
-    const engine = await start();
-    snapshot(engine, 1);
-    await clock.advanceAsync(3000);
-    const found = await engine.explain('instance-0');
-    expect(found).toMatchObject({
-      found: 'instance',
-      verdict: [because('verdict-in-sync', { cluster: 'b' })],
-    });
-    expect(found.steps.map(({ code }) => code)).toEqual(['received', 'import', 'in-sync', 'lease']);
-    expect(found.history.map(({ action }) => action)).toEqual(['created']);
-    expect((await engine.explain('orders')).found).toBe('service');
-    expect((await engine.explain('nobody')).found).toBe('nothing');
-    void engine.stop(0);
-    await clock.advanceAsync(1000);
-  });
-
   it('reports what does not fit into the registry, with its value at the origin', async () => {
     const value = 'v'.repeat(300);
     const lost = vi.fn<RegistryDriver['losses']>().mockReturnValue([
@@ -242,7 +225,7 @@ describe('the engine', () => {
     const engine = await start();
     snapshot(engine, 1);
     await clock.advanceAsync(3000);
-    const { steps } = await engine.explain('instance-0');
+    const steps = [...engine.instances({})].flatMap((row) => engine.instanceSteps(row));
     const [copy, service] = lost.mock.calls[0] ?? [];
     expect(copy?.properties).toMatchObject({ 'syncer-origin-instance': 'instance-0' });
     expect(service?.name).toBe('orders');

@@ -33,7 +33,7 @@ describe('an engine with rules', () => {
     expect([...registry.services.values()].map((there) => there.service.name)).toEqual([
       'shop-ORDERS',
     ]);
-    const { steps } = await engine.explain('instance-0');
+    const steps = [...engine.instances({})].flatMap((row) => engine.instanceSteps(row));
     expect(steps.find(({ code }) => code === 'import')?.text).toEqual(
       because('import-renamed', {
         cluster: 'b',

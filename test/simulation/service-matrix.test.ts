@@ -133,7 +133,7 @@ it('puts problems first, and counts the versions of a service together', async (
   const instances = [...engines.a.instances({ service: stock })];
   expect(instances.map(({ originCluster }) => originCluster)).toEqual(['a', 'c']);
   const page = { offset: 0, limit: 0, sortBy: 'health', descending: false };
-  const { rows } = listServices(engines.a, { text: '', cluster: '', page });
+  const { rows } = listServices(engines.a, engines.a.presence(), { text: '', cluster: '', page });
   expect(rows.slice(0, 2).map(({ name, version, found }) => [name, version, found.health])).toEqual(
     [
       ['refunds', '1.0.0', 'down'],
@@ -185,6 +185,19 @@ it('shows the rules of every site that it can know of', async () => {
     'games left-out: left-out, home 1/1, copies 1/1',
   ]);
   expect(lines('left-out')).toHaveLength(5);
+});
+
+it('counts the copies of a site that withholds some of them', async () => {
+  const { run, settle, lines } = await startSites();
+  run('a', 'cart');
+  run('a', 'cart', { host: '127.0.0.1' });
+  run('a', 'tax', { host: '127.0.0.2' });
+  run('b', 'tax');
+  await settle();
+  expect(lines()).toEqual([
+    'cart well: home 2/2, copies 1/1, copies 1/1',
+    'tax well: home 1/1, home 1/1, copies 1/1',
+  ]);
 });
 
 it('follows neither a paused import here nor one there', async () => {

@@ -98,6 +98,19 @@ it('opens a service from a link, and tries its addresses', async ({ open }) => {
   expect(complaints).toEqual([]);
 });
 
+it('answers for a healthy service too, and says when Enter has taken another name', async ({
+  open,
+}) => {
+  const { page, complaints } = await open('calm', 'overview');
+  await page.keyboard.press('Control+k');
+  await page.keyboard.insertText('orde');
+  await page.keyboard.press('Enter');
+  await page.getByText('No service here is called “orde”. This is orders.').waitFor();
+  await page.getByText(/orders.* is here and UP/).waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  expect(complaints).toEqual([]);
+});
+
 it('names the services at risk without a silent site, and tries them', async ({ open }) => {
   const { page, complaints } = await open('loaded', 'site?name=guangzhou');
   const risk = page.getByRole('region', { name: 'At risk now without guangzhou' });

@@ -108,15 +108,12 @@ export function engineOf(
             row.instance.instanceId.includes(text) ||
             row.originInstanceId.includes(text)),
       ),
-    explain: async (subject) => {
-      const none = { subject, steps: [], history: [] };
-      if (subject !== 'payments') {
-        return { ...none, found: 'nothing', verdict: [because('verdict-nothing')] };
-      }
-      const steps = [{ timeMs: startedMs, code: 'native', text: because('application-in-it') }];
-      const verdict = [because('verdict-service', { natives: 2, copies: 3 })];
-      return { ...none, found: 'service', verdict, steps };
-    },
+    instanceSteps: () => [],
+    serviceSteps: (isMeant) =>
+      isMeant({ ...instanceRow(1).key, name: 'payments' }, 's-1')
+        ? [{ timeMs: startedMs, code: 'native', text: because('application-in-it') }]
+        : [],
+    refusedSteps: () => [],
     plan: (rules) => ({
       items: [
         {
@@ -180,6 +177,7 @@ export function engineOf(
     lookup: () => [],
     lookupOffered: () => [],
     tryAddresses: async () => ({ addresses: [], omitted: 0 }),
+    tryInstances: async () => new Map(),
     exported: () => undefined,
     asked: () => undefined,
     onChange: listen,

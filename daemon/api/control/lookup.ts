@@ -34,8 +34,8 @@ export function encodeLookup(service: string, instance: string): Uint8Array {
 }
 
 /**
- * Answers a query from this site's export. Returns nothing if the payload is invalid or the
- * service is unknown, because silence costs the asking site less than fifty empty answers.
+ * Answers a query from this site's export. Returns nothing if the payload is invalid. An unknown
+ * service gets an empty answer, because the asking site waits until everybody has answered.
  * Gossip does not prove who asks, so with `needsCaller` all records have to be fetched over RPC.
  */
 export function answerLookup(
@@ -58,17 +58,20 @@ export function answerLookup(
     fits &&= bytes <= answerBudgetBytes;
     if (fits) records.push(record);
   }
-  if (total === 0) return undefined;
   return LookupResponse.encode({ records, nextPageToken: '', total, keptBack: false }).finish();
 }
 
-/** Yields what this site exports of a service, or of one of its instances. */
+/** Yields what this site exports of a service, or of one of its instances. Services come first. */
 export function* exportedRecords(
   engine: Pick<SyncEngine, 'lookup'>,
   { service, instance }: Pick<LookupRequest, 'service' | 'instance'>,
 ): Generator<LookupRecord> {
-  const hits = engine.lookup(service, instance === '' ? undefined : instance);
-  for (const hit of hits) yield* recordsOf(hit);
+  const hits = [...engine.lookup(service, instance === '' ? undefined : instance)];
+  for (const hit of hits) yield briefRecord(hit.service);
+  for (const each of hits.flatMap(({ instances }) => instances)) {
+    const payload = encodeInstance({ ...each, properties: {} });
+    yield recordOf(Kind.INSTANCE, instanceRecordKey(each), payload);
+  }
 }
 
 /** Returns the response in an answer, or `undefined` if it is invalid. */
@@ -91,8 +94,8 @@ export function hitsOf(records: readonly LookupRecord[]): readonly LookupHit[] {
   return [...services.values()];
 }
 
-/** Yields a service without its longer fields, and then its instances without their properties. */
-function* recordsOf({ service, instances }: LookupHit): Generator<LookupRecord> {
+/** Returns the record of a service without its longer fields. */
+function briefRecord(service: Service): LookupRecord {
   const brief: Service = {
     ...service,
     description: '',
@@ -101,14 +104,7 @@ function* recordsOf({ service, instances }: LookupHit): Generator<LookupRecord> 
     schemas: [],
     paths: [],
   };
-  yield recordOf(Kind.SERVICE, serviceRecordKey(service), encodeService(brief));
-  for (const instance of instances) {
-    yield recordOf(
-      Kind.INSTANCE,
-      instanceRecordKey(instance),
-      encodeInstance({ ...instance, properties: {} }),
-    );
-  }
+  return recordOf(Kind.SERVICE, serviceRecordKey(service), encodeService(brief));
 }
 
 function recordOf(kind: Kind, key: string, payload: Uint8Array): LookupRecord {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
-import { answerLookup } from './lookup.ts';
+import { answerLookup, decodeAnswer, encodeLookup, lookupQuery } from './lookup.ts';
 import type { PoolAccess } from './ports.ts';
 import { runQuery } from './query.ts';
 import { instanceRow } from './samples.fixture.ts';
@@ -45,7 +45,9 @@ const request = { service: 'payments', instance: '', timeoutMs: 0, limit: 0 };
 
 it('has all instances of its own site, which is no peer that could be asked', async () => {
   const { answers } = await runQuery(backend('bj-1'), request);
-  expect(answers).toMatchObject([{ cluster: 'beijing', total: 41, truncated: false, error: '' }]);
+  expect(answers).toMatchObject([
+    { cluster: 'beijing', total: 41, instances: 40, truncated: false },
+  ]);
   expect(answers[0]?.hits[0]?.instances).toHaveLength(40);
 });
 
@@ -54,8 +56,25 @@ it.each([
   ['sh-1', 'shanghai'],
 ])('finds a service that %s offers to some sites only, including this one', async (node, site) => {
   const { answers } = await runQuery(backend(node, true), { ...request, limit: 11 });
-  expect(answers).toMatchObject([{ cluster: site, node, total: 41, truncated: true }]);
-  expect(answers[0]?.hits[0]?.instances).toHaveLength(10);
+  expect(answers).toMatchObject([{ cluster: site, node, instances: 40, truncated: true }]);
+  expect(answers[0]?.hits[0]?.instances).toHaveLength(11);
+});
+
+it('answers for an unknown service too, so that nobody waits for the timeout', () => {
+  const query = { name: lookupQuery, payload: encodeLookup('nothing', ''), from: 'sh-1' };
+  expect(decodeAnswer(answerLookup({ lookup: () => [] }, query)!)).toMatchObject({ total: 0 });
+});
+
+it('names the sites that were not asked, even one that was stopped on purpose', async () => {
+  const one = backend('sh-1');
+  const status = one.sites.status();
+  const stopped = { ...status.peers[0]!, cluster: 'hub', link: 'left' } as const;
+  const sites = { ...one.sites, status: () => ({ ...status, peers: [stopped] }) };
+  expect(await runQuery({ ...one, sites }, request)).toMatchObject({
+    answered: ['beijing', 'shanghai'],
+    silent: expect.arrayContaining(['hub']),
+    unasked: ['hub'],
+  });
 });
 
 it('passes on why a site did not answer, for the reader to get in words', async () => {

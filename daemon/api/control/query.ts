@@ -1,25 +1,29 @@
 // Asks every site of the pool for its instances, and lists the answers. Sites that did not
 // answer are listed too, because they may have some.
 
-import type { Member } from '../../mesh/directory/types.ts';
 import { notAdmitted } from '../../model/not-admitted.ts';
-import { isPresent } from '../../monitor/health/summary.ts';
-import type { LookupHit } from '../../sync/types.ts';
+import { isRetired } from '../../monitor/health/peer-conditions.ts';
+import type { LookupHit, SyncStatus } from '../../sync/types.ts';
 import type {
   ClusterAnswer,
   QueryHit,
   QueryRequest,
   QueryResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import type { Record as LookupRecord } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import {
+  Kind,
+  type LookupResponse,
+  type Record as LookupRecord,
+} from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
+import { compareStrings } from '../../support/compare-strings.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
 import { decodeAnswer, encodeLookup, exportedRecords, hitsOf, lookupQuery } from './lookup.ts';
 import type { ControlBackend } from './ports.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 const defaultLimit = 100;
-/** The most records of one site. */
+/** The most instances of one site. */
 const largestLimit = 5_000;
 /** Records in a page over RPC. */
 const pageSize = 500;
@@ -37,69 +41,70 @@ export async function runQuery(
     throw wrongArgument('service', "''", 'a service name');
   }
   const limit = Math.min(request.limit === 0 ? defaultLimit : request.limit, largestLimit);
+  const own = backend.identity.cluster;
   const members = backend.pool.members().filter((one) => one.info?.isWorkstation !== true);
   const outcome = await backend.pool.query(
     lookupQuery,
     encodeLookup(request.service, request.instance),
     { ...(request.timeoutMs > 0 ? { timeoutMs: request.timeoutMs } : {}), wantAck: true },
   );
-  const answers = new Map<string, Promise<ClusterAnswer>>();
-  for (const { from, payload } of outcome.responses) {
-    const site = siteOf(members, from);
-    // Replicas of a site give the same answer, so only the first one counts.
-    if (site === undefined || answers.has(site)) continue;
-    answers.set(
-      site,
-      completeAnswer(backend, { cluster: site, node: from, payload, limit }, request),
-    );
+  // A site without the service acknowledges, and answers with nothing or, before 0.6.0, not at all.
+  const heard = new Map<string, Heard>([[own, { node: backend.identity.node }]]);
+  const replies = [
+    ...outcome.acks.map((from) => ({ from, payload: undefined })),
+    ...outcome.responses,
+  ];
+  for (const { from: node, payload } of replies) {
+    const site = members.find(({ name }) => name === node)?.info?.cluster;
+    // Replicas of a site give the same answer, unless one has just started.
+    if (site === undefined || (heard.get(site)?.response?.total ?? 0) > 0) continue;
+    const response = payload && decodeAnswer(payload);
+    heard.set(site, {
+      node,
+      response,
+      isUnreadable: payload !== undefined && response === undefined,
+    });
   }
-  const acked = new Set(outcome.acks.map((node) => siteOf(members, node)));
-  const silent = new Set(
-    members
-      .filter(({ status }) => status === 'alive')
-      .map((member) => member.info?.cluster)
-      // A site that acknowledges but does not answer has nothing.
-      .filter((site) => site !== undefined && !answers.has(site) && !acked.has(site)),
-  );
-  for (const site of missingSites(backend)) {
-    if (!answers.has(site) && !acked.has(site)) silent.add(site);
-  }
+  const status = backend.sites.status();
   // A site acknowledges the question of a syncer that it has not admitted, and gives no answer.
-  for (const { cluster, link, linkReason } of backend.engine.status().peers) {
-    if (link === 'connected' || linkReason !== notAdmitted || answers.has(cluster)) continue;
-    acked.delete(cluster);
-    silent.add(cluster);
+  for (const { cluster, link, linkReason } of status.peers) {
+    const isRefused = link !== 'connected' && linkReason === notAdmitted;
+    if (isRefused && heard.get(cluster)?.response === undefined) heard.delete(cluster);
   }
-  const heard = [...new Set([backend.identity.cluster, ...answers.keys(), ...acked])];
-  const complete = await Promise.all(
-    heard
-      .filter((site) => site !== undefined)
-      .sort()
-      .map(async (site) => {
-        const node = outcome.acks.find((name) => siteOf(members, name) === site);
-        const none = { cluster: site, node: node ?? backend.identity.node, hits: [], total: 0 };
-        const answer = (await answers.get(site)) ?? { ...none, truncated: false, error: '' };
-        return withOffered(backend, answer, request, limit);
-      }),
+  const answers = await Promise.all(
+    Array.from(heard, async ([site, reply]) =>
+      withOffered(
+        backend,
+        await completeAnswer(backend, site, reply, request, limit),
+        request,
+        limit,
+      ),
+    ),
   );
+  const running = members.flatMap((one) =>
+    one.status === 'alive' && one.info ? one.info.cluster : [],
+  );
+  const known = [
+    ...running,
+    ...(isWorkstation(status) ? backend.poolAdmin.view().sites : expectedSites(status)),
+  ];
+  const silent = [...new Set(known)].filter((site) => !heard.has(site)).sort();
   return {
     asked: outcome.asked,
-    answers: complete.filter(({ total, error }) => total > 0 || error !== ''),
-    silent: [...silent].filter((site) => site !== undefined).sort(),
+    answers: answers
+      .filter(({ total, error }) => total > 0 || error !== '')
+      .sort((left, right) => compareStrings(left.cluster, right.cluster)),
+    silent,
+    unasked: silent.filter((site) => !running.includes(site)),
+    answered: [...heard.keys()].filter((site) => site !== own || !isWorkstation(status)).sort(),
   };
 }
 
-/** Returns the sites of a closed pool that are expected and not connected. Gossip may not even list them. */
-function missingSites({
-  sites,
-  poolAdmin,
-}: Pick<ControlBackend, 'sites' | 'poolAdmin'>): readonly string[] {
-  const { standing, sites: admitted } = poolAdmin.view();
-  if (standing !== 'closed') return [];
-  const status = sites.status();
-  if (isWorkstation(status)) return admitted;
-  const missing = status.peers.filter((peer) => peer.link !== 'connected' && isPresent(peer));
-  return missing.map(({ cluster }) => cluster).filter((site) => admitted.includes(site));
+/** Returns the sites that may have instances, even if they have stopped. Gossip may not list them. */
+function expectedSites(status: SyncStatus): readonly string[] {
+  return status.peers
+    .filter((peer) => !isRetired(peer) && status.retired?.includes(peer.cluster) !== true)
+    .map(({ cluster }) => cluster);
 }
 
 /**
@@ -115,37 +120,36 @@ function withOffered(
   if (answer.truncated || answer.error !== '') return answer;
   const listed = new Set(answer.hits.map(({ serviceId }) => serviceId));
   const hits = [...answer.hits];
-  let { total } = answer;
+  let { instances } = answer;
   for (const hit of engine.lookupOffered(answer.cluster, service, instance || undefined)) {
     if (listed.has(hit.service.serviceId)) continue;
-    const room = limit - total - 1;
-    if (room >= 0) hits.push(viewHit({ ...hit, instances: hit.instances.slice(0, room) }));
-    total += 1 + hit.instances.length;
+    const room = Math.max(0, limit - instances);
+    hits.push(viewHit({ ...hit, instances: hit.instances.slice(0, room) }));
+    instances += hit.instances.length;
   }
-  return { ...answer, hits, total, truncated: total > limit };
+  const total = hits.length + instances;
+  return { ...answer, hits, total, instances, truncated: instances > limit };
 }
 
-interface Answered {
-  readonly cluster: string;
+/** What a member has sent for its site. */
+interface Heard {
   readonly node: string;
-  readonly payload: Uint8Array;
-  readonly limit: number;
+  readonly response?: LookupResponse | undefined;
+  readonly isUnreadable?: boolean;
 }
 
 async function completeAnswer(
   backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup' | 'admission'>,
-  answered: Answered,
+  cluster: string,
+  { node, response, isUnreadable = false }: Heard,
   request: QueryRequest,
+  limit: number,
 ): Promise<ClusterAnswer> {
-  const { cluster, node, limit } = answered;
-  const response = decodeAnswer(answered.payload);
-  if (response === undefined) {
-    return { cluster, node, hits: [], total: 0, truncated: false, error: 'unreadable answer' };
-  }
+  const { total = 0 } = response ?? {};
   // A stranger hears the question too, and could answer in the name of that site.
-  let records: readonly LookupRecord[] = backend.admission.hasStrangers() ? [] : response.records;
-  let error = '';
-  if (records.length < response.total) {
+  let records = backend.admission.hasStrangers() ? [] : (response?.records ?? []);
+  let error = isUnreadable ? 'unreadable answer' : '';
+  if (records.length < total) {
     try {
       records = await fetchRecords(backend, cluster, request, limit);
     } catch (thrown) {
@@ -153,13 +157,16 @@ async function completeAnswer(
       error = grpcReason((thrown as Error).cause ?? thrown);
     }
   }
-  const shown = records.slice(0, limit);
+  const services = records.filter(({ kind }) => kind === Kind.SERVICE).length;
+  const shown = records.slice(0, services + limit);
   return {
     cluster,
     node,
     hits: hitsOf(shown).map(viewHit),
-    total: response.total,
-    truncated: shown.length < response.total,
+    total,
+    // Even if no record has arrived, one of them is a service.
+    instances: Math.max(0, total - Math.max(1, services)),
+    truncated: shown.length < total,
     error,
   };
 }
@@ -169,7 +176,7 @@ async function fetchRecords(
   site: string,
   request: QueryRequest,
   limit: number,
-): Promise<readonly LookupRecord[]> {
+): Promise<LookupRecord[]> {
   // We are no peer of ourselves.
   if (site === backend.identity.cluster) return [...exportedRecords(backend.engine, request)];
   const records: LookupRecord[] = [];
@@ -185,13 +192,8 @@ async function fetchRecords(
     // Stop if a peer repeats its token or sends empty pages for ever.
     if (page.records.length === 0 || page.nextPageToken === pageToken) break;
     pageToken = page.nextPageToken;
-  } while (pageToken !== '' && records.length < limit);
+  } while (pageToken !== '' && records.length <= limit);
   return records;
-}
-
-function siteOf(members: readonly Member[], node: string): string | undefined {
-  const member = members.find(({ name }) => name === node);
-  return member === undefined ? undefined : member.info?.cluster;
 }
 
 function viewHit({ service, instances }: LookupHit): QueryHit {

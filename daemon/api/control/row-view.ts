@@ -4,22 +4,14 @@ import { redacted } from '../../../proto/text/redact.ts';
 import { uncopiedKey } from '../../model/stamp.ts';
 import { instanceWithoutSecrets, withoutCredentials } from '../../sync/rules/secrets.ts';
 import type { ServiceKey } from '../../model/service.ts';
-import type {
-  ExplainStep,
-  Explanation,
-  InstanceRow,
-  PlanItem,
-  PlanView,
-} from '../../sync/types.ts';
+import type { InstanceRow, PlanItem, PlanView } from '../../sync/types.ts';
 import { incidentText } from '../../sync/history/incident-text.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Token } from '../auth/tokens.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 import type {
   Activity,
-  Explanation as ExplanationMessage,
   Incident as IncidentMessage,
-  ExplainStep as ExplainStepMessage,
   InstanceDetail,
   InstanceRow as InstanceRowMessage,
   PlanItem as PlanItemMessage,
@@ -86,16 +78,6 @@ export function viewInstanceDetail(row: InstanceRow): InstanceDetail {
   };
 }
 
-export function viewExplanation(explanation: Explanation): ExplanationMessage {
-  return {
-    subject: explanation.subject,
-    found: explanation.found,
-    verdict: [...explanation.verdict],
-    steps: explanation.steps.map(viewStep),
-    history: explanation.history.map(viewActivity),
-  };
-}
-
 export function viewActivity({
   services: _services,
   following: _following,
@@ -131,10 +113,6 @@ export function viewPlan(plan: PlanView): PlanResponse {
       services: offer.services.map(viewKey),
     })),
   };
-}
-
-function viewStep(step: ExplainStep): ExplainStepMessage {
-  return { timeMs: step.timeMs, code: step.code, text: step.text };
 }
 
 function viewPlanItem(item: PlanItem): PlanItemMessage {

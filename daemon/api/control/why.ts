@@ -1,7 +1,11 @@
 // Answers `why`: collects what is known of the subject, and asks the other sites if that is not
 // enough.
 
-import type { FrameworkFinding, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type {
+  FrameworkFinding,
+  WhyAnswer,
+  WhyRequest,
+} from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { commandOf } from '../../../proto/status/why-command.ts';
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
@@ -10,28 +14,27 @@ import { tryChains } from '../../monitor/explain/calls.ts';
 import { chooseProbe, viewOf } from '../../monitor/explain/consumers.ts';
 import type { Site, WhyFacts } from '../../monitor/explain/facts.ts';
 import { blockedFramework, frameworkFindings } from '../../monitor/explain/frameworks.ts';
-import {
-  isAt,
-  isNamed,
-  isOfVersion,
-  readQuestion,
-  type Question,
-} from '../../monitor/explain/question.ts';
+import { isAt, type Question } from '../../monitor/explain/question.ts';
 import { siteLines } from '../../monitor/explain/sites.ts';
 import { answerWhy } from '../../monitor/explain/why.ts';
 import { unheardAfterMs } from '../../monitor/health/peer-conditions.ts';
-import type { InstanceRow, Queries, Trace } from '../../sync/types.ts';
-import { presentFacts, withDecisions, type FactSource } from '../../sync/views/facts.ts';
+import { calledEndpoints } from '../../sync/rules/address-scope.ts';
+import type { InstanceRow, Probe, Queries, Trace } from '../../sync/types.ts';
 import { askCallers } from './callers.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
+import { presenceOf } from './services/service-state.ts';
 import { sitesNotTaking } from './state-view.ts';
 import { withHeardPeers } from './heard-peers.ts';
+import { bareName, decisionsAbout, findSubject, statesOf, type Subject } from './why-subject.ts';
 
 /** The parts of the backend that the answer needs. */
 export interface WhySources {
-  readonly engine: FactSource &
-    Pick<Queries, 'trace' | 'rewrittenAt' | 'services' | 'frameworkFacts'> &
+  readonly engine: Pick<
+    Queries,
+    'status' | 'instances' | 'knownServices' | 'presence' | 'outages'
+  > &
+    Pick<Queries, 'trace' | 'rewrittenAt' | 'services' | 'frameworkFacts' | 'tryInstances'> &
     Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
   readonly consumersOf?: ControlBackend['consumersOf'];
   readonly gateway?: ControlBackend['gateway'];
@@ -47,45 +50,55 @@ const shownInstances = 20;
 const shownDecisions = 20;
 /** The longest wait for other sites, and for the registry. */
 const lookupTimeoutMs = 2_000;
+/** A later attempt of the syncer's own replaces that for the question. */
+const sameAttemptMs = 1_000;
 /** An application or a host may have thousands of services, and each costs requests to the registry. */
 const judgedServices = 10;
+/** With these, a list of the sites that do not have it would be read as if no site had the service. */
+const misreadCodes = ['unclear', 'other-version', 'other-environment'];
 
-/** `service` tells services of one name apart, as in `InstanceFilter`. */
 export async function why(
   sources: WhySources,
-  subject: string,
-  service?: string,
+  typed: string,
+  { service, repeated = false }: Omit<WhyRequest, 'subject'> = {},
 ): Promise<WhyAnswer> {
   const { engine, audit } = sources;
-  const question = questionOf(engine, subject);
-  const present = presentFacts(engine, (ignoresCase) =>
-    service === undefined
-      ? matchingInstances(engine, question, ignoresCase)
-      : [...engine.instances({ service })],
-  );
-  const rows = present.instances;
-  // The subject may be the name of a service here, or else the id of an instance.
-  const name = rows[0]?.key.name ?? bareName(question);
-  const limit = shownDecisions;
-  const filters =
-    name === ''
-      ? []
-      : [
-          { service: name, limit },
-          { instance: name, limit },
-        ];
-  const isUnknown = rows.length === 0 && question.name !== '';
+  const before = findSubject(engine, typed, service);
+  const attempts = await engine.tryInstances(rowsToTry(before), repeated);
+  // An attempt takes time, and changes what is known of its instance.
+  const subject = attempts.size === 0 ? before : findSubject(engine, typed, service);
+  const { question, rows } = subject;
+  const status = engine.status();
+  const { ignoresCase = false, blindSpots } = status;
   const sites = sitesOf(sources);
   const facts: WhyFacts = {
-    ...(await withDecisions(present, audit, filters)),
-    ...sitesNotTaking(sources.exportStatuses()),
     question,
+    cluster: status.cluster,
+    registry: {
+      address: status.registry.address,
+      condition: status.condition,
+      sinceMs: status.conditionSinceMs,
+      ignoresCase,
+      unreadable: blindSpots?.unreadable ?? [],
+      unreachable: blindSpots?.unreachable ?? [],
+      unexported: blindSpots?.unexported ?? [],
+    },
+    withdrawn: status.withdrawn === true,
+    pausedAll: status.pausedAll,
+    waiting: status.queue.waiting + status.queue.inFlight,
+    ...sitesNotTaking(sources.exportStatuses()),
+    instances: rows,
+    stateOf: statesOf(presenceOf(sources), subject),
+    tried: triedOf(subject, attempts),
+    services: [...engine.knownServices()],
     toolCopies: [...(engine.toolCopies?.() ?? [])],
     traces: tracesOf(engine, rows),
     rewritten: rewrittenTo(engine, question, rows),
-    sites: isUnknown ? await askSites(sources, question, sites) : sites,
+    decisions: await decisionsAbout(audit, subject, shownDecisions),
+    sites:
+      rows.length === 0 && question.name !== '' ? await askSites(sources, question, sites) : sites,
   };
-  const tried =
+  const chains =
     engine.importedCalls?.() &&
     (await tryChains(facts, {
       gateway: sources.gateway,
@@ -93,11 +106,12 @@ export async function why(
       nowMs: sources.clock.nowMs(),
     }));
   const frameworks = await judgeFrameworks(sources, rows, sites);
-  const general = answerWhy(facts, tried?.answer);
+  const general = answerWhy(facts, chains?.answer);
   const blocked = isReachable(general.code) ? blockedFramework(frameworks) : undefined;
   const { sentence, action, ...answer } = blocked ?? general;
   const code = answer.code;
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
+  const state = facts.stateOf(rows);
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
@@ -109,7 +123,7 @@ export async function why(
       label: textOf(`why.do.${action.verb}`, { target }),
       command: commandOf(action, question.name, facts.cluster),
     },
-    sites: siteLines(facts).map((line) => ({ ...line })),
+    sites: misreadCodes.includes(code) ? [] : siteLines(facts).map((line) => ({ ...line })),
     instances: listed.slice(0, shownInstances).map(viewInstance),
     total: listed.length,
     history: facts.decisions.map(viewActivity),
@@ -118,9 +132,41 @@ export async function why(
       listed.flatMap((row) => facts.traces.get(row)?.keptAtHome ?? []),
     ),
     frameworks,
-    chain: tried?.chain,
-    probe: tried?.probe ?? chooseProbe(listed, sources.clock.nowMs()),
+    chain: chains?.chain,
+    probe: chains?.probe ?? chooseProbe(listed, sources.clock.nowMs(), facts.tried),
+    state: state && {
+      health: state.health,
+      instances: state.total,
+      up: state.up,
+      kept: state.kept,
+    },
   };
+}
+
+/** Returns the instances at the address of the question, or else those that callers get. */
+function rowsToTry({ question: { address }, rows }: Subject): readonly InstanceRow[] {
+  if (address !== undefined) return rows.filter((row) => isAt(row, address));
+  return rows.filter(({ state, instance }) => state !== 'left-out' && instance.status === 'UP');
+}
+
+/** Returns the best attempt for each instance: at the address of the question, or else at those that callers use. */
+function triedOf(
+  { question: { address }, rows }: Subject,
+  attempts: ReadonlyMap<string, Probe | undefined>,
+): WhyFacts['tried'] {
+  const tried = new Map<InstanceRow, Probe>();
+  for (const row of attempts.size === 0 ? [] : rows) {
+    const { hostName, endpoints } = row.instance;
+    const meant =
+      address === undefined
+        ? calledEndpoints(endpoints)
+        : endpoints.filter((one) => isAt({ instance: { hostName, endpoints: [one] } }, address));
+    const made = meant.flatMap((endpoint) => attempts.get(endpoint) ?? []);
+    const best = made.find(({ result }) => result === 'open') ?? made[0];
+    if (best !== undefined && (best.atMs ?? 0) >= (row.probe?.atMs ?? 0) - sameAttemptMs)
+      tried.set(row, best);
+  }
+  return tried;
 }
 
 /** Judges the services of these rows in all their versions, because a caller gets all of them. */
@@ -146,19 +192,6 @@ async function judgeFrameworks(
   return (await Promise.all(findings)).flat();
 }
 
-/** The exact name of a service is not taken apart, whatever characters it has. */
-function questionOf(engine: WhySources['engine'], subject: string): Question {
-  const question = readQuestion(subject);
-  const name = subject.trim();
-  if (name === question.name) return question;
-  for (const service of engine.knownServices()) {
-    if (isNamed(name, service, false)) {
-      return { text: name, name, version: '', environment: '', address: undefined };
-    }
-  }
-  return question;
-}
-
 function sitesOf({ sites, clock }: WhySources): readonly Site[] {
   const [status, routes] = [withHeardPeers(sites.status()), sites.routes()];
   const apart = new Map(sites.privateCopies(status, routes).map((one) => [one.cluster, one]));
@@ -168,39 +201,6 @@ function sitesOf({ sites, clock }: WhySources): readonly Site[] {
     route: routes.sites.get(peer.cluster),
     privateNetworks: apart.get(peer.cluster)?.networks,
   }));
-}
-
-/** Returns the instances at the address, else those at its host, else those with the name. */
-function matchingInstances(
-  engine: WhySources['engine'],
-  question: Question,
-  ignoresCase: boolean,
-): readonly InstanceRow[] {
-  const { name, address } = question;
-  const there =
-    address === undefined
-      ? []
-      : firstOf(engine.instances({ text: address.host }), [
-          (row) => isAt(row, address),
-          (row) => isAt(row, address, 'any-port'),
-        ]);
-  if (there.length > 0 || name === '') return there;
-  const named = firstOf(engine.instances({ text: bareName(question) }), [
-    ({ key }) => isNamed(name, key, ignoresCase) && isOfVersion(question, key),
-    (row) => idsOf(row).includes(name),
-    ({ key }) => key.app === name,
-  ]);
-  return named.length > 0 ? named : renamedTo(engine, name);
-}
-
-/** Returns the copies that consumers get under this name, which is not that of their service. */
-function renamedTo(engine: WhySources['engine'], name: string): readonly InstanceRow[] {
-  const { peers } = engine.status();
-  if (!peers.some(({ renamed = 0, impaired = 0 }) => renamed + impaired > 0)) return [];
-  return firstOf(engine.instances({ state: 'in-sync' }), [
-    // A name in DNS may be given with or without its namespace.
-    ({ view }) => view !== undefined && `${view.name}.`.startsWith(`${name}.`),
-  ]);
 }
 
 function tracesOf(engine: WhySources['engine'], rows: readonly InstanceRow[]): WhyFacts['traces'] {
@@ -223,27 +223,6 @@ function rewrittenTo(
     if (isAt({ instance: { hostName: '', endpoints: [each.there] } }, address)) return each;
   }
   return undefined;
-}
-
-/** Returns the rows that pass the first test that any row passes. */
-function firstOf(
-  rows: Iterable<InstanceRow>,
-  tests: readonly ((row: InstanceRow) => boolean)[],
-): readonly InstanceRow[] {
-  const found = tests.map((): InstanceRow[] => []);
-  for (const row of rows) found[tests.findIndex((test) => test(row))]?.push(row);
-  return found.find((those) => those.length > 0) ?? [];
-}
-
-/** Returns the name without the application before it. */
-function bareName({ name }: Question): string {
-  return name.slice(name.lastIndexOf('/') + 1);
-}
-
-function idsOf(row: InstanceRow): readonly string[] {
-  const { instance, originInstanceId, originServiceId } = row;
-  const { instanceId, serviceId, hostName } = instance;
-  return [instanceId, originInstanceId, serviceId, originServiceId, hostName];
 }
 
 /** Asks every reachable site whether it has the service but does not export it. */

@@ -20,7 +20,7 @@ export const explainCommand: CommandSpec = {
       session.printJson(explanation);
       return code;
     }
-    printAnswer(session, await client.call('why', { subject }));
+    printAnswer(session, explanation.verdict, explanation.action);
     if (explanation.steps.length > 0) session.line();
     explanation.steps.forEach((step, index) => {
       const time = step.timeMs === undefined ? '' : `${session.words.time(step.timeMs)}  `;

@@ -2,6 +2,7 @@
 
 import type { ClusterAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
+import { unansweredNotes } from '../../../proto/text/query-notes.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { numberOption } from '../paging.ts';
@@ -47,13 +48,11 @@ export const queryCommand: CommandSpec = {
         { title: t('cli.column.instance-id'), cell: (row) => row.id },
       ]);
     }
-    for (const { cluster, truncated, error, total } of answer.answers) {
+    for (const { cluster, truncated, error, instances: total } of answer.answers) {
       if (error !== '') session.paragraph(t('cli.say.query-failed', { cluster, detail: error }));
       else if (truncated) session.paragraph(t('cli.say.query-more', { cluster, total }));
     }
-    if (answer.silent.length > 0) {
-      session.paragraph(t('cli.say.query-silent', { clusters: answer.silent.join(', ') }));
-    }
+    for (const note of unansweredNotes(answer, t)) session.paragraph(note);
     return code;
   },
 };
@@ -66,11 +65,11 @@ interface Row {
   readonly id: string;
 }
 
-function rowsOf({ cluster, hits }: ClusterAnswer): readonly Row[] {
+function rowsOf({ cluster, hits, truncated }: ClusterAnswer): readonly Row[] {
   return hits.flatMap(({ service, instances }) => {
     const name = `${service?.name ?? ''} ${service?.version ?? ''}`;
     // A service may exist without instances.
-    if (instances.length === 0)
+    if (instances.length === 0 && !truncated)
       return [{ cluster, service: name, endpoint: '–', status: '–', id: '–' }];
     return instances.map((instance) => ({
       cluster,

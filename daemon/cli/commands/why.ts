@@ -1,7 +1,8 @@
 // `syncer why`: explains why a service cannot be reached. It prints one sentence and one action,
 // then the details.
 
-import type { WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Text, WhyAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { foundText } from '../../../proto/control/service-health.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import { whyNotes } from '../../../proto/text/why-notes.ts';
 import type { CommandSpec } from '../command.ts';
@@ -21,7 +22,7 @@ export const whyCommand: CommandSpec = {
     const answer = await client.call('why', { subject: words.join(' ') });
     if (session.json) session.printJson(answer);
     else {
-      printAnswer(session, answer);
+      printAnswer(session, [answer.sentence, ...whyNotes(answer)], answer.action);
       printFindings(session, answer);
     }
     return exitCodeOf(answer);
@@ -34,19 +35,30 @@ function exitCodeOf({ code, reachable, total }: WhyAnswer): number {
   return total === 0 ? exitCodes.notFound : exitCodes.failure;
 }
 
-/** Prints the sentence, and the command that helps. */
-export function printAnswer(session: Session, answer: WhyAnswer): void {
-  const { sentence, action } = answer;
+/** Prints the sentence, its notes, and the command that helps. */
+export function printAnswer(
+  session: Session,
+  [sentence, ...notes]: readonly (Text | undefined)[],
+  action: WhyAnswer['action'],
+): void {
   session.paragraph(session.renderText(sentence));
-  for (const note of whyNotes(answer)) session.paragraph(session.renderText(note), '  ');
+  for (const note of notes) session.paragraph(session.renderText(note), '  ');
   if (action === undefined) return;
   const label = session.renderText(action.label);
   session.paragraph(session.t('cli.say.do', { label, command: action.command }), '  ');
 }
 
-function printFindings(session: Session, { sites, instances, total, history }: WhyAnswer): void {
+function printFindings(
+  session: Session,
+  { state, sites, instances, total, history }: WhyAnswer,
+): void {
   const { t, renderText } = session;
+  if (sites.length === 0) return;
   session.line();
+  if (state !== undefined)
+    session.line(
+      t('action.labelled', { label: t('ui.services.found-here'), text: foundText(state, t) }),
+    );
   session.table(sites, [
     { title: t('cli.column.cluster'), cell: ({ cluster }) => cluster || '–' },
     { title: t('cli.column.status'), cell: ({ text }) => renderText(text) },

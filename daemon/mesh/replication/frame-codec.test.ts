@@ -136,7 +136,16 @@ const measured = fc.option(time, { nil: undefined });
 const gaps = fc.array(fc.nat(2 ** 32 - 1), { maxLength: 3 });
 const report = fc.record({
   coverage: fc.record({
-    origins: fc.array(fc.record({ cluster: fc.constant('a'), leftOut: gaps, incomplete: gaps })),
+    origins: fc.array(
+      fc.record({
+        cluster: fc.constant('a'),
+        leftOut: gaps,
+        incomplete: gaps,
+        withheld: fc.array(fc.record({ service: fc.nat(), copies: fc.nat(), up: fc.nat() }), {
+          maxLength: 2,
+        }),
+      }),
+    ),
   }),
   copies: count,
   paused: fc.boolean(),

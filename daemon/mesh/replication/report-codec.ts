@@ -75,7 +75,8 @@ function coverageOf({ origins }: Coverage): Coverage {
   return {
     origins: origins
       .slice(0, maxLinks)
-      .filter(({ leftOut, incomplete }) => leftOut.length + incomplete.length <= maxGaps),
+      .filter(({ leftOut, incomplete }) => leftOut.length + incomplete.length <= maxGaps)
+      .filter(({ withheld }) => withheld.length <= maxGaps),
   };
 }
 

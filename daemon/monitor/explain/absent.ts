@@ -77,12 +77,22 @@ export function absentNames(facts: WhyFacts): Answer | undefined {
   const gone = fromRecord(facts);
   if (gone !== undefined) return gone;
   const [empty] = fitting;
-  if (empty === undefined) return undefined;
-  return answer('no-instance', { service: name, site: empty.cluster }, 'show-services', name);
+  const found = answer(
+    'no-instance',
+    { service: name, site: empty?.cluster ?? '' },
+    'show-services',
+    name,
+  );
+  // The registry may have forgotten a service that has lost its instances.
+  if (facts.stateOf([])?.health === 'down')
+    return { ...found, sentence: textOf('why.none-left', { service: name }) };
+  return empty && found;
 }
 
-function otherVersion({ question }: WhyFacts, named: readonly KnownService[]): Answer | undefined {
+function otherVersion({ question, services }: WhyFacts, named: readonly KnownService[]): Answer {
   const { name, version, environment } = question;
+  if (services.some((each) => each.name === environment))
+    return answer('unclear', {}, 'show-services');
   const there = named.filter((each) => isOfVersion({ version: '', environment }, each));
   const isEnvironment = there.length === 0;
   const others = (isEnvironment ? named : there).map((each) =>

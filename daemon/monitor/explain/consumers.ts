@@ -5,11 +5,13 @@ import { textOf } from '../../../proto/status/health.ts';
 import type { ComparedView, ViewDifference } from '../../model/consumer-view.ts';
 import { writeReason } from '../../model/reason.ts';
 import type { InstanceRow } from '../../sync/types.ts';
+import type { WhyFacts } from './facts.ts';
 import { endpointOf } from './present.ts';
 
 const maxDifferences = 5;
 /** An older attempt says nothing about the present. */
 const freshMs = 60_000;
+const justNowMs = 5_000;
 /** What tells most comes first. */
 const results = ['refused', 'silent', 'open', 'not-yet', 'never', 'not-leader', 'not-offered'];
 
@@ -33,23 +35,31 @@ export function viewOf(
 }
 
 /** Returns the most telling attempt to connect to one of these instances. */
-export function chooseProbe(rows: readonly InstanceRow[], nowMs: number): Probe | undefined {
-  let best: { readonly row: InstanceRow; readonly rank: number } | undefined;
+export function chooseProbe(
+  rows: readonly InstanceRow[],
+  nowMs: number,
+  tried?: WhyFacts['tried'],
+): Probe | undefined {
+  let best: { row: InstanceRow; probe: InstanceRow['probe']; rank: number } | undefined;
   for (const row of rows) {
-    const { probe } = row;
+    const probe = tried?.get(row) ?? row.probe;
     if (probe === undefined && row.state !== 'native') continue;
     const rank = probe === undefined ? results.length : results.indexOf(probe.result);
-    const isNewer = rank === best?.rank && (probe?.atMs ?? 0) > (best.row.probe?.atMs ?? 0);
-    if (isNewer || rank < (best?.rank ?? Infinity)) best = { row, rank };
+    const isNewer = rank === best?.rank && (probe?.atMs ?? 0) > (best.probe?.atMs ?? 0);
+    if (isNewer || rank < (best?.rank ?? Infinity)) best = { row, probe, rank };
   }
   if (best === undefined) return undefined;
-  const { result = 'native', address = endpointOf(best.row), atMs } = best.row.probe ?? {};
+  const { result = 'native', address = endpointOf(best.row), atMs } = best.probe ?? {};
+  const probe = { result, address, atMs };
+  if (tried?.has(best.row) === true && nowMs - (atMs ?? 0) < justNowMs) {
+    return { ...probe, text: textOf('why.probe.now', { address, result }) };
+  }
   const ago = atMs === undefined ? '' : { elapsedSinceMs: atMs };
   // The site of a copy may have fallen silent since it answered.
-  const isDoubtful = result === 'open' && best.row.state !== 'in-sync';
+  const isDoubtful = result === 'open' && !['in-sync', 'native'].includes(best.row.state);
   const text =
     isDoubtful || nowMs - (atMs ?? nowMs) > freshMs
       ? textOf('why.probe.outdated', { address, ago, result })
-      : textOf(`why.probe.${result}`, { address, ago });
-  return { result, address, atMs, text };
+      : textOf(`why.probe.${result === 'native' ? 'never' : result}`, { address, ago });
+  return { ...probe, text };
 }

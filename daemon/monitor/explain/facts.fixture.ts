@@ -112,6 +112,8 @@ export function factsOf(asked: string, more: Partial<WhyFacts> = {}): WhyFacts {
     waiting: 3,
     sites: [site('shanghai')],
     instances: [],
+    stateOf: () => undefined,
+    tried: new Map(),
     traces: new Map(),
     rewritten: undefined,
     services: [],

@@ -2,12 +2,38 @@
 // api/control/why.ts gathers it, tests write it down.
 
 import type { SiteWay } from '../../../proto/status/site-state.ts';
+import type { UnexportedService } from '../../model/consumer-view.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
+import type { Found } from '../../model/service-presence.ts';
+import type { RegistryCondition } from '../../registry/driver.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
+import type { AuditEntry } from '../../store/ports.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';
-import type { InstanceRow, Rewritten, Trace } from '../../sync/types.ts';
-import type { SubjectFacts, SiteFacts } from '../../sync/views/facts.ts';
+import type {
+  InstanceRow,
+  KnownService,
+  PeerStatus,
+  Probe,
+  Rewritten,
+  Trace,
+} from '../../sync/types.ts';
 import type { Question } from './question.ts';
+
+type SiteFacts = Pick<
+  PeerStatus,
+  | 'cluster'
+  | 'link'
+  | 'linkReason'
+  | 'sinceMs'
+  | 'lastHeardMs'
+  | 'paused'
+  | 'pausedSinceMs'
+  | 'isWhole'
+  | 'originHealth'
+  | 'originReason'
+  | 'excess'
+  | 'unexported'
+>;
 
 export interface Site extends SiteFacts {
   /** It was asked just now: it has the service, and an export rule there withholds it. */
@@ -19,9 +45,38 @@ export interface Site extends SiteFacts {
   readonly privateNetworks?: readonly string[] | undefined;
 }
 
-/** Without an instance that fits the question, `instances` are those at its host. */
-export interface WhyFacts extends SubjectFacts {
+export interface WhyFacts {
   readonly question: Question;
+  /** This site. */
+  readonly cluster: string;
+  readonly registry: {
+    readonly address: string;
+    readonly condition: RegistryCondition;
+    readonly sinceMs: number;
+    /** Whether it treats names that differ only in case as equal. */
+    readonly ignoresCase: boolean;
+    /** Paths in it that the syncer may not read. */
+    readonly unreadable: readonly string[];
+    /** Services in it (`namespace/name`) without an address for other sites. */
+    readonly unreachable: readonly string[];
+    /** Services in it that cannot be exported for another reason. */
+    readonly unexported?: readonly UnexportedService[];
+  };
+  /** All copies were removed from this registry. */
+  readonly withdrawn: boolean;
+  readonly pausedAll: boolean;
+  /** The number of pending writes. */
+  readonly waiting: number;
+  /** In this registry, or offered by a site. If none fits the address of the question, those at its host. */
+  readonly instances: readonly InstanceRow[];
+  /** Returns the state of the service of these instances, or without any, of the one that the question names. */
+  readonly stateOf: (instances: readonly InstanceRow[]) => Found | undefined;
+  /** The attempts to connect that were made for this question. */
+  readonly tried: ReadonlyMap<InstanceRow, Probe>;
+  /** Every service that is registered here or that a site offers. */
+  readonly services: readonly KnownService[];
+  /** What was decided about the subject, newest first. */
+  readonly decisions: readonly AuditEntry[];
   readonly sites: readonly Site[];
   /** For those of `instances` that have one. */
   readonly traces: ReadonlyMap<InstanceRow, Trace>;

@@ -8,7 +8,7 @@ import { serviceTitle, withoutParameters } from '../../model/service.ts';
 import { isWithheldReason } from '../../sync/plan/offer.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
-import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
+import type { InstanceRow, KnownService } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { invisibleCopies } from './invisible.ts';
@@ -46,6 +46,10 @@ const situations = [
 
 type Situation = (typeof situations)[number];
 
+const alwaysNamed = ['barred', 'unreachable', 'own-address'] as const;
+/** The situations of copies that callers get, although their site does not confirm them. */
+const doubts = ['held', 'unconfirmed', 'doubtful', 'silent'] as const;
+
 export function answerFromInstances(facts: WhyFacts): Answer | undefined {
   const services = groupsOf(facts.instances, ({ key }) => key.name);
   const answers = Array.from(services.values(), (instances) => judge(facts, instances));
@@ -56,13 +60,17 @@ export function answerFromInstances(facts: WhyFacts): Answer | undefined {
 function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
   const by = groupsOf(instances, (each) =>
-    assessSituation(each, sites.get(each.originCluster), facts.traces.get(each)),
+    assessSituation(each, sites.get(each.originCluster), facts),
   );
-  const situation = situations.find((each) => by.has(each)) ?? 'down';
+  const likeliest = situations.find((each) => by.has(each)) ?? 'down';
+  // Some calls go to copies that their site may have lost, so the working instances are not the answer.
+  const isDoubtful = likeliest === 'here' && facts.stateOf(instances)?.health === 'doubtful';
+  const situation = (isDoubtful ? doubts.find((each) => by.has(each)) : undefined) ?? likeliest;
   const main = answerFor(facts, situation, by.get(situation) ?? [], sites);
   // Whoever asks for a name may mean the service that has not got it, or wonder why only some calls fail.
-  const besides = (['barred', 'unreachable', 'own-address'] as const).flatMap((each) => {
-    const rows = by.get(each)?.filter(({ state }) => state !== 'native') ?? [];
+  const besides = [...alwaysNamed, ...(situation === 'here' ? doubts : [])].flatMap((each) => {
+    const rows =
+      by.get(each)?.filter(({ state }) => state !== 'native' || each === 'unreachable') ?? [];
     return each === situation || rows.length === 0
       ? []
       : answerFor(facts, each, rows, sites).sentence;
@@ -94,8 +102,9 @@ function groupsOf<Key>(
   return groups;
 }
 
-function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situation {
+function assessSituation(found: InstanceRow, site: Site | undefined, facts: WhyFacts): Situation {
   const { state, stateReason, instance, unreachable } = found;
+  const trace = facts.traces.get(found);
   if (trace?.lostMs !== undefined) return 'lost';
   const isRefused = stateReason?.key.startsWith('reason.failed-') === true;
   if (found.hasLeft === true && isRefused && instance.status === 'UP') return 'not-removed';
@@ -110,9 +119,9 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
     case 'kept':
       return site?.link === 'connected' ? 'doubtful' : 'silent';
     case 'pending':
+      if (site?.paused === true) return 'paused';
       // Whatever else waits is a copy that should not be here any more.
       if (stateReason?.key.endsWith('not-written') !== true) return 'leaving';
-      if (site?.paused === true) return 'paused';
       if (stateReason.key === 'reason.change-not-written') break;
       return 'pending';
     case 'left-out':
@@ -121,7 +130,9 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
   if (instance.status !== 'UP') return 'down';
   const kind = found.view?.differences[0]?.kind;
   if (kind === 'unusable' || kind === 'changed' || kind === 'merged') return kind;
-  // Of copies, it is known whether they can be reached. A native instance has only its address.
+  const { result } = facts.tried.get(found) ?? {};
+  // Silence says little about a native instance: applications need not let the syncer connect.
+  if (result === 'refused' || (result === 'silent' && state !== 'native')) return 'unreachable';
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
   const isUnconfirmed = trace?.mayBeLost === true || registryProblem(site) !== undefined;
   if (reason === undefined && isPrivate(found, site)) return 'private-network';
@@ -198,9 +209,11 @@ function answerFor(
         : answer('unconfirmed', { service, site, how }, 'show-site', site);
     }
     case 'unreachable': {
-      const how =
-        (first?.unreachable ?? reason)?.key === 'reason.reach-refused' ? 'refused' : 'silent';
-      return answer('unreachable', { service, site, address, how }, 'show-instances', name);
+      const tried = first && facts.tried.get(first);
+      const isRefused = (first?.unreachable ?? reason)?.key === 'reason.reach-refused';
+      const how = tried?.result ?? (isRefused ? 'refused' : 'silent');
+      const values = { service, site, address: tried?.address ?? address, how };
+      return answer('unreachable', values, 'show-instances', name);
     }
     case 'private-network':
       return answer(
@@ -222,8 +235,10 @@ function answerFor(
       const states = [...new Set(instances.map(({ instance }) => instance.status))].join(', ');
       return answer('down', { service, count, states }, 'show-instances', name);
     }
-    case 'held':
-      return answer('held', { service, site, count }, 'decide', site);
+    case 'held': {
+      const listed = String(instances.every((row) => row.unreachable === undefined));
+      return answer('held', { service, site, count, listed }, 'decide', site);
+    }
     case 'silent':
     case 'expired': {
       const since = { elapsedSinceMs: silentSince(sites.get(site)) };
@@ -233,7 +248,13 @@ function answerFor(
       return answer('doubtful', { service, site }, 'show-activity', name);
     case 'paused': {
       const since = beginOf(sites.get(site)?.pausedSinceMs);
-      return answer('paused', { service, site, ...since }, 'resume', facts.pausedAll ? '' : site);
+      const listed = String(instances.every((row) => row.probe !== undefined));
+      return answer(
+        'paused',
+        { service, site, listed, ...since },
+        'resume',
+        facts.pausedAll ? '' : site,
+      );
     }
     case 'excluded': {
       const rule = argument('rule');

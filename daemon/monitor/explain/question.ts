@@ -26,14 +26,28 @@ export interface Question {
   /** Empty for any. */
   readonly environment: string;
   readonly address: Address | undefined;
+  /** It has more words than one service has, and none of them stands out. */
+  readonly isUnclear?: boolean;
 }
 
-/** Reads `shop/orders 1.0.0 (production)`, `10.0.0.7:8080`, `rest://10.0.0.7:8080?x=y`, `orders 10.0.0.7`. */
+/** In a sentence, the subject follows such a verb, and the caller follows "from". */
+const upToVerb =
+  /^.*(?:(?:^|\s)(?:reach|call|find|see|access|connect to)\s|(?:访问|调用|连接|找)(?:不[到了上通]|到)?)(?=\s*\S)/i;
+const caller = /\sfrom\s.*$/i;
+const fillers = new Set(['why', 'is', 'the', 'at', 'in', 'on', 'version', 'down', 'unreachable']);
+
+/**
+ * Reads `shop/orders 1.0.0 (production)`, `10.0.0.7:8080`, `rest://10.0.0.7:8080?x=y`, `orders 10.0.0.7`, and
+ * `orders cannot reach payments`.
+ */
 export function readQuestion(typed: string): Question {
   const text = withoutQuotes(withPlainSigns(typed)).replace(/\s*\?+$/, '');
   let address: Address | undefined;
   const words: string[] = [];
-  for (const word of text.split(/[\s,;]+/).filter((each) => each !== '')) {
+  const all = withoutQuotes(text.replace(upToVerb, '').replace(caller, '').trim())
+    .split(/[\s,;]+/)
+    .filter((each) => each !== '');
+  for (const word of all.filter((each) => all.length === 1 || !fillers.has(each.toLowerCase()))) {
     // After `application/service` comes its version, which may have four parts, like an address.
     const isVersion = words.length === 1 && words[0]?.includes('/') === true && isDotted(word);
     const read = isVersion ? undefined : addressOf(word);
@@ -42,7 +56,10 @@ export function readQuestion(typed: string): Question {
   }
   const [name = '', ...rest] = words;
   const version = rest.find(isDotted) ?? '';
-  const environment = rest.find((word) => word !== version) ?? '';
+  const [environment = '', more] = rest.filter((word) => word !== version);
+  if (more !== undefined || (name === '' && address === undefined)) {
+    return { text, name: '', version: '', environment: '', address: undefined, isUnclear: true };
+  }
   return { text, name, version, environment: environment.replaceAll(/[()]/g, ''), address };
 }
 

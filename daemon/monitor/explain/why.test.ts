@@ -195,7 +195,7 @@ const situations: readonly Situation[] = [
     'a removal that waits for a person',
     'payments',
     { instances: [found('shanghai', 'held')] },
-    'shanghai no longer lists 1 instance of shop/payments 1.0.0. You decide whether the copies here are removed.',
+    'shanghai no longer lists 1 instance of shop/payments 1.0.0, but consumers here still get it. You decide whether the copies here are removed.',
     'syncer held list --site shanghai',
   ],
   [

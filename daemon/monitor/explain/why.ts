@@ -12,6 +12,7 @@ import { copiedByTool } from './tool-copies.ts';
 /** Returns the answer to `facts.question`. `failedCall` is that of `tryChains`. */
 export function answerWhy(facts: WhyFacts, failedCall?: Answer): Answer {
   return (
+    (facts.question.isUnclear === true ? answer('unclear', {}, 'show-services') : undefined) ??
     registryProblem(facts) ??
     copiedByTool(facts) ??
     rewrittenAddress(facts) ??

@@ -10,8 +10,8 @@ import { originalOf } from '../peers/peer-records.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 
 /**
- * Yields the exported services with this name or id, or all of them for `*`, with their instances, or only the one that
- * was asked for. Other instances are not decoded.
+ * Yields the exported services with this name, `app/name` or id, or all of them for `*`, with their instances, or only the
+ * one that was asked for. Other instances are not decoded.
  */
 export function* lookupExport(
   log: ExportLog,
@@ -64,5 +64,6 @@ export function* lookupOffered(
 }
 
 function isNamed(service: Service, asked: string): boolean {
-  return asked === '*' || asked === service.serviceId || namesOf(service).includes(asked);
+  if (asked === '*' || asked === service.serviceId) return true;
+  return namesOf(service).some((name) => asked === name || asked === `${service.app}/${name}`);
 }

@@ -11,7 +11,8 @@ const idOf = (name: string): string => withoutVersion(serviceKeyText({ ...base.k
 /** Opens no connection. Port 1 refuses, and 10.9.0.1 is outside the allowed networks. */
 function setUp(services: Record<string, readonly string[]>) {
   const asked: string[] = [];
-  const prober = new Prober(new VirtualClock(), {
+  const clock = new VirtualClock();
+  const prober = new Prober(clock, {
     mayProbe: (_site, host) => host !== '10.9.0.1',
     async connect({ host, port }) {
       asked.push(`${host}:${port}`);
@@ -23,9 +24,9 @@ function setUp(services: Record<string, readonly string[]>) {
     key: { ...base.key, name },
     instance: { ...base.instance, endpoints: addresses.map((address) => `rest://${address}`) },
   }));
-  const trial = createAddressTrial(prober, { noteTrial: () => undefined }, () => rows);
+  const trial = createAddressTrial({ prober, clock }, { noteTrial: () => undefined }, () => rows);
   const run = (...names: string[]) =>
-    trial(names.map(idOf), undefined, new AbortController().signal);
+    trial.tryAddresses(names.map(idOf), undefined, new AbortController().signal);
   return { asked, run };
 }
 

@@ -2,18 +2,22 @@
 // the prober decides which may be tried.
 
 import { serviceKeyText, withoutVersion } from '../../model/service.ts';
-import { readAddress } from '../../support/address.ts';
+import { hostPort, readAddress } from '../../support/address.ts';
 import { inBatches } from '../../support/batches.ts';
+import type { Clock } from '../../support/clock.ts';
+import { expiringMap } from '../../support/expiring-map.ts';
 import type { ProbeResult, ProbeRound, Prober } from '../peers/prober.ts';
 import type { RouteProber } from '../routes/route-prober.ts';
 import type { ProbeTarget } from '../rules/address-scope.ts';
 import { isRouted } from '../rules/routed-copy.ts';
-import type { InstanceRow, Queries, TriedAddress } from '../types.ts';
+import type { InstanceRow, Probe, Queries, TriedAddress } from '../types.ts';
 import type { Reachability } from './reachability.ts';
 
 /** With these, a request takes at most four timeouts of a probe. */
 const maxAddresses = 128;
 const parallelProbes = 32;
+/** A page repeats its question with every change, which must not cost applications a connection each time. */
+const repeatAfterMs = 30_000;
 
 interface Listed extends Omit<TriedAddress, 'result'> {
   readonly keyText: string;
@@ -28,28 +32,27 @@ interface Routes extends Pick<Queries, 'callChains'> {
 }
 
 export function createAddressTrial(
-  prober: Prober,
+  { prober, clock }: { readonly prober: Prober; readonly clock: Clock },
   reachability: Pick<Reachability, 'noteTrial'>,
   instances: Queries['instances'],
   routes?: Routes,
-): Queries['tryAddresses'] {
+): Pick<Queries, 'tryAddresses' | 'tryInstances'> {
   const lane = prober.lane(() => undefined);
+  /** By endpoint. */
+  const recent = expiringMap<string, Probe>(clock, {
+    ttlMs: repeatAfterMs,
+    max: 10 * maxAddresses,
+  });
+  const targetAt = (row: InstanceRow, endpoint: string) => targetOf(prober, routes, row, endpoint);
   /** Requests wait for each other, so that many of them open no more connections at a time than one. */
   let previous: Promise<unknown> = Promise.resolve();
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const answer = previous.then(work);
+    previous = answer.catch(() => undefined);
+    return answer;
+  };
 
-  const run: Queries['tryAddresses'] = async (services, site, signal) => {
-    signal.throwIfAborted();
-    const [service, second] = services;
-    const rows = instances({
-      ...(site !== undefined && { cluster: site }),
-      ...(service !== undefined && second === undefined && { service }),
-    });
-    const all = listAddresses(
-      (row, endpoint) => targetOf(prober, routes, row, endpoint),
-      rows,
-      new Set(services),
-    );
-    const chosen = all.slice(0, maxAddresses);
+  const attempt = async (chosen: readonly Listed[]) => {
     const results = await lane.run((round) => probeAll(round, routes?.routeProber, chosen));
     const tried = chosen.flatMap((each) => {
       const result = results?.get(each);
@@ -58,20 +61,44 @@ export function createAddressTrial(
         : { ...each, target: each.target, result };
     });
     reachability.noteTrial(tried);
-    return {
-      addresses: chosen.map((each) => ({
-        service: each.service,
-        site: each.site,
-        endpoint: each.endpoint,
-        result: results?.get(each) ?? (each.target?.through === undefined ? 'never' : 'silent'),
-      })),
-      omitted: all.length - chosen.length,
-    };
+    for (const { endpoint, target, result } of tried) {
+      const address = hostPort(target.host, target.port);
+      recent.set(endpoint, { result, address, atMs: clock.nowMs() });
+    }
+    return results;
   };
-  return (...request) => {
-    const answer = previous.then(() => run(...request));
-    previous = answer.catch(() => undefined);
-    return answer;
+
+  return {
+    tryAddresses: (services, site, signal) =>
+      inTurn(async () => {
+        signal.throwIfAborted();
+        const [service, second] = services;
+        const rows = instances({
+          ...(site !== undefined && { cluster: site }),
+          ...(service !== undefined && second === undefined && { service }),
+        });
+        const all = listAddresses(targetAt, rows, new Set(services));
+        const chosen = all.slice(0, maxAddresses);
+        const results = await attempt(chosen);
+        return {
+          addresses: chosen.map((each) => ({
+            service: each.service,
+            site: each.site,
+            endpoint: each.endpoint,
+            result: results?.get(each) ?? (each.target?.through === undefined ? 'never' : 'silent'),
+          })),
+          omitted: all.length - chosen.length,
+        };
+      }),
+
+    async tryInstances(rows, isRepeated) {
+      const chosen = listAddresses(targetAt, rows.slice(0, maxAddresses))
+        .filter(({ target }) => target !== undefined && target.through === undefined)
+        .slice(0, parallelProbes);
+      const due = chosen.filter(({ endpoint }) => !(isRepeated && recent.has(endpoint)));
+      if (due.length > 0) await inTurn(() => attempt(due));
+      return new Map(chosen.map(({ endpoint }) => [endpoint, recent.get(endpoint)]));
+    },
   };
 }
 
@@ -97,14 +124,14 @@ function targetOf(
 function listAddresses(
   targetAt: (row: InstanceRow, endpoint: string) => ProbeTarget | undefined,
   rows: Iterable<InstanceRow>,
-  services: ReadonlySet<string>,
+  services?: ReadonlySet<string>,
 ): readonly Listed[] {
   const listed: Listed[] = [];
   const turns = new Map<string, number>();
   for (const row of rows) {
     const keyText = serviceKeyText(row.key);
     const service = withoutVersion(keyText);
-    if (!services.has(service)) continue;
+    if (services?.has(service) === false) continue;
     const {
       originCluster: site,
       instance: { instanceId, endpoints },

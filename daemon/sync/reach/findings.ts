@@ -38,6 +38,8 @@ export interface Failure {
   readonly last: Moment;
   /** Monotonic. */
   nextMs: number;
+  /** A person has been shown this failure, so every page must say the same. It proves nothing. */
+  isShown?: boolean | undefined;
 }
 
 const sharedFindings = z.object({
@@ -79,6 +81,7 @@ export class Findings {
 
   /** Whether people are told of a failure. */
   isTold(failure: Failure): boolean {
+    if (failure.isShown === true) return true;
     return this.hasAnswered ? isProven(failure) : failure.tries >= unprovenTries;
   }
 
@@ -129,6 +132,7 @@ export class Findings {
       since,
       last,
       nextMs: nowMs + waitMs,
+      isShown: before?.isShown,
     };
     // Puts it last in line.
     this.failures.delete(copy.copyId);

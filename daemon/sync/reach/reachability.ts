@@ -161,7 +161,10 @@ export class Reachability {
     return probe.atMs === undefined ? { result: 'not-offered' } : probe;
   }
 
-  /** An answer ends a finding at once. A failure only counts as the first one, so that asking again proves nothing. */
+  /**
+   * An answer ends a finding at once. A failure only counts as the first one, so that asking again proves
+   * nothing, but people are told of it at once.
+   */
   noteTrial(trials: readonly Trial[]): void {
     const open = new Set(trials.flatMap((each) => (each.result === 'open' ? each.instanceId : [])));
     for (const { site, keyText, instanceId, target, result } of trials) {
@@ -169,6 +172,10 @@ export class Reachability {
       if (found === undefined) continue;
       const isFirst = !open.has(instanceId) && this.#of(site).failureOf(found.copy) === undefined;
       if (result === 'open' || isFirst) this.#note({ ...found, target }, result);
+      const failure = open.has(instanceId) ? undefined : this.#of(site).failureOf(found.copy);
+      if (failure === undefined || failure.isShown === true) continue;
+      failure.isShown = calledEndpoints(found.copy.endpoints).includes(target.endpoint);
+      this.#changed(site, [keyText]);
     }
   }
 

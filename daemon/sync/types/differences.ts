@@ -55,13 +55,3 @@ export interface ExplainStep {
   readonly code: string;
   readonly text: Reason;
 }
-
-export interface Explanation {
-  readonly subject: string;
-  /** What was found: a service, an instance, nothing. */
-  readonly found: 'service' | 'instance' | 'nothing';
-  /** The short answer, one sentence each. */
-  readonly verdict: readonly Reason[];
-  readonly steps: readonly ExplainStep[];
-  readonly history: readonly AuditEntry[];
-}

@@ -1,5 +1,6 @@
 // Tells another site which services have all their copies here. It names the exceptions, which are usually few.
 
+import type { WithheldOfService } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { textArgument } from '../../../proto/status/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
@@ -16,6 +17,8 @@ const maxOrigins = 24;
 interface Gap {
   readonly digest: number;
   isLeftOut: boolean;
+  /** Set if fallbacks are withheld, and the other copies are as planned. */
+  rest?: Omit<WithheldOfService, 'service'> | undefined;
 }
 
 const indexes = new WeakMap<Plans, PlanIndex<PlanSummary, readonly Gap[]>>();
@@ -39,18 +42,20 @@ export function coverageFor(
     if (!isAnswering || !provesAbsence || isClosed) return [];
     const leftOut: number[] = [];
     const incomplete = new Set<number>();
+    const withheld: WithheldOfService[] = [];
     const isTooMany = (): boolean => leftOut.length + incomplete.size > maxGaps;
     // A site without counts has nothing that differs.
     for (const gaps of plans.counts.has(cluster) ? gapsOf(plans, state.cluster, cluster) : []) {
-      for (const { digest, isLeftOut } of gaps) {
+      for (const { digest, isLeftOut, rest } of gaps) {
         if (isLeftOut) leftOut.push(digest);
         else incomplete.add(digest);
+        if (rest !== undefined) withheld.push({ service: digest, ...rest });
       }
       if (isTooMany()) return [];
     }
     const { impairedServices } = consumerViews.countsOf(cluster);
     for (const serviceId of impairedServices) incomplete.add(serviceDigest(serviceId));
-    return isTooMany() ? [] : [{ cluster, leftOut, incomplete: [...incomplete] }];
+    return isTooMany() ? [] : [{ cluster, leftOut, incomplete: [...incomplete], withheld }];
   });
   return { origins };
 }
@@ -73,23 +78,29 @@ function gapsOfPlan(
   const waiting = [...adds, ...updates.map(({ wanted }) => wanted), ...marked];
   if (waiting.length + unwanted.length + desired.leftOut.length === 0) return noGaps;
   const bySite = new Map<string, Map<string, Gap>>();
-  const note = (site: string, serviceId: string, isLeftOut: boolean): void => {
+  const note = (site: string, serviceId: string, isLeftOut: boolean): Gap => {
     const gaps = bySite.get(site) ?? new Map<string, Gap>();
     const gap = gaps.get(serviceId) ?? { digest: serviceDigest(serviceId), isLeftOut };
     gap.isLeftOut &&= isLeftOut;
     bySite.set(site, gaps.set(serviceId, gap));
+    return gap;
   };
-  const copied = new Set(desired.instances.map(({ contribution }) => contribution));
+  const copied = Map.groupBy(desired.instances, ({ contribution }) => contribution);
   for (const { contribution, code, reason } of desired.leftOut) {
     // Its twin is a native here, so nothing is lacking. At a third site, the reader must not count two copies.
     if (code === 'twin' && textArgument(reason, 'cluster') === here) continue;
     if (code === 'other-tool') continue;
     const isLeftOut = code === 'import-rule' && !copied.has(contribution);
-    note(contribution.peer.cluster, contribution.source.serviceId, isLeftOut);
+    const gap = note(contribution.peer.cluster, contribution.source.serviceId, isLeftOut);
+    if (code !== 'fallback' || gap.rest !== undefined) continue;
+    const copies = copied.get(contribution) ?? [];
+    gap.rest = { copies: copies.length, up: copies.filter(({ status }) => status === 'UP').length };
   }
   for (const { contribution } of waiting) {
-    note(contribution.peer.cluster, contribution.source.serviceId, false);
+    note(contribution.peer.cluster, contribution.source.serviceId, false).rest = undefined;
   }
-  for (const { copy } of unwanted) note(copy.stamp.originCluster, copy.stamp.originService, false);
+  for (const { copy } of unwanted) {
+    note(copy.stamp.originCluster, copy.stamp.originService, false).rest = undefined;
+  }
   return new Map([...bySite].map(([site, gaps]) => [site, [...gaps.values()]]));
 }

@@ -2,8 +2,10 @@
 
 import { affectsCalls } from '../../model/consumer-view.ts';
 import { serviceCenterKind } from '../../model/frameworks.ts';
+import { decodeHealthReason } from '../../model/health-reason.ts';
 import { type InstanceStatus, type ServiceKey } from '../../model/service.ts';
 import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
+import { isLoss } from '../local/condition.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
 import type { ServicePlan } from '../plan/plan.ts';
@@ -16,7 +18,7 @@ import { payloadOf, type RowSources } from './rows.ts';
 import { privateNetworkOf } from '../../model/network.ts';
 import { hostOf } from '../rules/address-scope.ts';
 
-type Sources = Pick<RowSources, 'state' | 'plans' | 'whyUnreachable' | 'consumerViews'>;
+type Sources = Pick<RowSources, 'state' | 'plans' | 'held' | 'whyUnreachable' | 'consumerViews'>;
 type Counts = { -readonly [Name in keyof OriginCounts]: OriginCounts[Name] } & { twice: number };
 
 interface Cached {
@@ -30,6 +32,12 @@ interface Cached {
 
 /** By the plan of a service if it has one, so that nothing here keeps an outdated plan with all its instances. */
 const cache = new WeakMap<LocalService | ServicePlan, Cached>();
+
+/** Has a service counted again before its next plan, so that the answer to a person has what was just found out. */
+export function recount({ plans }: Pick<Sources, 'plans'>, keyText: string): void {
+  const planned = plans.of(keyText);
+  if (planned !== undefined) cache.delete(planned.plan);
+}
 
 /** With `visibility`, copies that no application here can see count as impaired. */
 export function computePresence(
@@ -75,7 +83,12 @@ export function computePresence(
   const holding = new Set(
     namesOf(peers.filter(({ health }) => Object.keys(health.held ?? {}).length > 0)),
   );
-  return { site: state.cluster, peers: namesOf(peers), current, limited, holding, services };
+  const doubted = new Set([
+    ...Array.from(sources.held.waiting.keys(), (site) => state.peers.presentNameOf(site)),
+    ...namesOf(peers.filter(({ health }) => isLoss(decodeHealthReason(health.reason).code ?? ''))),
+  ]);
+  const sites = { peers: namesOf(peers), current, limited, holding, doubted };
+  return { site: state.cluster, ...sites, services };
 }
 
 function countOrigins(

@@ -34,19 +34,18 @@ import type { Merges } from '../plan/merges.ts';
 import { backlogOf } from './backlog.ts';
 import { coverageFor } from './coverage.ts';
 import { listDifferences } from './differences.ts';
-import { explain } from './explain.ts';
 import { frameworkFacts } from './framework-facts.ts';
 import { createCallQueries, type CallSources } from './imported-calls.ts';
 import { countCopies, planCountsOf } from './peer-copies.ts';
-import { computePresence } from './presence.ts';
+import { computePresence, recount } from './presence.ts';
 import { previewPlan } from './preview.ts';
-import { gatherExplainFacts } from './provenance.ts';
 import { quarantineEffect } from './quarantine.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
 import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { copiedServices, siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
+import { createSteps } from './steps.ts';
 import { originalEndpoints, rewrittenAt, buildTrace, keptAtHome } from './traces.ts';
 import { countUnreadable } from './unplanned.ts';
 
@@ -91,7 +90,11 @@ export function createQueries(deps: QueryDependencies): Queries {
       log.record(instanceRecordKey(instance))?.originTimeMs ?? state.conditionSinceMs,
   };
   const calls = createCallQueries(deps);
-  const engine: Queries = {
+  const noteTrial: Reachability['noteTrial'] = (trials) => {
+    reachability.noteTrial(trials);
+    for (const { keyText } of trials) recount(deps, keyText);
+  };
+  return {
     status: () =>
       syncStatus({
         ...deps,
@@ -110,18 +113,15 @@ export function createQueries(deps: QueryDependencies): Queries {
     instances: (filter) => instanceRows(rows, filter),
     differences: (site) => listDifferences(rows, site),
     prepareDifferences: () => deps.consumerViews.compareMore(),
-    explain: async (subject) =>
-      explain(await gatherExplainFacts({ ...deps, engine, audit: deps.store.audit }, subject)),
+    ...createSteps(deps),
     trace: (row) => buildTrace(state, deps.driver, row),
     keptAtHome: () => keptAtHome(state),
     frameworkFacts: (key) => frameworkFacts(state, key),
     ...calls,
-    tryAddresses: createAddressTrial(
-      deps.prober,
-      reachability,
-      (filter) => instanceRows(rows, filter),
-      { ...calls, routeProber: deps.routeProber },
-    ),
+    ...createAddressTrial(deps, { noteTrial }, (filter) => instanceRows(rows, filter), {
+      ...calls,
+      routeProber: deps.routeProber,
+    }),
     rewrittenAt: (host) => rewrittenAt(state, host),
     originalEndpoints: (site) => originalEndpoints(state, deps.plans, site),
     plan: (rules) => finish(previewPlan(deps, rules)),
@@ -139,7 +139,6 @@ export function createQueries(deps: QueryDependencies): Queries {
       lookupOffered(site === state.cluster ? log : state.peers.all.get(site), ...asked),
     exported: (key) => log.record(key),
   };
-  return engine;
 }
 
 /** Returns what we report to a peer about its copies here; `undefined` from a follower, which does not write them. */

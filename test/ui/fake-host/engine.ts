@@ -11,7 +11,7 @@ import type {
   SyncEngine,
   SyncStatus,
 } from '../../../daemon/sync/types.ts';
-import { explain } from './explanation.ts';
+import { instanceSteps } from './explanation.ts';
 import { heldOf } from './held.ts';
 import { makeServices, oncePerRows, servicesDown } from './instances.ts';
 import { heardSites, peerOf } from './peers.ts';
@@ -60,7 +60,7 @@ export function engineOf(situation: Situation, changed: () => void) {
         instances: found.map(({ instance }) => instance),
       }));
     },
-    explain: async (subject) => explain(situation.rows, subject, activity),
+    instanceSteps,
     /** Opens no connection: only the addresses of connected sites answer. */
     tryAddresses: async (services, siteName) => ({
       omitted: 0,

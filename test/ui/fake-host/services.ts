@@ -69,6 +69,7 @@ export function coverageAt(site: Site, sites: readonly Site[]): Pick<ImportRepor
     cluster: siteName,
     leftOut,
     incomplete: [],
+    withheld: [],
   }));
   return { coverage: { origins } };
 }

@@ -2,21 +2,22 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
-import { withLostServices } from '../../../model/outage.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { deriveTopology } from '../../../../proto/status/topology.ts';
 import { listActivity, listIncidents } from '../activity-list.ts';
 import { openCallsWith, requestedBy, siteCalls } from '../calls/state.ts';
 import { compareSites } from '../difference-list.ts';
+import { explain } from '../explain.ts';
 import { viewSiteState } from '../follower-state.ts';
 import { assessImpact } from '../impact.ts';
 import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
-import { viewExplanation, viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
+import { viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
 import { type Serve } from '../serve.ts';
 import { listServices } from '../services/service-list.ts';
 import { serviceMatrix } from '../services/service-matrix.ts';
+import { presenceOf } from '../services/service-state.ts';
 import { serviceUse } from '../services/service-use.ts';
 import { watchState } from '../state-watch.ts';
 import { suggest } from '../suggest.ts';
@@ -37,20 +38,12 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     })),
     getTopology: serve.unary(async () => deriveTopology(await viewSiteState(backend))),
     listServices: serve.unary((request) => {
-      const { rows, total } = listServices(engine, request);
+      const { rows, total } = listServices(engine, presenceOf(backend), request);
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) => {
-      const outages = engine.outages() ?? [];
-      const presence = withLostServices(engine.presence(), outages);
-      const apart = backend.sites.privateCopies();
-      const privateNetworks = new Map(apart.map(({ cluster, networks }) => [cluster, networks]));
-      const matrix = serviceMatrix(
-        { ...presence, privateNetworks },
-        backend.exportStatuses(),
-        request,
-      );
-      const byId = new Map(outages.map((outage) => [outage.id, outage]));
+      const matrix = serviceMatrix(presenceOf(backend), backend.exportStatuses(), request);
+      const byId = new Map(engine.outages()?.map((outage) => [outage.id, outage]));
       for (const row of matrix.rows) {
         const { sinceMs, formerHomes } = byId.get(row.id) ?? {};
         row.downSinceMs = sinceMs;
@@ -68,14 +61,15 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     getInstance: serve.unary((request) =>
       viewInstanceDetail(findInstance(engine, request.instanceId, request.serviceId)),
     ),
-    explain: serve.unary(async ({ subject }) => {
-      requireText('subject', subject);
-      return viewExplanation(await engine.explain(subject));
-    }),
-    why: serve.unary(async ({ subject, service }) => {
+    explain: serve.unary((request) => {
       requireRegistry(backend);
-      requireText('subject', subject.trim());
-      return why(backend, subject, service);
+      requireText('subject', request.subject.trim());
+      return explain(backend, request);
+    }),
+    why: serve.unary((request) => {
+      requireRegistry(backend);
+      requireText('subject', request.subject.trim());
+      return why(backend, request.subject, request);
     }),
     getImpact: serve.unary(async (request, signal) => {
       requireRegistry(backend);

@@ -5,12 +5,12 @@ import type {
   MatrixSource,
 } from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
 import type { HeldOfService } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
-import { serviceDigest, type ImportReport } from '../../../model/import-report.ts';
+import { serviceDigest, type Coverage, type ImportReport } from '../../../model/import-report.ts';
 import type { OriginCounts, Presence } from '../../../model/service-presence.ts';
 import { isOfferedTo } from '../../../sync/rules/rules.ts';
 import type { ExportStatus } from '../ports.ts';
 
-type Gaps = Readonly<Record<'leftOut' | 'incomplete', readonly number[]>>;
+type Gaps = Omit<Coverage['origins'][number], 'cluster'>;
 
 /** Hashing is too slow to be repeated for every request. */
 const digests = new WeakMap<OriginCounts, readonly number[]>();
@@ -72,16 +72,14 @@ export class ServiceCells {
     const isHere = site === this.#presence.site;
     const sources = origins
       .filter((origin) => origin.site !== site && (isHere || this.#registered(origin) > 0))
-      .map((origin) => (isHere ? this.#sourceHere(origin) : this.#sourceAt(site, origin)));
+      .flatMap((origin) => (isHere ? this.#sourcesHere(origin) : this.#sourcesAt(site, origin)));
     for (const { cluster, copies, up, listed } of this.#held.get(site)?.get(serviceDigest(id)) ??
       []) {
       const at = sources.findIndex((each) => each.site === cluster);
       // Beside held copies, it is not known how many of the others are up.
-      const source =
-        listed > 0
-          ? withoutCopies({ site: cluster, rule: sources[at]?.rule ?? '' }, 'unknown')
-          : { site: cluster, rule: '', kind: 'kept', instances: copies, up };
-      sources[at === -1 ? sources.length : at] = source;
+      const others = withoutCopies({ site: cluster, rule: sources[at]?.rule ?? '' }, 'unknown');
+      const held = { site: cluster, rule: '', kind: 'kept', instances: copies, up };
+      sources.splice(at, at === -1 ? 0 : 1, ...(listed > 0 ? [held, others] : [held]));
     }
     const isCurrent = this.#presence.current.has(site);
     const own = origins.filter((origin) => origin.site === site);
@@ -126,18 +124,24 @@ export class ServiceCells {
     return registered > 0 || this.#presence.current.has(site) ? registered : found;
   }
 
-  #sourceHere(origin: OriginCounts): MatrixSource {
-    const { site, rule, found, foundUp, outdated, leftOut } = origin;
+  #sourcesHere(origin: OriginCounts): MatrixSource | MatrixSource[] {
+    const { site, rule, found, foundUp, leftOut, withheld = 0 } = origin;
     const { current, site: here } = this.#presence;
     if (!current.has(here)) return withoutCopies(origin, 'unknown');
-    if (found === 0 && (origin.withheld ?? 0) > 0)
-      return withoutCopies(origin, 'left-out-fallback');
-    if (found === 0) return withoutCopies(origin, leftOut > 0 ? 'left-out' : 'none');
-    const isKept = !current.has(site) || (outdated > 0 && outdated === foundUp);
-    return { site, rule, kind: isKept ? 'kept' : 'copies', instances: found, up: foundUp };
+    if (found + withheld === 0) return withoutCopies(origin, leftOut > 0 ? 'left-out' : 'none');
+    const [kept, keptUp] = current.has(site)
+      ? [origin.outdated, origin.outdated]
+      : [found, foundUp];
+    return [
+      ...(found > kept
+        ? [{ site, rule, kind: 'copies', instances: found - kept, up: foundUp - keptUp }]
+        : []),
+      ...(kept > 0 ? [{ site, rule, kind: 'kept', instances: kept, up: keptUp }] : []),
+      ...(withheld > 0 ? [withoutCopies(origin, 'left-out-fallback')] : []),
+    ];
   }
 
-  #sourceAt(importer: string, origin: OriginCounts): MatrixSource {
+  #sourcesAt(importer: string, origin: OriginCounts): MatrixSource | MatrixSource[] {
     const { site: here, current, limited } = this.#presence;
     const { site, registered } = origin;
     const isOurs = site === here;
@@ -154,6 +158,13 @@ export class ServiceCells {
     const gapDigests = gaps.leftOut.length + gaps.incomplete.length === 0 ? [] : digestsOf(origin);
     if (!gapDigests.some((each) => gaps.leftOut.includes(each) || gaps.incomplete.includes(each))) {
       return { ...about, kind: 'copies', instances, up: origin.exportedUp ?? origin.registeredUp };
+    }
+    const [digest, other] = gapDigests;
+    const rest = other === undefined && gaps.withheld.find(({ service }) => service === digest);
+    if (rest) {
+      const withheld = withoutCopies(about, 'left-out-fallback');
+      const copies = { ...about, kind: 'copies', instances: rest.copies, up: rest.up };
+      return rest.copies === 0 ? withheld : [copies, withheld];
     }
     const isLeftOut = gapDigests.every((digest) => gaps.leftOut.includes(digest));
     return withoutCopies(about, isLeftOut ? 'left-out-there' : 'unknown');
@@ -177,7 +188,9 @@ function gapsOf(report: ImportReport, here: string): ReadonlyMap<string, Gaps> {
   const { coverage, differences, leftOut, unreachable, paused, refused = false } = report;
   if (coverage !== undefined) return new Map(coverage.origins.map((each) => [each.cluster, each]));
   const isWhole = differences === 0 && leftOut === 0 && unreachable === 0 && !paused && !refused;
-  return new Map(isWhole && report.copies > 0 ? [[here, { leftOut: [], incomplete: [] }]] : []);
+  return new Map(
+    isWhole && report.copies > 0 ? [[here, { leftOut: [], incomplete: [], withheld: [] }]] : [],
+  );
 }
 
 function kindOf(sources: readonly MatrixSource[], copies: number, isCurrent: boolean): string {

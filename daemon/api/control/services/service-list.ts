@@ -1,6 +1,11 @@
 // The list of services, filtered, sorted and paged by the daemon.
 
-import { foundHere, serviceHealths, type Found } from '../../../model/service-presence.ts';
+import {
+  foundHere,
+  serviceHealths,
+  type Found,
+  type Presence,
+} from '../../../model/service-presence.ts';
 import type { ServiceRow, SyncEngine } from '../../../sync/types.ts';
 import type { TakenPage } from '../page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from '../page-request.ts';
@@ -27,7 +32,8 @@ function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
 
 /** Returns one page, and the number of all matching rows. */
 export function listServices(
-  engine: Pick<SyncEngine, 'services' | 'presence'>,
+  engine: Pick<SyncEngine, 'services'>,
+  presence: Presence,
   request: {
     readonly text: string;
     readonly cluster: string;
@@ -35,7 +41,6 @@ export function listServices(
   },
 ): TakenPage<ListedService> {
   const text = request.text.toLowerCase();
-  const presence = engine.presence();
   const origins = new Map(presence.services.map((each) => [each.serviceId, each.origins]));
   const rows = engine
     .services()

@@ -1001,16 +1001,20 @@ export interface DataCenterInfo {
 }
 
 export interface ExplainRequest {
-  /** An instance id (local or origin), a service id, or a service name. */
+  /** As in `WhyRequest`. */
   subject: string;
+  /** Leaves out `verdict`, for which addresses are tried and other sites are asked. */
+  withoutVerdict?: boolean | undefined;
 }
 
 export interface Explanation {
   subject: string;
   /** `service`, `instance`, `nothing`. */
   found: string;
-  /** Sentences. */
+  /** The sentence of `why`, and its notes. */
   verdict: Text[];
+  /** As in `WhyAnswer`. */
+  action?: WhyAction | undefined;
   steps: ExplainStep[];
   history: Activity[];
 }
@@ -1025,7 +1029,11 @@ export interface WhyRequest {
   /** A service, an application, an id, an address, or a service at an address. */
   subject: string;
   /** Only looks at the instances of the service with this id of a `MatrixRow`. */
-  service?: string | undefined;
+  service?:
+    | string
+    | undefined;
+  /** The question is repeated to keep its answer current. Addresses that were tried in the last 30 s are not tried again. */
+  repeated?: boolean | undefined;
 }
 
 export interface WhyAnswer {
@@ -1060,6 +1068,16 @@ export interface WhyAnswer {
     | undefined;
   /** Only at a ServiceCenter, and of ten services at most. */
   frameworks: FrameworkFinding[];
+  /** Only if the question is about one service. */
+  state?: ServiceState | undefined;
+}
+
+/** What consumers here find of a service. The fields are those of its `MatrixRow`. */
+export interface ServiceState {
+  health: string;
+  instances: number;
+  up: number;
+  kept: number;
 }
 
 /** What keeps a framework from using the copies of a service. */
@@ -1081,7 +1099,8 @@ export interface FrameworkFinding {
 export interface Probe {
   /**
    * Tried: `open`, `refused`, `silent`. Not tried: `not-yet`, `never` (see `reach.try`), `not-leader`,
-   * `not-offered`, `native`. Through the pool also `no-port`, and the codes of `CallFailure`.
+   * `not-offered`, `native` (`never`, of an instance of this site).
+   * Through the pool also `no-port`, and the codes of `CallFailure`.
    */
   result: string;
   address: string;
@@ -1383,19 +1402,26 @@ export interface QueryRequest {
 }
 
 export interface QueryResponse {
-  /** Members that were asked, and clusters that answered. */
+  /** Members that were asked. */
   asked: number;
+  /** Of the sites that have the service. */
   answers: ClusterAnswer[];
-  /** Live clusters that did not answer. */
+  /** All sites that gave no answer, and so may have it. */
   silent: string[];
+  /** Those of `silent` that were not asked, because none of their syncers is known to run. */
+  unasked: string[];
+  /** All sites that answered, with or without the service. */
+  answered: string[];
 }
 
 export interface ClusterAnswer {
   cluster: string;
   node: string;
   hits: QueryHit[];
-  /** Records that the cluster has; more than `hits` hold where `truncated`. */
+  /** Records that the cluster has, of services and of instances; more than `hits` hold where `truncated`. */
   total: number;
+  /** Those of `total` that are instances. */
+  instances: number;
   truncated: boolean;
   /** Why the rest could not be fetched. */
   error: string;
@@ -10162,13 +10188,16 @@ export const DataCenterInfo: MessageFns<DataCenterInfo> = {
 };
 
 function createBaseExplainRequest(): ExplainRequest {
-  return { subject: "" };
+  return { subject: "", withoutVerdict: undefined };
 }
 
 export const ExplainRequest: MessageFns<ExplainRequest> = {
   encode(message: ExplainRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
+    }
+    if (message.withoutVerdict !== undefined) {
+      writer.uint32(16).bool(message.withoutVerdict);
     }
     return writer;
   },
@@ -10194,6 +10223,14 @@ export const ExplainRequest: MessageFns<ExplainRequest> = {
             message.subject = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.withoutVerdict = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10212,12 +10249,13 @@ export const ExplainRequest: MessageFns<ExplainRequest> = {
   fromPartial(object: DeepPartial<ExplainRequest>): ExplainRequest {
     const message = createBaseExplainRequest();
     message.subject = object.subject ?? "";
+    message.withoutVerdict = object.withoutVerdict ?? undefined;
     return message;
   },
 };
 
 function createBaseExplanation(): Explanation {
-  return { subject: "", found: "", verdict: [], steps: [], history: [] };
+  return { subject: "", found: "", verdict: [], action: undefined, steps: [], history: [] };
 }
 
 export const Explanation: MessageFns<Explanation> = {
@@ -10230,6 +10268,9 @@ export const Explanation: MessageFns<Explanation> = {
     }
     for (const v of message.verdict) {
       Text.encode(v!, writer.uint32(50).fork()).join();
+    }
+    if (message.action !== undefined) {
+      WhyAction.encode(message.action, writer.uint32(58).fork()).join();
     }
     for (const v of message.steps) {
       ExplainStep.encode(v!, writer.uint32(34).fork()).join();
@@ -10277,6 +10318,14 @@ export const Explanation: MessageFns<Explanation> = {
             message.verdict.push(Text.decode(reader, reader.uint32()));
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.action = WhyAction.decode(reader, reader.uint32());
+            continue;
+          }
           case 4: {
             if (tag !== 34) {
               break;
@@ -10313,6 +10362,9 @@ export const Explanation: MessageFns<Explanation> = {
     message.subject = object.subject ?? "";
     message.found = object.found ?? "";
     message.verdict = object.verdict?.map((e) => Text.fromPartial(e)) || [];
+    message.action = (object.action !== undefined && object.action !== null)
+      ? WhyAction.fromPartial(object.action)
+      : undefined;
     message.steps = object.steps?.map((e) => ExplainStep.fromPartial(e)) || [];
     message.history = object.history?.map((e) => Activity.fromPartial(e)) || [];
     return message;
@@ -10399,7 +10451,7 @@ export const ExplainStep: MessageFns<ExplainStep> = {
 };
 
 function createBaseWhyRequest(): WhyRequest {
-  return { subject: "", service: undefined };
+  return { subject: "", service: undefined, repeated: undefined };
 }
 
 export const WhyRequest: MessageFns<WhyRequest> = {
@@ -10409,6 +10461,9 @@ export const WhyRequest: MessageFns<WhyRequest> = {
     }
     if (message.service !== undefined) {
       writer.uint32(18).string(message.service);
+    }
+    if (message.repeated !== undefined) {
+      writer.uint32(24).bool(message.repeated);
     }
     return writer;
   },
@@ -10442,6 +10497,14 @@ export const WhyRequest: MessageFns<WhyRequest> = {
             message.service = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.repeated = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10461,6 +10524,7 @@ export const WhyRequest: MessageFns<WhyRequest> = {
     const message = createBaseWhyRequest();
     message.subject = object.subject ?? "";
     message.service = object.service ?? undefined;
+    message.repeated = object.repeated ?? undefined;
     return message;
   },
 };
@@ -10480,6 +10544,7 @@ function createBaseWhyAnswer(): WhyAnswer {
     probe: undefined,
     chain: undefined,
     frameworks: [],
+    state: undefined,
   };
 }
 
@@ -10523,6 +10588,9 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
     }
     for (const v of message.frameworks) {
       FrameworkFinding.encode(v!, writer.uint32(106).fork()).join();
+    }
+    if (message.state !== undefined) {
+      ServiceState.encode(message.state, writer.uint32(114).fork()).join();
     }
     return writer;
   },
@@ -10644,6 +10712,14 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
             message.frameworks.push(FrameworkFinding.decode(reader, reader.uint32()));
             continue;
           }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.state = ServiceState.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10682,6 +10758,100 @@ export const WhyAnswer: MessageFns<WhyAnswer> = {
       ? CallChain.fromPartial(object.chain)
       : undefined;
     message.frameworks = object.frameworks?.map((e) => FrameworkFinding.fromPartial(e)) || [];
+    message.state = (object.state !== undefined && object.state !== null)
+      ? ServiceState.fromPartial(object.state)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseServiceState(): ServiceState {
+  return { health: "", instances: 0, up: 0, kept: 0 };
+}
+
+export const ServiceState: MessageFns<ServiceState> = {
+  encode(message: ServiceState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.health !== "") {
+      writer.uint32(10).string(message.health);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(16).uint64(message.instances);
+    }
+    if (message.up !== 0) {
+      writer.uint32(24).uint64(message.up);
+    }
+    if (message.kept !== 0) {
+      writer.uint32(32).uint64(message.kept);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServiceState {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServiceState();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.health = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.instances = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.up = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.kept = longToNumber(reader.uint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ServiceState>): ServiceState {
+    return ServiceState.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ServiceState>): ServiceState {
+    const message = createBaseServiceState();
+    message.health = object.health ?? "";
+    message.instances = object.instances ?? 0;
+    message.up = object.up ?? 0;
+    message.kept = object.kept ?? 0;
     return message;
   },
 };
@@ -13875,7 +14045,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
 };
 
 function createBaseQueryResponse(): QueryResponse {
-  return { asked: 0, answers: [], silent: [] };
+  return { asked: 0, answers: [], silent: [], unasked: [], answered: [] };
 }
 
 export const QueryResponse: MessageFns<QueryResponse> = {
@@ -13888,6 +14058,12 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     }
     for (const v of message.silent) {
       writer.uint32(26).string(v!);
+    }
+    for (const v of message.unasked) {
+      writer.uint32(34).string(v!);
+    }
+    for (const v of message.answered) {
+      writer.uint32(42).string(v!);
     }
     return writer;
   },
@@ -13929,6 +14105,22 @@ export const QueryResponse: MessageFns<QueryResponse> = {
             message.silent.push(reader.string());
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.unasked.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.answered.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13949,12 +14141,14 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     message.asked = object.asked ?? 0;
     message.answers = object.answers?.map((e) => ClusterAnswer.fromPartial(e)) || [];
     message.silent = object.silent?.map((e) => e) || [];
+    message.unasked = object.unasked?.map((e) => e) || [];
+    message.answered = object.answered?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseClusterAnswer(): ClusterAnswer {
-  return { cluster: "", node: "", hits: [], total: 0, truncated: false, error: "" };
+  return { cluster: "", node: "", hits: [], total: 0, instances: 0, truncated: false, error: "" };
 }
 
 export const ClusterAnswer: MessageFns<ClusterAnswer> = {
@@ -13970,6 +14164,9 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
     }
     if (message.total !== 0) {
       writer.uint32(32).uint64(message.total);
+    }
+    if (message.instances !== 0) {
+      writer.uint32(56).uint64(message.instances);
     }
     if (message.truncated !== false) {
       writer.uint32(40).bool(message.truncated);
@@ -14025,6 +14222,14 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
             message.total = longToNumber(reader.uint64());
             continue;
           }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.instances = longToNumber(reader.uint64());
+            continue;
+          }
           case 5: {
             if (tag !== 40) {
               break;
@@ -14062,6 +14267,7 @@ export const ClusterAnswer: MessageFns<ClusterAnswer> = {
     message.node = object.node ?? "";
     message.hits = object.hits?.map((e) => QueryHit.fromPartial(e)) || [];
     message.total = object.total ?? 0;
+    message.instances = object.instances ?? 0;
     message.truncated = object.truncated ?? false;
     message.error = object.error ?? "";
     return message;

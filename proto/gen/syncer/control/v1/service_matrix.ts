@@ -98,6 +98,7 @@ export interface MatrixRow {
   versions: MatrixVersion[];
   /**
    * For consumers here: `down` (nothing up), `missing` (no instance has arrived), `unknown`, `unreachable`, `partial`,
+   * `doubtful` (they also get copies that their site may have lost),
    * `private` (probably unreachable), `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
    * `left-out` (by a rule).
    */

@@ -240,6 +240,15 @@ export interface OriginCoverage {
   leftOut: number[];
   /** Their copies differ from the origin in another way. */
   incomplete: number[];
+  /** Those of `incomplete` that lack fallbacks which are kept from callers, and wait for no write. */
+  withheld: WithheldOfService[];
+}
+
+/** The copies that callers do get. */
+export interface WithheldOfService {
+  service: number;
+  copies: number;
+  up: number;
 }
 
 /** Change in the origin's registry → readable in the importer's. Absent figures were not measured. */
@@ -2169,7 +2178,7 @@ export const Coverage: MessageFns<Coverage> = {
 };
 
 function createBaseOriginCoverage(): OriginCoverage {
-  return { cluster: "", leftOut: [], incomplete: [] };
+  return { cluster: "", leftOut: [], incomplete: [], withheld: [] };
 }
 
 export const OriginCoverage: MessageFns<OriginCoverage> = {
@@ -2190,6 +2199,9 @@ export const OriginCoverage: MessageFns<OriginCoverage> = {
         writer.fixed32(v);
       }
       writer.join();
+    }
+    for (const v of message.withheld) {
+      WithheldOfService.encode(v!, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -2251,6 +2263,14 @@ export const OriginCoverage: MessageFns<OriginCoverage> = {
 
             break;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.withheld.push(WithheldOfService.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2271,6 +2291,86 @@ export const OriginCoverage: MessageFns<OriginCoverage> = {
     message.cluster = object.cluster ?? "";
     message.leftOut = object.leftOut?.map((e) => e) || [];
     message.incomplete = object.incomplete?.map((e) => e) || [];
+    message.withheld = object.withheld?.map((e) => WithheldOfService.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseWithheldOfService(): WithheldOfService {
+  return { service: 0, copies: 0, up: 0 };
+}
+
+export const WithheldOfService: MessageFns<WithheldOfService> = {
+  encode(message: WithheldOfService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.service !== 0) {
+      writer.uint32(13).fixed32(message.service);
+    }
+    if (message.copies !== 0) {
+      writer.uint32(16).uint32(message.copies);
+    }
+    if (message.up !== 0) {
+      writer.uint32(24).uint32(message.up);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): WithheldOfService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseWithheldOfService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 13) {
+              break;
+            }
+
+            message.service = reader.fixed32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.copies = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.up = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<WithheldOfService>): WithheldOfService {
+    return WithheldOfService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WithheldOfService>): WithheldOfService {
+    const message = createBaseWithheldOfService();
+    message.service = object.service ?? 0;
+    message.copies = object.copies ?? 0;
+    message.up = object.up ?? 0;
     return message;
   },
 };

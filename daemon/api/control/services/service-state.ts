@@ -1,0 +1,19 @@
+// All that decides the state of a service. Every list, page and answer passes it to `foundHere`, so they cannot differ.
+
+import { withLostServices } from '../../../model/outage.ts';
+import type { Presence } from '../../../model/service-presence.ts';
+import type { Queries } from '../../../sync/types.ts';
+import type { SiteViews } from '../site-views.ts';
+
+export interface StateSources {
+  readonly engine: Pick<Queries, 'presence' | 'outages'>;
+  readonly sites: SiteViews;
+}
+
+export function presenceOf({ engine, sites }: StateSources): Presence {
+  const apart = sites.privateCopies();
+  return {
+    ...withLostServices(engine.presence(), engine.outages() ?? []),
+    privateNetworks: new Map(apart.map(({ cluster, networks }) => [cluster, networks])),
+  };
+}

@@ -1,0 +1,14 @@
+// What the answer to a lookup leaves open, on the command line and on the page.
+
+import type { QueryResponse } from '../gen/syncer/control/v1/control.ts';
+import type { Translate } from './translate.ts';
+
+/** Returns a sentence for the sites that were not asked, and one for those that did not answer. */
+export function unansweredNotes({ silent, unasked }: QueryResponse, t: Translate): string[] {
+  const groups = { unasked, silent: silent.filter((site) => !unasked.includes(site)) };
+  return (['unasked', 'silent'] as const).flatMap((kind) =>
+    groups[kind].length === 0
+      ? []
+      : t(`cli.say.query-${kind}`, { clusters: groups[kind].join(t('ui.app.list-separator')) }),
+  );
+}
