@@ -26,5 +26,5 @@ it.each([
     current: new Set(['hub', 'lab', 'plant']),
     privateNetworks: new Map(apart.map((site) => [site, [network]])),
   });
-  expect(found).toEqual({ health, total: 2, up: 2, kept: 0 });
+  expect(found).toEqual({ health, instances: 2, up: 2, kept: 0 });
 });

@@ -91,7 +91,7 @@ export type ServiceHealth = (typeof serviceHealths)[number];
 /** What consumers here find. */
 export interface Found {
   readonly health: ServiceHealth;
-  readonly total: number;
+  readonly instances: number;
   /** UP, and confirmed by their site. */
   readonly up: number;
   /** Listed as UP, which their site does not confirm now. */
@@ -142,5 +142,5 @@ export function foundHere(
     if (origins.some(differs)) return 'differs';
     return up + kept < total ? 'partial' : 'well';
   };
-  return { health: health(), total, up, kept };
+  return { health: health(), instances: total, up, kept };
 }

@@ -3,7 +3,7 @@
 
 import type { ViewDifference } from '../model/consumer-view.ts';
 import type { PauseDirection } from '../../proto/control/pause-choices.ts';
-import type { QuarantineResponse } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ExplainStep, QuarantineResponse } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { CallRequest } from '../model/call-consent.ts';
 import type { Incident } from '../model/incident.ts';
 import type { CopiedService, Move, SiteService } from '../model/move.ts';
@@ -16,7 +16,7 @@ import type { Presence } from '../model/service-presence.ts';
 import type { SiteIdentities, Successions } from '../model/succession.ts';
 import type { ToolCopy } from '../registry/other-writers.ts';
 import type { Steps } from '../support/steps.ts';
-import type { Difference, ExplainStep } from './types/differences.ts';
+import type { Difference } from './types/differences.ts';
 import type { CallChain, ImportedCalls } from './types/imported-calls.ts';
 import type { PlanView } from './types/plan.ts';
 import type {

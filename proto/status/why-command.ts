@@ -6,7 +6,8 @@ import { shellWord } from '../text/typed-text.ts';
 export type Verb =
   Extract<MessageKey, `why.do.${string}`> extends `why.do.${infer Word}` ? Word : never;
 
-interface Action<Word = Verb> {
+/** What to do next; `target` is the site, service, address or rule concerned. */
+export interface Action<Word = Verb> {
   readonly verb: Word;
   readonly target: string;
 }

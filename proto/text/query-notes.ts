@@ -5,10 +5,10 @@ import type { Translate } from './translate.ts';
 
 /** Returns a sentence for the sites that were not asked, and one for those that did not answer. */
 export function unansweredNotes({ silent, unasked }: QueryResponse, t: Translate): string[] {
-  const groups = { unasked, silent: silent.filter((site) => !unasked.includes(site)) };
-  return (['unasked', 'silent'] as const).flatMap((kind) =>
-    groups[kind].length === 0
-      ? []
-      : t(`cli.say.query-${kind}`, { clusters: groups[kind].join(t('ui.app.list-separator')) }),
-  );
+  const separator = t('ui.app.list-separator');
+  const others = silent.filter((site) => !unasked.includes(site));
+  return [
+    unasked.length > 0 && t('cli.say.query-unasked', { clusters: unasked.join(separator) }),
+    others.length > 0 && t('cli.say.query-silent', { clusters: others.join(separator) }),
+  ].filter((note) => note !== false);
 }

@@ -36,6 +36,7 @@ describe('the engine', () => {
     ).toMatchObject({ state: 'held', stateReason: because('person-keeps') });
     // It no longer waits, and its history shows the decision.
     expect(second.status().peers.map(({ held }) => held)).toEqual([7]);
+    await clock.advanceAsync(2000);
     const history = await new MemoryStore(disk, clock).audit.read({ instance: keep!.id, limit: 9 });
     expect(history.map(({ action, service }) => [action, service])).toEqual([
       ['kept', keep!.service],

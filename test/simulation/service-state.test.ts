@@ -45,7 +45,7 @@ async function site(count: number) {
     const { health, instances, up, kept, id } = matrixRow();
     const request = { text: '', cluster: '', page: undefined };
     const [listed] = listServices(engine, presenceOf(backend), request).rows;
-    expect(listed?.found).toEqual({ health, total: instances, up, kept });
+    expect(listed?.found).toEqual({ health, instances, up, kept });
     expect(state).toEqual({ health, instances, up, kept });
     expect(say((await explain(backend, { subject })).verdict[0])).toBe(say(sentence));
     const sources = matrixRow(id).cells.a?.sources.map((one) => `${one.instances} ${one.kind}`);
@@ -166,6 +166,13 @@ it.each([
 ])('reads “%s”', async (subject, expected) => {
   const { code, sites } = await why((await site(1)).backend, subject);
   expect([code, sites.length > 0]).toEqual([expected, ['here', 'near-name'].includes(expected)]);
+});
+
+it.each([
+  ['shop/orders', 1],
+  ['bank/orders', 0],
+])('looks up %s', async (name, hits) => {
+  expect([...(await site(1)).engine.lookupOffered('b', name, undefined)]).toHaveLength(hits);
 });
 
 it('explains whatever why understands', async () => {

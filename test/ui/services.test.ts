@@ -26,10 +26,10 @@ it('leads from a service with no healthy instance to its instances, which have n
   await page.getByText('1 service runs only at guangzhou, which has been silent for').waitFor();
   expect(await rowAt(page, 0).innerText()).toMatch(/^refunds[^]*0 of 6 up[^]*0\/6 up/);
   expect(await rowAt(page, 1).innerText()).toMatch(/^tax[^]*Unknown[^]*4 kept/);
-  await page.getByRole('radio', { name: 'Need attention 3' }).check();
-  await eventually(() => page.locator('[data-index]').count()).toBe(3);
+  await page.getByRole('radio', { name: 'Need attention 4' }).check();
+  await eventually(() => page.locator('[data-index]').count()).toBe(4);
   const services = JSON.parse(await exported(page, 'JSON')) as readonly { health: string }[];
-  expect(services.map(({ health }) => health)).toEqual(['down', 'unknown', 'partial']);
+  expect(services.map(({ health }) => health)).toEqual(['down', 'unknown', 'doubtful', 'partial']);
 
   await rowAt(page, 0).getByRole('gridcell', { name: '0/6 up' }).click();
   await page.getByRole('heading', { level: 1, name: 'refunds', exact: true }).waitFor();

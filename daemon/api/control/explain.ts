@@ -4,7 +4,6 @@ import type { ExplainRequest, Explanation } from '../../../proto/gen/syncer/cont
 import { whyNotes } from '../../../proto/text/why-notes.ts';
 import { because } from '../../model/reason.ts';
 import { serviceKeyText } from '../../model/service.ts';
-import type { Queries } from '../../sync/types.ts';
 import { viewActivity } from './row-view.ts';
 import { decisionsAbout, findSubject, rowsWithId } from './why-subject.ts';
 import { why, type WhySources } from './why.ts';
@@ -13,9 +12,7 @@ const maxInstances = 20;
 const maxHistory = 50;
 
 export async function explain(
-  sources: WhySources & {
-    readonly engine: Pick<Queries, 'instanceSteps' | 'serviceSteps' | 'refusedSteps'>;
-  },
+  sources: WhySources,
   { subject: typed, withoutVerdict = false }: ExplainRequest,
 ): Promise<Explanation> {
   const { engine } = sources;

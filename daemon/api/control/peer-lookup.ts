@@ -5,7 +5,7 @@ import type {
   LookupResponse,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { instanceRecordKey, serviceRecordKey, type ExportRecord } from '../../model/records.ts';
-import type { LookupSource } from '../../mesh/replication/lookup.ts';
+import { recordMessage, type LookupSource } from '../../mesh/replication/lookup.ts';
 import type { Replication } from '../../mesh/replication/replication.ts';
 import { namesOf } from '../../sync/rules/dubbo-names.ts';
 import type { SyncEngine } from '../../sync/types.ts';
@@ -57,15 +57,5 @@ export async function lookupAtPeer(
   const ordered = [...records].sort(
     (a, b) => Number(b.kind === 'service') - Number(a.kind === 'service'),
   );
-  return {
-    records: ordered.map((record) => ({
-      ...record,
-      offeredTo: [],
-      kind: record.kind === 'service' ? 1 : 2,
-      payload: Buffer.from(record.payload),
-    })),
-    nextPageToken: '',
-    total,
-    keptBack,
-  };
+  return { records: ordered.map(recordMessage), nextPageToken: '', total, keptBack };
 }

@@ -10,11 +10,7 @@ import type {
   QueryRequest,
   QueryResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import {
-  Kind,
-  type LookupResponse,
-  type Record as LookupRecord,
-} from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { Kind, type LookupResponse } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
@@ -25,8 +21,6 @@ import { isWorkstation } from '../../../proto/status/workstation.ts';
 const defaultLimit = 100;
 /** The most instances of one site. */
 const largestLimit = 5_000;
-/** Records in a page over RPC. */
-const pageSize = 500;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
@@ -59,11 +53,8 @@ export async function runQuery(
     // Replicas of a site give the same answer, unless one has just started.
     if (site === undefined || (heard.get(site)?.response?.total ?? 0) > 0) continue;
     const response = payload && decodeAnswer(payload);
-    heard.set(site, {
-      node,
-      response,
-      isUnreadable: payload !== undefined && response === undefined,
-    });
+    if (payload !== undefined && response === undefined) heard.delete(site);
+    else heard.set(site, { node, response });
   }
   const status = backend.sites.status();
   // A site acknowledges the question of a syncer that it has not admitted, and gives no answer.
@@ -72,14 +63,10 @@ export async function runQuery(
     if (isRefused && heard.get(cluster)?.response === undefined) heard.delete(cluster);
   }
   const answers = await Promise.all(
-    Array.from(heard, async ([site, reply]) =>
-      withOffered(
-        backend,
-        await completeAnswer(backend, site, reply, request, limit),
-        request,
-        limit,
-      ),
-    ),
+    Array.from(heard, async ([site, reply]) => {
+      const answer = await completeAnswer(backend, site, reply, request, limit);
+      return withOffered(backend, answer, request, limit);
+    }),
   );
   const running = members.flatMap((one) =>
     one.status === 'alive' && one.info ? one.info.cluster : [],
@@ -135,23 +122,26 @@ function withOffered(
 interface Heard {
   readonly node: string;
   readonly response?: LookupResponse | undefined;
-  readonly isUnreadable?: boolean;
 }
 
 async function completeAnswer(
   backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup' | 'admission'>,
   cluster: string,
-  { node, response, isUnreadable = false }: Heard,
+  { node, response }: Heard,
   request: QueryRequest,
   limit: number,
 ): Promise<ClusterAnswer> {
   const { total = 0 } = response ?? {};
   // A stranger hears the question too, and could answer in the name of that site.
   let records = backend.admission.hasStrangers() ? [] : (response?.records ?? []);
-  let error = isUnreadable ? 'unreadable answer' : '';
+  let error = '';
   if (records.length < total) {
     try {
-      records = await fetchRecords(backend, cluster, request, limit);
+      // We are no peer of ourselves.
+      records =
+        cluster === backend.identity.cluster
+          ? [...exportedRecords(backend.engine, request)]
+          : (await backend.lookup(cluster, { ...request, pageToken: '', pageSize: 0 })).records;
     } catch (thrown) {
       // The reason of the system, which each reader gets in their language.
       error = grpcReason((thrown as Error).cause ?? thrown);
@@ -169,31 +159,6 @@ async function completeAnswer(
     truncated: shown.length < total,
     error,
   };
-}
-
-async function fetchRecords(
-  backend: Pick<ControlBackend, 'identity' | 'engine' | 'lookup'>,
-  site: string,
-  request: QueryRequest,
-  limit: number,
-): Promise<LookupRecord[]> {
-  // We are no peer of ourselves.
-  if (site === backend.identity.cluster) return [...exportedRecords(backend.engine, request)];
-  const records: LookupRecord[] = [];
-  let pageToken = '';
-  do {
-    const page = await backend.lookup(site, {
-      service: request.service,
-      instance: request.instance,
-      pageToken,
-      pageSize,
-    });
-    records.push(...page.records);
-    // Stop if a peer repeats its token or sends empty pages for ever.
-    if (page.records.length === 0 || page.nextPageToken === pageToken) break;
-    pageToken = page.nextPageToken;
-  } while (pageToken !== '' && records.length <= limit);
-  return records;
 }
 
 function viewHit({ service, instances }: LookupHit): QueryHit {

@@ -59,18 +59,13 @@ it('asks the other sites about an unknown service, even if one of them does not 
 it('takes case and unexported places from the driver, whatever the kind of the registry', async () => {
   const sources = backend();
   const ask = async (subject: string, traits: Partial<SyncStatus>): Promise<string> => {
-    const engine: WhySources['engine'] = {
-      trace: () => ({}),
-      services: () => [],
-      frameworkFacts: () => undefined,
-      rewrittenAt: () => [],
-      presence: () => sources.engine.presence(),
-      outages: () => [],
-      tryInstances: async () => new Map(),
-      instances: () => rows,
-      knownServices: () => [],
-      status: () => ({ ...sources.engine.status(), ...traits }),
-    };
+    const { engine } = fixtureBackend('/tmp', {
+      engine: {
+        instances: () => rows,
+        knownServices: () => [],
+        status: () => ({ ...sources.engine.status(), ...traits }),
+      },
+    });
     return (await why({ ...sources, engine }, subject)).code;
   };
   const upper = row.key.name.toUpperCase();

@@ -19,7 +19,7 @@ import { siteLines } from '../../monitor/explain/sites.ts';
 import { answerWhy } from '../../monitor/explain/why.ts';
 import { unheardAfterMs } from '../../monitor/health/peer-conditions.ts';
 import { calledEndpoints } from '../../sync/rules/address-scope.ts';
-import type { InstanceRow, Probe, Queries, Trace } from '../../sync/types.ts';
+import type { InstanceRow, Probe, Trace } from '../../sync/types.ts';
 import { askCallers } from './callers.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
@@ -29,21 +29,11 @@ import { withHeardPeers } from './heard-peers.ts';
 import { bareName, decisionsAbout, findSubject, statesOf, type Subject } from './why-subject.ts';
 
 /** The parts of the backend that the answer needs. */
-export interface WhySources {
-  readonly engine: Pick<
-    Queries,
-    'status' | 'instances' | 'knownServices' | 'presence' | 'outages'
-  > &
-    Pick<Queries, 'trace' | 'rewrittenAt' | 'services' | 'frameworkFacts' | 'tryInstances'> &
-    Partial<Pick<Queries, 'toolCopies' | 'importedCalls' | 'callChains'>>;
-  readonly consumersOf?: ControlBackend['consumersOf'];
-  readonly gateway?: ControlBackend['gateway'];
-  readonly sites: ControlBackend['sites'];
-  readonly clock: Pick<ControlBackend['clock'], 'nowMs'>;
-  readonly audit: Pick<ControlBackend['audit'], 'read'>;
-  readonly lookup: ControlBackend['lookup'];
-  readonly exportStatuses: ControlBackend['exportStatuses'];
-}
+export type WhySources = Pick<
+  ControlBackend,
+  'engine' | 'sites' | 'clock' | 'audit' | 'lookup' | 'exportStatuses'
+> &
+  Partial<Pick<ControlBackend, 'consumersOf' | 'gateway'>>;
 
 /** How many instances an answer shows. The rest is only counted. */
 const shownInstances = 20;
@@ -89,41 +79,38 @@ export async function why(
     ...sitesNotTaking(sources.exportStatuses()),
     instances: rows,
     stateOf: statesOf(presenceOf(sources), subject),
-    tried: triedOf(subject, attempts),
     services: [...engine.knownServices()],
-    toolCopies: [...(engine.toolCopies?.() ?? [])],
-    traces: tracesOf(engine, rows),
+    toolCopies: [...engine.toolCopies()],
+    traces: tracesOf(engine, subject, attempts),
     rewritten: rewrittenTo(engine, question, rows),
     decisions: await decisionsAbout(audit, subject, shownDecisions),
     sites:
       rows.length === 0 && question.name !== '' ? await askSites(sources, question, sites) : sites,
   };
   const chains =
-    engine.importedCalls?.() &&
+    engine.importedCalls() &&
     (await tryChains(facts, {
       gateway: sources.gateway,
-      chainsOf: (row) => engine.callChains?.(row) ?? [],
+      chainsOf: (row) => engine.callChains(row),
       nowMs: sources.clock.nowMs(),
     }));
   const frameworks = await judgeFrameworks(sources, rows, sites);
   const general = answerWhy(facts, chains?.answer);
   const blocked = isReachable(general.code) ? blockedFramework(frameworks) : undefined;
-  const { sentence, action, ...answer } = blocked ?? general;
-  const code = answer.code;
+  const { sentence, action, code } = blocked ?? general;
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
-  const state = facts.stateOf(rows);
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
     code,
-    reachable: isReachable(answer.code),
+    reachable: isReachable(code),
     sentence,
     action: {
       ...action,
       label: textOf(`why.do.${action.verb}`, { target }),
       command: commandOf(action, question.name, facts.cluster),
     },
-    sites: misreadCodes.includes(code) ? [] : siteLines(facts).map((line) => ({ ...line })),
+    sites: misreadCodes.includes(code) ? [] : siteLines(facts),
     instances: listed.slice(0, shownInstances).map(viewInstance),
     total: listed.length,
     history: facts.decisions.map(viewActivity),
@@ -133,13 +120,8 @@ export async function why(
     ),
     frameworks,
     chain: chains?.chain,
-    probe: chains?.probe ?? chooseProbe(listed, sources.clock.nowMs(), facts.tried),
-    state: state && {
-      health: state.health,
-      instances: state.total,
-      up: state.up,
-      kept: state.kept,
-    },
+    probe: chains?.probe ?? chooseProbe(listed, sources.clock.nowMs(), facts.traces),
+    state: facts.stateOf(rows),
   };
 }
 
@@ -149,24 +131,29 @@ function rowsToTry({ question: { address }, rows }: Subject): readonly InstanceR
   return rows.filter(({ state, instance }) => state !== 'left-out' && instance.status === 'UP');
 }
 
-/** Returns the best attempt for each instance: at the address of the question, or else at those that callers use. */
-function triedOf(
+/** Of the attempts for an instance, the best counts: at the address of the question, or else at those that callers use. */
+function tracesOf(
+  engine: WhySources['engine'],
   { question: { address }, rows }: Subject,
   attempts: ReadonlyMap<string, Probe | undefined>,
-): WhyFacts['tried'] {
-  const tried = new Map<InstanceRow, Probe>();
-  for (const row of attempts.size === 0 ? [] : rows) {
+): WhyFacts['traces'] {
+  const traces = new Map<InstanceRow, Trace>();
+  for (const row of rows) {
     const { hostName, endpoints } = row.instance;
-    const meant =
+    const isMeant = (one: string): boolean =>
       address === undefined
-        ? calledEndpoints(endpoints)
-        : endpoints.filter((one) => isAt({ instance: { hostName, endpoints: [one] } }, address));
-    const made = meant.flatMap((endpoint) => attempts.get(endpoint) ?? []);
-    const best = made.find(({ result }) => result === 'open') ?? made[0];
-    if (best !== undefined && (best.atMs ?? 0) >= (row.probe?.atMs ?? 0) - sameAttemptMs)
-      tried.set(row, best);
+        ? calledEndpoints(endpoints).includes(one)
+        : isAt({ instance: { hostName, endpoints: [one] } }, address);
+    const made = endpoints.flatMap((one) =>
+      attempts.has(one) && isMeant(one) ? (attempts.get(one) ?? []) : [],
+    );
+    const tried = made.find(({ result }) => result === 'open') ?? made[0];
+    const isLatest =
+      tried !== undefined && (tried.atMs ?? 0) + sameAttemptMs >= (row.probe?.atMs ?? 0);
+    const trace = { ...engine.trace(row), ...(isLatest && { tried }) };
+    if (Object.keys(trace).length > 0) traces.set(row, trace);
   }
-  return tried;
+  return traces;
 }
 
 /** Judges the services of these rows in all their versions, because a caller gets all of them. */
@@ -201,15 +188,6 @@ function sitesOf({ sites, clock }: WhySources): readonly Site[] {
     route: routes.sites.get(peer.cluster),
     privateNetworks: apart.get(peer.cluster)?.networks,
   }));
-}
-
-function tracesOf(engine: WhySources['engine'], rows: readonly InstanceRow[]): WhyFacts['traces'] {
-  const traces = new Map<InstanceRow, Trace>();
-  for (const row of rows) {
-    const trace = engine.trace(row);
-    if (Object.keys(trace).length > 0) traces.set(row, trace);
-  }
-  return traces;
 }
 
 /** Looks for the address among those that rules rewrite, if no instance has it here. */

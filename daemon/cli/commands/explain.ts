@@ -2,8 +2,7 @@
 
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec } from '../command.ts';
-import { printActivity } from './activity.ts';
-import { printAnswer } from './why.ts';
+import { printAnswer, printHistory } from './why.ts';
 
 export const explainCommand: CommandSpec = {
   name: 'explain',
@@ -27,11 +26,7 @@ export const explainCommand: CommandSpec = {
       const number = `${index + 1}. `.padStart(5);
       session.paragraph(`${time}${session.renderText(step.text)}`, '     ', number);
     });
-    if (explanation.history.length > 0) {
-      session.line();
-      session.line(session.t('cli.say.history'));
-      printActivity(session, explanation.history);
-    }
+    printHistory(session, explanation.history);
     return code;
   },
 };

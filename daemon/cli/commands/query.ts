@@ -57,15 +57,7 @@ export const queryCommand: CommandSpec = {
   },
 };
 
-interface Row {
-  readonly cluster: string;
-  readonly service: string;
-  readonly endpoint: string;
-  readonly status: string;
-  readonly id: string;
-}
-
-function rowsOf({ cluster, hits, truncated }: ClusterAnswer): readonly Row[] {
+function rowsOf({ cluster, hits, truncated }: ClusterAnswer) {
   return hits.flatMap(({ service, instances }) => {
     const name = `${service?.name ?? ''} ${service?.version ?? ''}`;
     // A service may exist without instances.

@@ -82,8 +82,12 @@ function printFindings(
     const last = instances.length;
     if (total > last) session.line(t('cli.say.page', { first: 1, last, total }));
   }
+  printHistory(session, history);
+}
+
+export function printHistory(session: Session, history: WhyAnswer['history']): void {
   if (history.length === 0) return;
   session.line();
-  session.line(t('cli.say.history'));
+  session.line(session.t('cli.say.history'));
   printActivity(session, history);
 }

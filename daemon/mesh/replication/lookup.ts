@@ -62,7 +62,7 @@ export function lookupPage(source: LookupSource, request: LookupRequest): Lookup
   }
   const last = page.length < rest.length ? page.at(-1) : undefined;
   return {
-    records: page.map(toMessage),
+    records: page.map(recordMessage),
     nextPageToken: last === undefined ? '' : placeOf(last),
     total: found.length,
     keptBack: service !== '' && found.length === 0 && source.withholds(service),
@@ -77,7 +77,7 @@ export function lookupRecord(message: RecordMessage): ExportRecord {
   return { ...record, kind, payload: new Uint8Array(message.payload) };
 }
 
-function toMessage(record: ExportRecord): RecordMessage {
+export function recordMessage(record: ExportRecord): RecordMessage {
   return {
     ...record,
     offeredTo: [],

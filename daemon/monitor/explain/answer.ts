@@ -3,17 +3,11 @@
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
-import type { Verb } from '../../../proto/status/why-command.ts';
+import type { Action, Verb } from '../../../proto/status/why-command.ts';
 
 /** Stable words: scripts rely on them. */
 export type AnswerCode =
   Extract<MessageKey, `why.text.${string}`> extends `why.text.${infer Code}` ? Code : never;
-
-/** What to do next; `target` is the site, service, address or rule concerned. */
-export interface Action {
-  readonly verb: Verb;
-  readonly target: string;
-}
 
 export interface Answer {
   readonly code: AnswerCode;

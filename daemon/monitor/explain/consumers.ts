@@ -38,11 +38,11 @@ export function viewOf(
 export function chooseProbe(
   rows: readonly InstanceRow[],
   nowMs: number,
-  tried?: WhyFacts['tried'],
+  traces?: WhyFacts['traces'],
 ): Probe | undefined {
   let best: { row: InstanceRow; probe: InstanceRow['probe']; rank: number } | undefined;
   for (const row of rows) {
-    const probe = tried?.get(row) ?? row.probe;
+    const probe = traces?.get(row)?.tried ?? row.probe;
     if (probe === undefined && row.state !== 'native') continue;
     const rank = probe === undefined ? results.length : results.indexOf(probe.result);
     const isNewer = rank === best?.rank && (probe?.atMs ?? 0) > (best.probe?.atMs ?? 0);
@@ -51,7 +51,7 @@ export function chooseProbe(
   if (best === undefined) return undefined;
   const { result = 'native', address = endpointOf(best.row), atMs } = best.probe ?? {};
   const probe = { result, address, atMs };
-  if (tried?.has(best.row) === true && nowMs - (atMs ?? 0) < justNowMs) {
+  if (traces?.get(best.row)?.tried !== undefined && nowMs - (atMs ?? 0) < justNowMs) {
     return { ...probe, text: textOf('why.probe.now', { address, result }) };
   }
   const ago = atMs === undefined ? '' : { elapsedSinceMs: atMs };

@@ -113,7 +113,6 @@ export function factsOf(asked: string, more: Partial<WhyFacts> = {}): WhyFacts {
     sites: [site('shanghai')],
     instances: [],
     stateOf: () => undefined,
-    tried: new Map(),
     traces: new Map(),
     rewritten: undefined,
     services: [],

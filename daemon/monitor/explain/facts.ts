@@ -9,31 +9,11 @@ import type { RegistryCondition } from '../../registry/driver.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { AuditEntry } from '../../store/ports.ts';
 import { isLoss, isResponding } from '../../sync/local/condition.ts';
-import type {
-  InstanceRow,
-  KnownService,
-  PeerStatus,
-  Probe,
-  Rewritten,
-  Trace,
-} from '../../sync/types.ts';
+import type { InstanceRow, KnownService, PeerStatus, Rewritten, Trace } from '../../sync/types.ts';
 import type { Question } from './question.ts';
 
-type SiteFacts = Pick<
-  PeerStatus,
-  | 'cluster'
-  | 'link'
-  | 'linkReason'
-  | 'sinceMs'
-  | 'lastHeardMs'
-  | 'paused'
-  | 'pausedSinceMs'
-  | 'isWhole'
-  | 'originHealth'
-  | 'originReason'
-  | 'excess'
-  | 'unexported'
->;
+type SiteFacts = Partial<PeerStatus> &
+  Pick<PeerStatus, 'cluster' | 'link' | 'linkReason' | 'sinceMs' | 'originReason' | 'paused'>;
 
 export interface Site extends SiteFacts {
   /** It was asked just now: it has the service, and an export rule there withholds it. */
@@ -71,8 +51,6 @@ export interface WhyFacts {
   readonly instances: readonly InstanceRow[];
   /** Returns the state of the service of these instances, or without any, of the one that the question names. */
   readonly stateOf: (instances: readonly InstanceRow[]) => Found | undefined;
-  /** The attempts to connect that were made for this question. */
-  readonly tried: ReadonlyMap<InstanceRow, Probe>;
   /** Every service that is registered here or that a site offers. */
   readonly services: readonly KnownService[];
   /** What was decided about the subject, newest first. */

@@ -8,7 +8,7 @@ import { serviceTitle, withoutParameters } from '../../model/service.ts';
 import { isWithheldReason } from '../../sync/plan/offer.ts';
 import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
-import type { InstanceRow, KnownService } from '../../sync/types.ts';
+import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { invisibleCopies } from './invisible.ts';
@@ -51,7 +51,7 @@ const alwaysNamed = ['barred', 'unreachable', 'own-address'] as const;
 const doubts = ['held', 'unconfirmed', 'doubtful', 'silent'] as const;
 
 export function answerFromInstances(facts: WhyFacts): Answer | undefined {
-  const services = groupsOf(facts.instances, ({ key }) => key.name);
+  const services = Map.groupBy(facts.instances, ({ key }) => key.name);
   const answers = Array.from(services.values(), (instances) => judge(facts, instances));
   // For an application or a host, prefer the service that has a problem.
   return answers.find(({ code }) => !isReachable(code)) ?? answers[0];
@@ -59,8 +59,8 @@ export function answerFromInstances(facts: WhyFacts): Answer | undefined {
 
 function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const sites = new Map(facts.sites.map((site) => [site.cluster, site]));
-  const by = groupsOf(instances, (each) =>
-    assessSituation(each, sites.get(each.originCluster), facts),
+  const by = Map.groupBy(instances, (each) =>
+    assessSituation(each, sites.get(each.originCluster), facts.traces.get(each)),
   );
   const likeliest = situations.find((each) => by.has(each)) ?? 'down';
   // Some calls go to copies that their site may have lost, so the working instances are not the answer.
@@ -87,24 +87,8 @@ function aboutWithheld(row: InstanceRow) {
   return { site: row.originCluster, address: endpointOf(row), reason: row.stateReason ?? '' };
 }
 
-/** An application may have a hundred thousand instances: each is looked at once. */
-function groupsOf<Key>(
-  instances: readonly InstanceRow[],
-  keyOf: (instance: InstanceRow) => Key,
-): ReadonlyMap<Key, readonly InstanceRow[]> {
-  const groups = new Map<Key, InstanceRow[]>();
-  for (const instance of instances) {
-    const key = keyOf(instance);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [instance]);
-    else group.push(instance);
-  }
-  return groups;
-}
-
-function assessSituation(found: InstanceRow, site: Site | undefined, facts: WhyFacts): Situation {
+function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situation {
   const { state, stateReason, instance, unreachable } = found;
-  const trace = facts.traces.get(found);
   if (trace?.lostMs !== undefined) return 'lost';
   const isRefused = stateReason?.key.startsWith('reason.failed-') === true;
   if (found.hasLeft === true && isRefused && instance.status === 'UP') return 'not-removed';
@@ -130,7 +114,7 @@ function assessSituation(found: InstanceRow, site: Site | undefined, facts: WhyF
   if (instance.status !== 'UP') return 'down';
   const kind = found.view?.differences[0]?.kind;
   if (kind === 'unusable' || kind === 'changed' || kind === 'merged') return kind;
-  const { result } = facts.tried.get(found) ?? {};
+  const { result } = trace?.tried ?? {};
   // Silence says little about a native instance: applications need not let the syncer connect.
   if (result === 'refused' || (result === 'silent' && state !== 'native')) return 'unreachable';
   const reason = state === 'native' ? hostLocalReason(instance.endpoints) : unreachable;
@@ -209,7 +193,7 @@ function answerFor(
         : answer('unconfirmed', { service, site, how }, 'show-site', site);
     }
     case 'unreachable': {
-      const tried = first && facts.tried.get(first);
+      const tried = first && facts.traces.get(first)?.tried;
       const isRefused = (first?.unreachable ?? reason)?.key === 'reason.reach-refused';
       const how = tried?.result ?? (isRefused ? 'refused' : 'silent');
       const values = { service, site, address: tried?.address ?? address, how };

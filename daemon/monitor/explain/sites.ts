@@ -1,6 +1,6 @@
 // Which sites have it: a line for this site, and for each that has it or does not know. The others are counted.
 
-import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Text, WhySite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
@@ -9,17 +9,10 @@ import { isCalled } from './absent.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
-export interface SiteLine {
-  /** Empty for all others. */
-  readonly cluster: string;
-  readonly text: Text;
-  readonly route?: Text;
-}
-
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut' | 'held', number>>;
 const none: Counts = { count: 0, up: 0, leftOut: 0, held: 0 };
 
-export function siteLines(facts: WhyFacts): readonly SiteLine[] {
+export function siteLines(facts: WhyFacts): WhySite[] {
   const { cluster, sites, instances, traces, question, registry } = facts;
   const counts = new Map<string, Counts>();
   const blocked = Map.groupBy(
@@ -67,7 +60,7 @@ export function siteLines(facts: WhyFacts): readonly SiteLine[] {
     unexportedAt(cluster, registry.unexported) ??
     textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
   const routes = new Map(sites.map((site) => [site.cluster, site.route]));
-  const withRoute = (line: SiteLine): SiteLine => {
+  const withRoute = (line: WhySite): WhySite => {
     const way = routes.get(line.cluster);
     const route = way && routeText(way);
     return route === undefined ? line : { ...line, route };

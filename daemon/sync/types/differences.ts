@@ -2,7 +2,6 @@
 
 import type { ViewDifference } from '../../model/consumer-view.ts';
 import type { Reason } from '../../model/reason.ts';
-import type { AuditEntry } from '../../store/ports.ts';
 import type { InstanceRow } from './rows.ts';
 
 /** How what consumers here see of an instance differs from its origin. */
@@ -46,12 +45,4 @@ export interface Difference {
   readonly reason: Reason;
   /** Since when they differ, as far as known here, milliseconds since 1970. */
   readonly sinceMs: number;
-}
-
-/** One step of the answer to "why is this here, or not?". */
-export interface ExplainStep {
-  readonly timeMs: number | undefined;
-  /** Stable code (`native`, `exported`, `export-rule`, `received`, `import-rule`, `conflict`, `written`, ...). */
-  readonly code: string;
-  readonly text: Reason;
 }

@@ -47,6 +47,8 @@ export interface Trace {
   readonly withheldBy?: string;
   /** What stays here of this native instance and its service. */
   readonly keptAtHome?: readonly ViewDifference[];
+  /** The attempt to connect that was made for a question. */
+  readonly tried?: Probe;
 }
 
 /** An endpoint that is different at other sites, by an export rule, or at its origin, by an import rule. */

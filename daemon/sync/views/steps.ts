@@ -1,6 +1,7 @@
 // The steps that `syncer explain` lists: which records an instance or a service came from or went to, and what the
 // registry made of them.
 
+import type { ExplainStep } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { because, type Reason } from '../../model/reason.ts';
 import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
 import { serviceKeyText, serviceTitle, type Service } from '../../model/service.ts';
@@ -16,7 +17,7 @@ import type { SyncState } from '../plan/state.ts';
 import { audienceOf } from '../rules/audience.ts';
 import { choiceFor } from '../rules/rules.ts';
 import type { Choice } from '../rules/verdict.ts';
-import type { ExplainStep, InstanceRow, Queries } from '../types.ts';
+import type { InstanceRow, Queries } from '../types.ts';
 
 interface Sources {
   readonly state: SyncState;
@@ -98,8 +99,8 @@ function copySteps(sources: Sources, row: InstanceRow): ExplainStep[] {
   ];
   steps.push(...differences);
   const link = peer?.reportedLeftMs === undefined ? peer?.streamState : 'left';
-  if (link !== undefined && link !== 'connected') {
-    const values = { cluster, state: link, detail: peer?.linkReason || 'none' };
+  if (peer !== undefined && link !== 'connected') {
+    const values = { cluster, state: link ?? '', detail: peer.linkReason || 'none' };
     steps.push(step('peer', because('peer-away', values)));
   }
   const equal = because(differences.length === 0 ? 'copy-in-sync' : 'copy-equals-rest');

@@ -1,7 +1,7 @@
 // Why an instance is here, step by step, as the engine would tell.
 
-import type { ExplainStep, InstanceRow } from '../../../daemon/sync/types.ts';
-import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { InstanceRow } from '../../../daemon/sync/types.ts';
+import type { ExplainStep, Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 
 export function instanceSteps(row: InstanceRow): readonly ExplainStep[] {

@@ -14,6 +14,7 @@ export function makePresence({ sites, rows, isWaiting }: Situation): Presence {
     peers: sites.map(({ name }) => name),
     current: new Set(isWaiting ? connected : [ownSiteName, ...connected]),
     limited: new Set(),
+    doubted: new Set(rows.flatMap((row) => (row.state === 'held' ? row.originCluster : []))),
     services: servicesOf(rows),
   };
 }

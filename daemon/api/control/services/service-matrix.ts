@@ -232,10 +232,7 @@ function viewRow(
     versions: versions
       .map(({ key: { version }, serviceId }) => ({ version, serviceId }))
       .sort((left, right) => compareNames(left.version, right.version)),
-    health: found.health,
-    instances: found.total,
-    up: found.up,
-    kept: found.kept,
+    ...found,
     homes: cells.homesOf(origins).toSorted(compareStrings),
     ...viewCells(bySite, request),
   };

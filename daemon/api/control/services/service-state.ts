@@ -2,15 +2,9 @@
 
 import { withLostServices } from '../../../model/outage.ts';
 import type { Presence } from '../../../model/service-presence.ts';
-import type { Queries } from '../../../sync/types.ts';
-import type { SiteViews } from '../site-views.ts';
+import type { ControlBackend } from '../ports.ts';
 
-export interface StateSources {
-  readonly engine: Pick<Queries, 'presence' | 'outages'>;
-  readonly sites: SiteViews;
-}
-
-export function presenceOf({ engine, sites }: StateSources): Presence {
+export function presenceOf({ engine, sites }: Pick<ControlBackend, 'engine' | 'sites'>): Presence {
   const apart = sites.privateCopies();
   return {
     ...withLostServices(engine.presence(), engine.outages() ?? []),
