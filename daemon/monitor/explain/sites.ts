@@ -9,10 +9,11 @@ import { isCalled } from './absent.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
+type SiteLine = WhySite & { readonly text: Text };
 type Counts = Readonly<Record<'count' | 'up' | 'leftOut' | 'held', number>>;
 const none: Counts = { count: 0, up: 0, leftOut: 0, held: 0 };
 
-export function siteLines(facts: WhyFacts): WhySite[] {
+export function siteLines(facts: WhyFacts): SiteLine[] {
   const { cluster, sites, instances, traces, question, registry } = facts;
   const counts = new Map<string, Counts>();
   const blocked = Map.groupBy(
@@ -60,7 +61,7 @@ export function siteLines(facts: WhyFacts): WhySite[] {
     unexportedAt(cluster, registry.unexported) ??
     textOf(lost > 0 ? 'why.site.lost' : 'why.site.own', { ...countsOf(cluster), lost });
   const routes = new Map(sites.map((site) => [site.cluster, site.route]));
-  const withRoute = (line: WhySite): WhySite => {
+  const withRoute = (line: SiteLine): SiteLine => {
     const way = routes.get(line.cluster);
     const route = way && routeText(way);
     return route === undefined ? line : { ...line, route };
