@@ -31,7 +31,7 @@
   /** An answer with a chain connects to instances at another site, so it is not renewed with each change. */
   const chainRefreshMs = 30_000;
 
-  const why: Resource<WhyAnswer> = new Resource(() => {
+  const why = new Resource((): Promise<WhyAnswer> => {
     const subject = app === '' ? name : `${app}/${name}`;
     return daemon.why({ subject, service: row?.id, repeated: why.value !== undefined });
   });

@@ -36,7 +36,7 @@
   let selected = $state('');
   /** The subject whose answer is shown. Empty while the results of the search are shown instead. */
   let asked = $state('');
-  const answer: Resource<Answer> = new Resource(() =>
+  const answer = new Resource((): Promise<Answer> =>
     daemon.why({ subject: asked, repeated: answer.value !== undefined }),
   );
   const suggested = new Resource(async () => ({ text, ...(await daemon.suggest({ text })) }));
