@@ -112,7 +112,10 @@ export const routeTexts: Readonly<Record<RouteName, Localized>> = {
     en: 'Held copies, page by page, with what their addresses answered.',
     'zh-CN': '分页列出待确认移除的同步实例及其地址的应答情况。',
   },
-  approve: { en: 'Approves held removals.', 'zh-CN': '确认移除。' },
+  approve: {
+    en: 'Approves held removals; with `kept`, also those of kept copies.',
+    'zh-CN': '确认移除；带 `kept` 时也包括已保留的同步实例。',
+  },
   keep: { en: 'Keeps the copies of held removals.', 'zh-CN': '保留待确认移除的同步实例。' },
   pause: {
     en: 'Pauses the import, or both directions, for one site or all.',

@@ -2,10 +2,13 @@
 
 import { controlAddress } from '../../proto/control/address.ts';
 import { SyncerError } from '../../proto/errors.ts';
+import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { siteReport } from '../../proto/status/site-report.ts';
 import { createFleet, type Fleet } from '../api/control/fleet/fleet.ts';
 import { reachOf } from '../api/control/fleet/reach.ts';
 import { viewSiteState } from '../api/control/follower-state.ts';
+import type { ControlBackend } from '../api/control/ports.ts';
+import { viewState } from '../api/control/state-view.ts';
 import { knowsLosses } from '../api/control/rules-change.ts';
 import { startControlServer } from '../api/control/server.ts';
 import type { WebServer } from '../api/web/web-server.ts';
@@ -26,10 +29,10 @@ import { createUpgrades } from './start-upgrades.ts';
 /** Starts the control API, management, the page, the metrics, the history of the sites and the notifications. */
 export async function startApi(context: StartContext, parts: ControlParts) {
   const { config, clock, random, webhooks, loggerOf, onStop } = context;
-  await recordChanges(context, parts);
-  const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   // The page needs the backend, which in turn asks it for links.
-  const started: { web?: WebServer | undefined } = {};
+  const started: { web?: WebServer | undefined; backend?: ControlBackend } = {};
+  await recordChanges(context, parts, () => started.backend && viewState(started.backend));
+  const history = new SiteHistory(await parts.coordinator.openHistory(), clock, parts.site.cluster);
   const fleet = await fleetOf(context, parts);
   const own = { site: parts.site.cluster, node: parts.site.node };
   const reach = fleet && reachOf(fleet, own, () => importedSites(parts));
@@ -49,6 +52,7 @@ export async function startApi(context: StartContext, parts: ControlParts) {
     },
     failingWebhooks: () => webhooks.failures(),
   });
+  started.backend = backend;
   const observe = (withFigures: boolean) =>
     observeSites(parts.engine.status(), withFigures ? backend.exportStatuses() : [], clock.nowMs());
   onStop('history', history.start(observe));
@@ -103,6 +107,7 @@ async function fleetOf(
 async function recordChanges(
   { configAccess, clock, onStop }: StartContext,
   { engine, coordinator: { store } }: ControlParts,
+  state: () => State | undefined,
 ): Promise<void> {
   const recorder = new ChangeRecorder({
     store,
@@ -110,6 +115,7 @@ async function recordChanges(
     clock,
     record: engine.record,
     inventory: () => engine.ruleInventory(),
+    state,
     isKnown: () => knowsLosses(engine, clock.nowMs()),
   });
   configAccess.observe(recorder);

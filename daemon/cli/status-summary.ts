@@ -1,5 +1,6 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
+import { countedAt } from '../../proto/status/counted-here.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import {
   siteStates,
@@ -56,7 +57,7 @@ function summaryLines(session: Session, state: State, room: number): readonly st
   }
   const shownSites = sites.slice(0, Math.max(0, linesLeft() - 2));
   if (shownSites.length > 0) {
-    lines.push('', ...session.linesOf(() => printSites(session, shownSites, state.nowMs)));
+    lines.push('', ...session.linesOf(() => printSites(session, shownSites, state)));
   }
   const note = t('cli.status.shortened', {
     sites: sites.length - shownSites.length,
@@ -66,7 +67,8 @@ function summaryLines(session: Session, state: State, room: number): readonly st
 }
 
 /** One row for each site, with both of its streams. */
-function printSites(session: Session, sites: readonly SiteState[], nowMs: number): void {
+function printSites(session: Session, sites: readonly SiteState[], state: State): void {
+  const { nowMs } = state;
   const { t, words } = session;
   const count = (value: number | undefined): string =>
     value === undefined ? '–' : words.count(value);
@@ -78,7 +80,7 @@ function printSites(session: Session, sites: readonly SiteState[], nowMs: number
     {
       title: t('cli.column.copies'),
       align: 'right',
-      cell: ({ peer }) => count(peer?.copies),
+      cell: ({ peer }) => count(countedAt(state, peer?.copies)),
     },
     {
       title: t('cli.column.held'),

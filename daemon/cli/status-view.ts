@@ -1,5 +1,6 @@
 // Prints the state of the daemon for `syncer status`.
 
+import { countedAt } from '../../proto/status/counted-here.ts';
 import type {
   Condition,
   Figures,
@@ -76,7 +77,7 @@ export function printFacts(
   { identity, figures, registry, pool, nowMs }: State,
 ): void {
   const isSite = !isWorkstation({ registry });
-  if (isSite && figures !== undefined) printFigures(session, figures);
+  if (isSite && figures !== undefined) printFigures(session, figures, registry);
   if (isSite && registry !== undefined) printRegistry(session, registry, nowMs);
   if (pool !== undefined) printPool(session, pool);
   const route = ownRouteText(identity);
@@ -96,14 +97,16 @@ export function printSentence(session: Session, { summary, nowMs }: State): void
   session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
 }
 
-function printFigures(session: Session, figures: Figures): void {
+function printFigures(session: Session, figures: Figures, registry: State['registry']): void {
   const { t, words } = session;
+  const counted = (count: number): string =>
+    countedAt({ registry }, count) === undefined ? t('cli.say.unknown') : words.count(count);
   session.line();
   session.paragraph(
     t('cli.status.counts', {
-      exported: figures.exportedInstances,
-      imported: figures.foreignInstances,
-      services: figures.foreignServices,
+      exported: counted(figures.exportedInstances),
+      imported: counted(figures.foreignInstances),
+      services: counted(figures.foreignServices),
       held: figures.held,
     }),
     '  ',
@@ -168,7 +171,11 @@ function printPeers(session: Session, state: State): void {
       title: t('cli.column.state'),
       cell: (peer) => siteCell(session, peer.site),
     },
-    { title: t('cli.column.copies'), align: 'right', cell: (peer) => words.count(peer.copies) },
+    {
+      title: t('cli.column.copies'),
+      align: 'right',
+      cell: ({ copies }) => (countedAt(state, copies) === undefined ? '–' : words.count(copies)),
+    },
     { title: t('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
     { title: t('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
     {

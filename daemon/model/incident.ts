@@ -41,6 +41,9 @@ export type Counter =
   | 'replaced'
   | 'removed'
   | 'back'
+  /** Taken out of the registry while callers have a better instance, and offered to them again. */
+  | 'withheld'
+  | 'offered'
   | 'held'
   | 'approved'
   | 'kept'

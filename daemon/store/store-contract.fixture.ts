@@ -317,6 +317,15 @@ export function describeStoreContract(name: string, open: OpenStore): void {
       expect(await audit.read({ action: 'replaced', limit: 9 })).toEqual([replaced]);
     });
 
+    it('finds a withheld copy among the removed ones, and alone', async () => {
+      const { audit } = await openHere();
+      const lost = { ...sampleAudit(0), action: 'removed' };
+      const withheld = { ...lost, reason: { key: 'reason.withheld', arguments: [] } };
+      for (const entry of [lost, withheld]) audit.append(entry);
+      expect(await audit.read({ action: 'removed', limit: 9 })).toEqual([withheld, lost]);
+      expect(await audit.read({ action: 'withheld', limit: 9 })).toEqual([withheld]);
+    });
+
     it('finishes all writes before it closes, and closes only once', async () => {
       const store = await openHere();
       for (let number = 0; number < 2500; number += 1) store.putMapping(sampleMapping(number));

@@ -219,7 +219,10 @@ function createLifecycle(
       subscriptions.push(parts.held.use(await coordinator.openHeldList(), hooks.heldChanged));
       state.peers.load(saved);
       state.lost.load(saved);
-      for (const { copy } of state.lost.all()) state.view.addresses.removed(copy.instance);
+      for (const { copy } of state.lost.all()) {
+        state.view.addresses.removed(copy.instance);
+        parts.writeAudit.noteWithheld(copy.instance.instanceId);
+      }
       parts.moveMemory.load(saved);
       parts.downWatch.load(saved);
       subscriptions.push(parts.overrides.onChange(hooks.overrideChanged));

@@ -88,6 +88,9 @@ export class Events implements RegistryObserver {
     }
     verifier.onReading(change);
     const affected = state.view.apply(change, (copy) => tamperDetector.lost(copy));
+    // Without applications here, the only sign of lost data is that everything is gone.
+    const isWiped = change.removedServices.length > 0 && state.view.isEmpty;
+    if (isWiped || state.condition.state !== 'answering') tamperDetector.reset();
     for (const instance of change.instances) this.#keepLease(instance);
     this.#deps.moveMemory.noteNatives(affected);
     this.#deps.grants?.viewChanged(change);
@@ -125,6 +128,7 @@ export class Events implements RegistryObserver {
     decisions.registry(condition);
     this.#deps.noteUnexported();
     this.#deps.log.updateHealth({ registryVersion: this.#deps.driver.facts().version });
+    if (before.state !== condition.state) this.#deps.tamperDetector.reset();
     if (mayHaveEndedLeases(condition)) markers.revoke();
     if (mayHaveLost(before, condition)) leases.renewSoon();
     if (state.moves.hasLostNatives) dirty.markAll();

@@ -16,7 +16,7 @@ import { LeaseKeeper } from './apply/lease-keeper.ts';
 import { mapWrite } from './apply/mappings.ts';
 import { TamperDetector } from './apply/tamper-detector.ts';
 import { WriteQueue } from './apply/write-queue.ts';
-import { auditWrite, measureDelay, recordFailure } from './apply/write-records.ts';
+import { measureDelay, recordFailure, WriteAudit } from './apply/write-records.ts';
 import { WriteVerifier } from './apply/write-verifier.ts';
 import { Writer } from './apply/writer.ts';
 import { Events } from './events.ts';
@@ -345,8 +345,9 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
   writer.onWrite((event) => leases.onWrite(event));
   writer.onWrite((event) => tamperDetector.onWrite(event));
   writer.onWrite((event) => mapWrite(store, event));
+  const writeAudit = new WriteAudit(decisions);
   writer.onWrite((event) => {
-    if (!largeImports.take(event)) auditWrite(decisions, event);
+    if (!largeImports.take(event)) writeAudit.onWrite(event);
   });
   writer.onWrite((event) => measureDelay({ state, plans, readBack }, event));
   return {
@@ -356,6 +357,7 @@ function addWriting(parts: Exporting, quietMs: number, events: () => Events) {
     detectionLag,
     verifier,
     tamperDetector,
+    writeAudit,
     readBack,
     canary,
     largeImports,

@@ -5,6 +5,7 @@ import { listOf } from '../control/held-facts.ts';
 import type { ControlMethod } from '../control/requests.ts';
 import type { DaemonClient, DaemonHandlers } from '../ipc/contract.ts';
 import type { Translate } from '../text/translate.ts';
+import type { Reach } from './obstacles.ts';
 import type { Waiting } from './wait.ts';
 
 /** The requests that have one answer. The page's client and the handlers of the other programs both have them. */
@@ -42,6 +43,8 @@ export interface Summary {
   readonly notes?: readonly string[];
   /** What is lost, and what becomes visible. */
   readonly warnings?: readonly string[];
+  /** What a pause, an absent site or a registry holds back. `run.ts` adds it. */
+  readonly heldBack?: readonly string[];
   /** The number of copies that it removes. */
   readonly removes?: number;
   /**
@@ -57,6 +60,8 @@ export interface Report {
   readonly lines: readonly string[];
   /** Set if a part is not done. The lines name it. */
   readonly isIncomplete?: boolean;
+  /** As in the plan. These sentences are also the last of `lines`. */
+  readonly heldBack?: readonly string[];
 }
 
 /** Amounts by subject, such as the copies that each service loses. */
@@ -77,6 +82,10 @@ export interface Action<Plan, Result> {
   describe(plan: Plan, t: Translate): Summary;
   /** For an action whose request cannot be limited to its plan. If these have grown, the plan is shown again. */
   effects?(plan: NoInfer<Plan>): Effects;
+  /** The copies that it changes, for an action whose `apply` does not wait for them. */
+  reach?(plan: NoInfer<Plan>): Reach;
+  /** It removes an obstacle itself, so only its report names those that remain. */
+  readonly endsObstacle?: boolean;
   /** Resolves when it has taken effect. */
   apply(site: Site, plan: NoInfer<Plan>): Promise<Result>;
   report(result: Result, t: Translate): Report;

@@ -19,7 +19,8 @@ it('decides about the selected services only, and never about a site without any
   ] as HeldSite[];
   const services = [serviceOf('orders', 3, 0), serviceOf('cart', 2, 5), serviceOf('kept', 0, 0)];
   expect(servicesSubject(services, sites)).toEqual({
-    origin: 'wuhan',
+    origins: ['wuhan'],
+    withKept: false,
     selections: [
       {
         group: {

@@ -1,6 +1,6 @@
 // Removes or keeps copies whose removal waits for a person.
 
-import { answerText, countsOf, listOf, lossText } from '../control/held-facts.ts';
+import { answerText, isLosing, listOf, lossText, openCount } from '../control/held-facts.ts';
 import type { HeldCounts, HeldService, HeldSite } from '../gen/syncer/control/v1/held.ts';
 import { renderText } from '../status/health.ts';
 import { typedCount } from '../rules/plan-text.ts';
@@ -10,9 +10,11 @@ export type Selection = Parameters<Daemon['approve']>[0]['selection'];
 
 /** What a person decides about: all removals of a site, some services, or one copy. */
 export interface Subject {
-  readonly origin: string;
+  readonly origins: readonly string[];
   readonly selections: readonly Selection[];
   readonly count: number;
+  /** It includes the copies that a person keeps. */
+  readonly withKept?: boolean;
   /** How many services would lose their last instance, and the names of those that are known. */
   readonly losing: number;
   readonly losers: readonly string[];
@@ -26,7 +28,9 @@ export const maxServices = 10_000;
 interface Decision {
   readonly method: 'approve' | 'keep';
   /** A subject that a person has chosen, or what is held when the plan is made. Empty names mean all. */
-  readonly of: Subject | { readonly origin: string; readonly service: string };
+  readonly of:
+    | Subject
+    | { readonly origin: string; readonly service: string; readonly withKept?: boolean };
   /** Without it, copies are kept until their site lists them again. */
   readonly forMs?: number | undefined;
 }
@@ -39,7 +43,7 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
       isDangerous: method === 'approve',
       ...('selections' in of
         ? {
-            title: t('ui.held.approve-title', { count: of.count }),
+            title: t('ui.held.approve-title', { count: of.count, kept: of.withKept === true }),
             about: t('ui.held.approve-about'),
             verb: t('ui.held.approve-verb', { count: of.count }),
           }
@@ -57,7 +61,9 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
       return sites
         .filter(({ cluster }) => of.origin === '' || cluster === of.origin)
         .map((site) =>
-          of.service === '' ? siteSubject(site, services) : servicesSubject(named, [site], true),
+          of.service === ''
+            ? siteSubject(site, services, of.withKept)
+            : servicesSubject(named, [site], method === 'keep' || of.withKept),
         )
         .filter(({ count }) => count > 0);
     },
@@ -69,8 +75,8 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
         `${renderText(lossText(one), t, 0)} ${listOf(one.losers, t)}`.trim();
       return {
         lines: [
-          ...subjects.flatMap(({ origin, count, counts }) => [
-            t('cli.fleet.would-decide', { action: method, origin, count }),
+          ...subjects.flatMap(({ origins, count, counts }) => [
+            t('cli.fleet.would-decide', { action: method, origin: listOf(origins, t), count }),
             ...(counts ? [renderText(answerText({ counts }), t, 0)] : []),
           ]),
           ...removed.filter(({ losing }) => losing === 0).map(loss),
@@ -84,11 +90,16 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
         ),
       };
     },
+    // A copy that is merely missing goes only while its site confirms that.
+    reach: (subjects) => ({
+      from: method === 'approve' ? subjects.flatMap(({ origins }) => origins) : [],
+    }),
     async apply({ daemon }, subjects) {
       const until = forMs === undefined ? {} : { untilMs: (await daemon.state({})).nowMs + forMs };
       let count = 0;
+      const kept = method === 'approve' && of.withKept === true && { kept: true };
       for (const selection of subjects.flatMap(({ selections }) => selections))
-        count += (await daemon[method]({ selection, ...until })).count;
+        count += (await daemon[method]({ selection, ...until, ...kept })).count;
       return { count };
     },
     report: ({ count }, t) => ({
@@ -96,27 +107,30 @@ export const decideHeld = ({ method, of, forMs }: Decision) =>
     }),
   });
 
-export function isLosing(service: HeldService): boolean {
-  return service.leftUp === 0 && countsOf(service).waiting > 0;
-}
-
 /** `shown` may be only some of the site's services. The subject does not cover what is held later. */
-export function siteSubject(site: HeldSite, shown: readonly HeldService[]): Subject {
-  const { cluster, lastHeldMs: heldUntilMs, losing, counts } = site;
+export function siteSubject(
+  site: HeldSite,
+  shown: readonly HeldService[],
+  withKept = false,
+): Subject {
+  const { cluster, lastHeldMs: heldUntilMs, losing, losingWithKept = losing, counts } = site;
+  const losers = shown.filter((row) => row.cluster === cluster && isLosing(row, withKept));
   return {
-    origin: cluster,
+    origins: [cluster],
     selections: [{ group: { cluster, originServiceIds: [], heldUntilMs } }],
-    count: countsOf(site).waiting,
-    losing,
-    losers: shown.filter((row) => row.cluster === cluster && isLosing(row)).map(({ name }) => name),
-    counts,
+    count: openCount(site, withKept),
+    withKept,
+    losing: withKept ? losingWithKept : losing,
+    losers: losers.map(({ name }) => name),
+    // Only the addresses of waiting copies are tried.
+    counts: withKept ? undefined : counts,
   };
 }
 
 export function servicesSubject(
   all: readonly HeldService[],
   sites: readonly HeldSite[],
-  countsKept = false,
+  withKept = false,
 ): Subject {
   const groups = sites
     .map(({ cluster, lastHeldMs: heldUntilMs }) => {
@@ -127,13 +141,12 @@ export function servicesSubject(
     .filter(({ originServiceIds }) => originServiceIds.length > 0);
   const origins = groups.map(({ cluster }) => cluster);
   const services = all.filter(({ cluster }) => origins.includes(cluster));
-  const losers = services.filter(isLosing).map(({ name }) => name);
+  const losers = services.filter((row) => isLosing(row, withKept)).map(({ name }) => name);
   return {
-    origin: origins.join(', '),
+    origins,
     selections: groups.map((group) => ({ group })),
-    count: services
-      .map(countsOf)
-      .reduce((sum, { waiting, kept }) => sum + waiting + (countsKept ? kept : 0), 0),
+    count: services.reduce((sum, row) => sum + openCount(row, withKept), 0),
+    withKept,
     losing: losers.length,
     losers,
   };

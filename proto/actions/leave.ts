@@ -1,5 +1,6 @@
 // A planned stop of one syncer, which the other sites are told about.
 
+import { countedAt } from '../status/counted-here.ts';
 import { formatDuration } from '../status/health.ts';
 import { defineAction, typedName, type Site } from './action.ts';
 
@@ -15,13 +16,18 @@ export const leave = (forMs: number | undefined, isRemote: boolean) =>
     }),
     async plan({ daemon }: Site) {
       // No failure here may prevent the stop.
-      const { identity, figures, peers } = (await daemon.state({}).catch(() => undefined)) ?? {};
+      const state = await daemon.state({}).catch(() => undefined);
+      const { identity, figures, peers } = state ?? {};
       const { sites = [], openHere = 0 } = peers?.calls ?? {};
       const endedCalls = sites.length + openHere === 0 ? undefined : openHere;
-      return { node: identity?.node ?? '', copies: figures?.foreignInstances ?? 0, endedCalls };
+      return {
+        node: identity?.node ?? '',
+        copies: countedAt(state, figures?.foreignInstances),
+        endedCalls,
+      };
     },
     describe: ({ node, copies, endedCalls }, t) => ({
-      lines: [t('ui.clusters.leave-copies', { count: copies })],
+      lines: copies === undefined ? [] : [t('ui.clusters.leave-copies', { count: copies })],
       warnings: endedCalls === undefined ? [] : [t('cli.calls.ends', { count: endedCalls })],
       typed: typedName(node, t),
     }),

@@ -59,6 +59,11 @@ export const resume = (name?: string) =>
       names.length === 0
         ? { lines: [t('cli.say.nothing-paused')], kind: 'skipped' }
         : { lines: [t('ui.many.resume.plan', { all: names[0] === '', sites: listOf(names, t) })] },
+    endsObstacle: true,
+    reach(names) {
+      const sites = names.includes('') ? 'all' : names;
+      return { to: sites, from: sites };
+    },
     async apply({ daemon }, [first = '', ...others]) {
       let state = await daemon.resume({ cluster: first });
       for (const cluster of others) state = await daemon.resume({ cluster });

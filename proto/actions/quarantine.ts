@@ -27,6 +27,7 @@ export function quarantine(site: string, step: 'start' | 'end') {
     plan: ({ daemon }: Site) => daemon.quarantine({ cluster: site, action: 'plan' }),
     describe: (plan, t) => describe(plan, 'plan', t),
     effects: ({ copies, losing }) => [['', copies], ...losing.map((name) => [name, 1] as const)],
+    reach: () => ({ of: [site] }),
     apply: ({ daemon }) => daemon.quarantine({ cluster: site, action: step }),
     report: (result, t) => ({ lines: Object.values(describe(result, step, t)).flat() }),
   });

@@ -84,6 +84,7 @@ export const reopen = (name: string) =>
     heading: (t) => ({ title: t('health.action.reopen'), verb: t('health.action.reopen') }),
     plan: async () => null,
     describe: (_plan, t) => ({ lines: [t('action.reopen', { what: whose(name, t) })] }),
+    reach: () => ({ from: name === '' ? 'all' : [name] }),
     apply: ({ daemon }) =>
       name === '' ? daemon.undoWithdraw({}) : daemon.retire({ cluster: name, action: 'reopen' }),
     report: (_result, t) => ({ lines: [t('cli.say.closing-undone', { what: whose(name, t) })] }),

@@ -6,6 +6,7 @@ import { confirmationOf, warningText } from '../rules/plan-text.ts';
 import { editedRules, readRules, type Direction, type RuleEdit } from '../rules/rules-text.ts';
 import type { Translate } from '../text/translate.ts';
 import { defineAction, type Daemon, type Site, type Summary } from './action.ts';
+import { reachOf } from './obstacles.ts';
 import {
   amountsOf,
   describeConsequences,
@@ -36,6 +37,7 @@ const applying = {
   method: 'applyRules',
   asks: true,
   effects: amountsOf,
+  reach: ({ effects }: RulesPlan) => reachOf(effects),
   apply: ({ daemon }: Site, { version, rules }: RulesPlan) =>
     daemon.applyRules({ expectedVersion: version, rules }),
   report: ({ problems }: ApplyConfigResponse, t: Translate) =>

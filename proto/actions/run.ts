@@ -12,6 +12,7 @@ import {
   type Site,
   type Summary,
 } from './action.ts';
+import { obstacleLines } from './obstacles.ts';
 
 export interface Planned<Plan> {
   readonly state: 'planned';
@@ -45,7 +46,22 @@ export async function planAt<Plan, Result>(
   t: Translate,
 ): Promise<Planned<Plan>> {
   const plan = await action.plan(site);
-  return { state: 'planned', plan, summary: action.describe(plan, t) };
+  const planned = { state: 'planned', plan, summary: action.describe(plan, t) } as const;
+  if (!isFeasible(planned) || action.endsObstacle === true) return planned;
+  const heldBack = await heldBackAt(action, site, plan, t);
+  return { ...planned, summary: { ...planned.summary, heldBack } };
+}
+
+async function heldBackAt<Plan, Result>(
+  action: Action<Plan, Result>,
+  { daemon }: Site,
+  plan: Plan,
+  t: Translate,
+): Promise<readonly string[]> {
+  const reach = action.reach?.(plan) ?? {};
+  if (Object.values(reach).flat().length === 0) return [];
+  // Settings can be changed without a daemon, and an order that was carried out must not look as if it had failed.
+  return obstacleLines(reach, await daemon.state({}).catch(() => undefined), t);
 }
 
 export function isFeasible({ summary: { kind } }: Planned<unknown>): boolean {
@@ -72,7 +88,10 @@ export async function applyAt<Plan, Result>(
   t: Translate,
 ): Promise<Applied<Result>> {
   const result = await action.apply(site, plan);
-  return { state: 'applied', result, report: action.report(result, t) };
+  const report = action.report(result, t);
+  const heldBack = report.isIncomplete === true ? [] : await heldBackAt(action, site, plan, t);
+  const lines = [...report.lines, ...heldBack];
+  return { state: 'applied', result, report: { ...report, lines, heldBack } };
 }
 
 /** Like `applyAt`, but returns a new plan if the site's settings are no longer those of `plan`. */

@@ -8,6 +8,7 @@ import type { AddressCheck } from '../gen/syncer/control/v1/settings.ts';
 import { pagePathOf } from '../text/registry-address.ts';
 import type { Translate } from '../text/translate.ts';
 import { codeOf, defineAction, type Report, type Site, type Summary } from './action.ts';
+import { reachOf, type Reach } from './obstacles.ts';
 import { amountsOf, describeConsequences, problemLines } from './settings-effects.ts';
 import {
   entriesOf,
@@ -43,10 +44,22 @@ export const writing = {
   method: 'applyConfig',
   asks: true,
   effects: amountsOf,
+  reach: reachOfSettings,
   apply: applySettings,
   report: (result: SettingsResult, t: Translate) =>
     reportOf(result, t, t('ui.many.setting.done', { restart: result.restartKeys.length > 0 })),
 } as const;
+
+/** A rollback, and rules that wait in the file, have no `effects`. */
+function reachOfSettings({ effects, losses, machines: [{ verdict }] }: SettingsPlan): Reach {
+  if (effects !== undefined) return reachOf(effects);
+  const changes = (list: string): boolean => verdict.values.some(({ key }) => key.startsWith(list));
+  const origins = losses.map(({ cluster }) => cluster);
+  return {
+    to: changes('rules.export') || origins.includes('') ? 'all' : [],
+    of: changes('rules.import') ? 'all' : origins,
+  };
+}
 
 export function reportOf(result: SettingsResult, t: Translate, done: string): Report {
   const { problems, missing } = result;

@@ -24,6 +24,7 @@ export const stopWaiting = () =>
       lines: [missing ? renderText(missingText(missing), t, 0) : t('ui.held.missing.unknown')],
     }),
     effects: ({ missing }) => missing?.services.map((row) => [row.name, row.missing]) ?? [],
+    reach: () => ({ to: 'all' }),
     apply: ({ daemon }) => daemon.stopWaiting({}),
     report: ({ ended }, t) => ({ lines: [t(ended ? 'cli.say.wait-ended' : 'cli.say.no-wait')] }),
   });

@@ -4,6 +4,7 @@ import type { Text } from '../gen/syncer/control/v1/control.ts';
 import type {
   HeldCounts,
   HeldElsewhere,
+  HeldService,
   HeldSite,
   ReviewHeldResponse,
   MissingHere,
@@ -15,6 +16,18 @@ const none: HeldCounts = { waiting: 0, kept: 0, approved: 0, answering: 0, notAn
 
 export function countsOf({ counts }: { readonly counts?: HeldCounts | undefined }): HeldCounts {
   return counts ?? none;
+}
+
+/** Returns the number of copies that a decision is about. */
+export function openCount(of: Parameters<typeof countsOf>[0], withKept = false): number {
+  const { waiting, kept } = countsOf(of);
+  return waiting + (withKept ? kept : 0);
+}
+
+/** Whether the removals would leave a service without an instance that is up. */
+export function isLosing(service: HeldService, withKept = false): boolean {
+  const { leftUp, keptUp = 0 } = service;
+  return openCount(service, withKept) > 0 && leftUp === (withKept ? keptUp : 0);
 }
 
 /** What happened at the origin, and how much it still lists. */

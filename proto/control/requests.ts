@@ -197,7 +197,10 @@ export const requests = {
   approve: {
     ...managed('operator'),
     routes: {
-      approve: mapped(z.strictObject({ selection }), (given) => selectionMessage(given.selection)),
+      approve: mapped(z.strictObject({ selection, kept: z.boolean().optional() }), (given) => ({
+        ...selectionMessage(given.selection),
+        ...(given.kept === true && { kept: true }),
+      })),
     },
   },
   keep: {

@@ -38,8 +38,11 @@ export function changeClauses({ values, effects }: RecordedChange): readonly Tex
 }
 
 /** Returns what rules have done to copies, in the same form. */
-export function effectClauses({ changes, unknownSites }: RuleEffects): readonly Text[] {
-  const clauses = limited(changes.filter(({ sites }) => sites.length > 0).flatMap(buildClauses));
+export function effectClauses({ changes, unknownSites, heldBack }: RuleEffects): readonly Text[] {
+  const clauses = [
+    ...limited(changes.filter(({ sites }) => sites.length > 0).flatMap(buildClauses)),
+    ...(heldBack ? [textOf('change.held-back', { sites: sitesOf(heldBack.sites) })] : []),
+  ];
   if (unknownSites.length > 0)
     return [...clauses, textOf('change.unknown', { sites: sitesOf(unknownSites) })];
   return clauses.length > 0 ? clauses : [textOf('change.nothing')];

@@ -62,7 +62,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'health.clause.paused-there': { direction: 'import' },
   'incident.away': { ended: 'false' },
   'incident.paused': { direction: 'import' },
-  'incident.changes': { rewritten: 0, replaced: 0 },
+  'incident.changes': { rewritten: 0, replaced: 0, withheld: 0, offered: 0 },
   'incident.restart': { node: 'none' },
   'why.chain.works': { isDialled: 'false' },
 };

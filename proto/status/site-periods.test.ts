@@ -28,13 +28,30 @@ it('counts a gap neither as connected nor as silent, and a pause as connected', 
   const summary = summarize(spans, period);
   expect(summary.recordedMs).toBe(400);
   expect(summary.problems.map(({ state }) => state)).toEqual(['silent', 'paused']);
-  expect(connectedShare(summary, false)).toBe(0.75);
+  expect(connectedShare(summary, false)?.share).toBe(0.75);
   expect(connectedShare(summarize([], period), false)).toBeUndefined();
 });
 
 it('holds a failed registry against this site, but not against the stream with another', () => {
   const summary = summarize([span('connected', 0, 900), span('registry', 900, 1_000)], period);
-  expect([connectedShare(summary, true), connectedShare(summary, false)]).toEqual([0.9, 1]);
+  expect([true, false].map((isOwn) => connectedShare(summary, isOwn)?.share)).toEqual([0.9, 1]);
+});
+
+it('holds its stops against this site, and gives only a lower bound after a gap', () => {
+  const spans = [
+    span('connected', 0, 30_000),
+    span('away', 30_000, 40_000),
+    span('connected', 42_000, 62_000),
+    span('connected', 82_000, 102_000),
+  ];
+  const whole = { fromMs: -50_000, toMs: 150_000 };
+  const summary = summarize(spans, whole);
+  expect(marksOf(spans, whole)).toMatchObject([
+    { state: 'away' },
+    { state: 'unknown', fromMs: 62_000, toMs: 82_000 },
+  ]);
+  expect(connectedShare(summary, true)).toEqual({ share: 0.7, ofMs: 100_000, isLowerBound: true });
+  expect(connectedShare(summary, false)).toMatchObject({ ofMs: 80_000, isLowerBound: false });
 });
 
 it('spreads a merged span evenly, and counts a silence across a restart once', () => {

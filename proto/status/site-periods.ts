@@ -11,10 +11,15 @@ const tones = {
   held: 'held',
   paused: 'paused',
   away: 'off',
+  /** A gap between two recorded times. */
+  unknown: 'unknown',
   connected: 'good',
 } as const;
 type PastState = keyof typeof tones;
 const states = Object.keys(tones) as PastState[];
+
+/** A shorter gap is the time that a syncer needs to start, or to take the lead. */
+const shortestGapMs = 10_000;
 
 export interface Period {
   readonly fromMs: number;
@@ -32,7 +37,9 @@ export interface Summary extends Period {
   /** The worst first. */
   readonly totals: readonly Total[];
   readonly problems: readonly Total[];
-  /** The time in which a syncer ran here. */
+  /** Not part of `totals`. */
+  readonly gaps: Total | undefined;
+  /** The time of which the state is known. */
   readonly recordedMs: number;
 }
 
@@ -44,34 +51,39 @@ export interface Mark extends Total, Period {
 /** Adds up the time in each state. A merged span counts as if its time were spread evenly. */
 export function summarize(spans: readonly StateSpan[], period: Period): Summary {
   const parts = marksWithin(spans, period);
-  const totals = states.flatMap((state) => {
+  const all = states.flatMap((state) => {
     const own = parts.filter((part) => part.state === state);
     if (own.length === 0) return [];
     const count = Math.max(1, sum(own.map((part) => part.count)));
     return { state, tone: tones[state], count, durationMs: sum(own.map((one) => one.durationMs)) };
   });
+  const totals = all.filter(({ state }) => state !== 'unknown');
   return {
     ...period,
     totals,
+    gaps: all.find(({ state }) => state === 'unknown'),
     problems: totals.filter(({ state }) => state !== 'connected'),
     recordedMs: sum(totals.map(({ durationMs }) => durationMs)),
   };
 }
 
 /**
- * Returns the share of the recorded time in which the site was connected, or for this site itself, in which its
- * registry answered. A pause does not break a stream.
+ * Returns the share of the recorded time in which the site was connected, or for this site itself, in which it
+ * ran and its registry answered. A pause does not break a stream. This site has probably crashed or slept in a gap, so with
+ * one its share is only a lower bound.
  */
 export function connectedShare(
-  { totals, recordedMs }: Summary,
+  { totals, recordedMs, gaps }: Summary,
   isOwn: boolean,
-): number | undefined {
-  const broken: readonly PastState[] = isOwn ? ['registry'] : ['silent', 'away'];
-  const lost = totals.filter(({ state }) => broken.includes(state));
-  return recordedMs === 0 ? undefined : 1 - sum(lost.map((one) => one.durationMs)) / recordedMs;
+): { readonly share: number; readonly ofMs: number; readonly isLowerBound: boolean } | undefined {
+  if (recordedMs === 0) return undefined;
+  const broken: readonly PastState[] = [isOwn ? 'registry' : 'silent', 'away'];
+  const lostMs = sum(totals.flatMap((one) => (broken.includes(one.state) ? one.durationMs : [])));
+  const ofMs = recordedMs + (isOwn ? (gaps?.durationMs ?? 0) : 0);
+  return { share: (recordedMs - lostMs) / ofMs, ofMs, isLowerBound: ofMs > recordedMs };
 }
 
-/** Returns the times with a problem within a period, in order. */
+/** Returns the problems and gaps within a period, in order. */
 export function marksOf(spans: readonly StateSpan[], period: Period): readonly Mark[] {
   return marksWithin(spans, period).filter(({ state }) => state !== 'connected');
 }
@@ -124,9 +136,19 @@ function periods(count: number, startOf: (offset: number) => number): readonly P
   }));
 }
 
+function withGaps(spans: readonly StateSpan[]): StateSpan[] {
+  let fromMs = spans[0]?.fromMs ?? 0;
+  return spans.flatMap((span) => {
+    const durationMs = span.fromMs - fromMs;
+    const gap = { state: 'unknown', fromMs, toMs: span.fromMs, durationMs, count: 1 };
+    fromMs = Math.max(fromMs, span.toMs);
+    return durationMs < shortestGapMs ? span : [gap, span];
+  });
+}
+
 /** A state of a newer daemon is left out, like a time that was not recorded. */
 function marksWithin(spans: readonly StateSpan[], period: Period): Mark[] {
-  return spans.flatMap((span) => {
+  return withGaps(spans).flatMap((span) => {
     const state = states.find((known) => known === span.state);
     const fromMs = Math.max(span.fromMs, period.fromMs);
     const toMs = Math.min(span.toMs, period.toMs);

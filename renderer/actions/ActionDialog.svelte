@@ -35,12 +35,14 @@
     ofSeveralSites?: boolean;
     /** Stays open with the report. */
     showsResult?: boolean;
+    /** Notes the report, although there is an `ondone`. */
+    notesResult?: boolean;
     /** Takes the place of the note about a result at one site. If it returns true, the dialog shows that result. */
     ondone?: (result: Result, plan: Plan) => unknown;
     onclose: () => void;
   }
   const props: Props = $props();
-  const { sites, ondone, onclose } = untrack(() => ({ ...props }));
+  const { sites, notesResult = false, ondone, onclose } = untrack(() => ({ ...props }));
   const { t } = language;
   const { daemon } = getHost();
   let attempts = $state(0);
@@ -110,14 +112,14 @@
       attempts += 1;
     }
     if (end?.state !== 'applied') return;
-    const { lines, isIncomplete = false } = end.report;
+    const { lines, heldBack = [], isIncomplete = false } = end.report;
     const staysOpen =
       ondone?.(end.result, end.plan) === true ||
       isIncomplete ||
       (props.showsResult === true && !isClosed);
     if (isIncomplete && isClosed) toasts.failed(lines.join(' '), '');
     if (staysOpen) return;
-    if (ondone === undefined) toasts.done(lines.join(' '));
+    if (ondone === undefined || notesResult) toasts.done(lines.join(' '), heldBack.length > 0);
     if (!isClosed) onclose();
   }
 </script>

@@ -12,7 +12,14 @@
     children?: Snippet | undefined;
   }
   const { planned, isBrief = false, children }: Props = $props();
-  const { lines, counts, notes = [], warnings = [], kind } = $derived(planned.summary);
+  const {
+    lines,
+    counts,
+    notes = [],
+    warnings = [],
+    heldBack = [],
+    kind,
+  } = $derived(planned.summary);
   const look = $derived(isBrief ? 'toned' : 'note');
   /** Further services are only counted, to keep the dialog short. */
   const maxRows = 8;
@@ -39,4 +46,5 @@
   {/each}
 {/if}
 {#each warnings as warning, index (index)}<p class={look} data-tone="bad">{warning}</p>{/each}
+{#each heldBack as text, index (index)}<p class={look} data-tone="warn">{text}</p>{/each}
 {#if counts === undefined}{@render noted()}{/if}

@@ -37,7 +37,8 @@ async function planned(
     .map((site) => (typeof site === 'string' ? { name: site } : site))
     .map((site) => {
       const cluster = async () => ({ node: site.name, replicas: [] });
-      return { rank: 0, ...site, daemon: { cluster, ...answersOf(site.name) } as Daemon };
+      const state = () => Promise.reject(new SyncerError('manage.away', { site: site.name }));
+      return { rank: 0, ...site, daemon: { cluster, state, ...answersOf(site.name) } as Daemon };
     });
   const run = new Run(action, candidates, t);
   await run.plan();
@@ -233,6 +234,7 @@ it('rolls out to one site at a time, relays last, and stops at the first failure
   const turns: string[] = [];
   const action: AnyAction = {
     ...resume(),
+    reach: () => ({}),
     isRollOut: true,
     plan: async ({ name }) => name,
     describe: (name) => ({ lines: [], kind: name === 'current' ? 'skipped' : undefined }),
@@ -262,6 +264,7 @@ it('leaves out a risky site of a roll-out, and takes it last if it is chosen', a
   const turns: string[] = [];
   const action: AnyAction = {
     ...resume(),
+    reach: () => ({}),
     isRollOut: true,
     plan: async ({ name }) => name,
     describe: (name) => ({ lines: [], kind: name === 'risky' ? 'risky' : undefined }),

@@ -63,7 +63,7 @@ export async function perform<Plan, Result>(
     const { report } = await applyAt(action, site, plan, t);
     const text = report.lines.join(' ');
     if (report.isIncomplete === true) toasts.failed(text, '');
-    else toasts.done(text);
+    else toasts.done(text, Boolean(report.heldBack?.length));
     return report.isIncomplete !== true;
   } catch (error) {
     noteFailure(error, t);

@@ -29,6 +29,8 @@
     'imported',
     'updated',
     'replaced',
+    'withheld',
+    'offered',
     'removed',
     'held',
     'kept',

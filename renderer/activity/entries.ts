@@ -3,6 +3,7 @@
 import type { Activity, Incident } from '../../proto/gen/syncer/control/v1/control.ts';
 import { changeClauses } from '../../proto/rules/change-text.ts';
 import { renderSentence, renderText, textArgument } from '../../proto/status/health.ts';
+import { actionsByReason, shownAction } from '../../proto/text/shown-action.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 
@@ -39,6 +40,9 @@ export function belongsTo(
 ): boolean {
   if (timeMs < fromMs) return false;
   const part = action === 'removed' ? (reason?.key ?? '') : action;
+  // Copies are withheld and offered again during an absence, but also without one.
+  const isOfFallback = Object.hasOwn(actionsByReason, shownAction({ action, reason }));
+  if (isOfFallback) return ['silent', 'away', 'changes'].includes(kind);
   return partsOf[kind]?.includes(part) ?? !ofProblems.has(part);
 }
 

@@ -99,7 +99,9 @@ function ownClauses(
       if (facts.waiting !== 0) return [t('ui.incident.waiting', { count: facts.waiting ?? 0 })];
       return hasMore ? [] : [t('ui.incident.settled')];
     case 'changes':
-      return (['added', 'changed', 'rewritten', 'replaced', 'removed'] as const)
+      return (
+        ['added', 'changed', 'rewritten', 'replaced', 'withheld', 'offered', 'removed'] as const
+      )
         .filter((name) => facts[name] !== 0)
         .map((name) => t(`ui.incident.${name}`, { count: facts[name] ?? 0 }));
     case 'down':

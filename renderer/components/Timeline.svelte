@@ -42,6 +42,8 @@
     'service-created': '+',
     updated: '~',
     replaced: '~',
+    withheld: '~',
+    offered: '~',
     removed: '−',
     'service-removed': '−',
     held: '!',

@@ -10,16 +10,13 @@
   /** The id of the dialog that it is in. */
   const { dialog }: { dialog?: number } = $props();
   const { t } = language;
+  const words = { good: 'ok', warn: 'pending', bad: 'failed' } as const;
 </script>
 
 <div class="toasts" class:inset={dialog !== undefined} role="status" aria-live="polite">
   {#each toasts.shownIn(dialog) as toast (toast.id)}
     <div class="toast">
-      <StateBadge
-        tone={toast.tone}
-        word={stateLabel(toast.tone === 'good' ? 'ok' : 'failed')}
-        compact
-      />
+      <StateBadge tone={toast.tone} word={stateLabel(words[toast.tone])} compact />
       <div class="words">
         <p>{toast.text}</p>
         {#if toast.remedy !== ''}<p class="quiet">{toast.remedy}</p>{/if}

@@ -1,3 +1,4 @@
+import { countedAt } from '../../proto/status/counted-here.ts';
 import { clock, daemonState } from './daemon-state.svelte.ts';
 import { formatTime } from './format.ts';
 import { language } from './language.svelte.ts';
@@ -7,9 +8,9 @@ export function isRegistryRead(): boolean {
   return daemonState.state?.registry?.state === 'answering';
 }
 
-/** Returns a number of things in the registry, or undefined if it may be 0 only because nothing was read. Reactive. */
+/** `countedAt` the site that is shown. Reactive. */
 export function countedHere(count: number | undefined): number | undefined {
-  return count === 0 && !isRegistryRead() ? undefined : count;
+  return countedAt(daemonState.state, count);
 }
 
 const incompleteReasons = ['waiting-for-owners', 'suspicious-loss', 'differing-nodes'];

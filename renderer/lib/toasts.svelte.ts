@@ -5,7 +5,7 @@ import { SvelteSet } from 'svelte/reactivity';
 
 export interface Toast {
   readonly id: number;
-  readonly tone: 'good' | 'bad';
+  readonly tone: 'good' | 'warn' | 'bad';
   readonly text: string;
   readonly remedy: string;
 }
@@ -38,16 +38,17 @@ class Toasts {
     this.#dialogs.delete(dialog);
   }
 
-  done(text: string): void {
+  /** The note about a change that is held back stays as long as a failure. */
+  done(text: string, isHeldBack = false): void {
     const id = ++this.#lastId;
     const others = this.#list.filter((one) => one.tone === 'good' && one.text !== text);
     const failures = this.#list.filter(({ tone }) => tone === 'bad');
     this.#list = [
       ...failures,
       ...others.slice(1 - maxShown),
-      { id, tone: 'good', text, remedy: '' },
+      { id, tone: isHeldBack ? 'warn' : 'good', text, remedy: '' },
     ];
-    setTimeout(() => this.close(id), shownMs);
+    if (!isHeldBack) setTimeout(() => this.close(id), shownMs);
   }
 
   /** Takes the place of an earlier failure. */

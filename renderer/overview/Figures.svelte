@@ -42,7 +42,10 @@
       ...(kept === 0 ? [] : [t('ui.overview.kept', { count: kept })]),
     ];
     if (parts.length > 0) return t('ui.overview.of-which', { parts: list(parts) });
-    if (figures?.copiesDayAgo !== undefined) {
+    if (
+      figures?.copiesDayAgo !== undefined &&
+      countedHere(figures.foreignInstances) !== undefined
+    ) {
       return t('ui.overview.in-a-day', { change: figures.foreignInstances - figures.copiesDayAgo });
     }
     const origins = sites.filter(({ peer }) => peer !== undefined && peer.copies > 0).length;

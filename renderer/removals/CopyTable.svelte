@@ -53,16 +53,17 @@
       <span class="answer second">{answerLabel(copy.answer, t)}</span>
       <span class="quiet roomy"><Time timeMs={copy.heldSinceMs} as="age" brief /></span>
       <span class="row end">
-        {#if copy.decision === 'waiting'}
-          <DecisionButtons size="low" subject={copySubject(copy)} {decisions} />
-        {:else if copy.keepUntilMs === undefined}
-          <span class="tag">{stateLabel(copy.decision)}</span>
-        {:else}
+        {#if copy.keepUntilMs !== undefined}
           <span class="tag">
             {t('ui.held.kept-until', {
               time: formatTime(copy.keepUntilMs, clock.todayMs, language.locale),
             })}
           </span>
+        {:else if copy.decision !== 'waiting'}
+          <span class="tag">{stateLabel(copy.decision === 'keep' ? 'kept' : copy.decision)}</span>
+        {/if}
+        {#if copy.decision !== 'approved'}
+          <DecisionButtons size="low" subject={copySubject(copy)} {decisions} />
         {/if}
       </span>
     </li>

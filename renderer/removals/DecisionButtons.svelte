@@ -1,5 +1,6 @@
 <!-- "Keep" with its durations, and "Remove …". -->
 <script lang="ts">
+  import { onDestroy } from 'svelte';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import { language } from '../lib/language.svelte.ts';
@@ -19,6 +20,14 @@
     ['hour', hourMs],
     ['day', 24 * hourMs],
   ] as const;
+  let isGone = $state(false);
+  onDestroy(() => (isGone = true));
+
+  /** A question about waiting copies must not turn into one about kept copies. */
+  function remove(): void {
+    const { withKept } = subject;
+    decisions.remove(() => (isGone || subject.withKept !== withKept ? undefined : subject));
+  }
 </script>
 
 <Menu
@@ -31,7 +40,7 @@
   }))}
 />
 {#if subject.count > 0}
-  <Button {size} does="approve" onclick={() => decisions.remove(subject)}>
+  <Button {size} does="approve" onclick={remove}>
     {t('ui.held.remove-group', { count: subject.count })}
   </Button>
 {/if}

@@ -1,7 +1,13 @@
 <!-- Removals that wait for a decision: the facts of each site first, then its services. -->
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import { decideHeld, servicesSubject, type Subject } from '../../proto/actions/held.ts';
+  import {
+    decideHeld,
+    servicesSubject,
+    siteSubject,
+    type Subject,
+  } from '../../proto/actions/held.ts';
+  import { obstacleLines } from '../../proto/actions/obstacles.ts';
   import {
     countsOf,
     elsewhereTexts,
@@ -32,7 +38,6 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import { toasts } from '../lib/toasts.svelte.ts';
   import { copyColumns } from './copy-columns.ts';
   import { keyOf, type Decisions } from './decision.ts';
   import DecisionButtons from './DecisionButtons.svelte';
@@ -47,8 +52,14 @@
   const maxRows = 10_000;
 
   let limit = $state(step);
-  /** The subject of the open dialog. */
-  let asked = $state.raw<Subject | undefined>();
+  /** Returns the present subject of the open dialog. */
+  let asked = $state.raw<() => Subject | undefined>();
+  /** As a text, so that the dialog is only planned again if something has changed. */
+  const askedJson = $derived(JSON.stringify(asked?.() ?? null));
+  const approval = $derived.by(() => {
+    const of = JSON.parse(askedJson) as Subject | null;
+    return of && of.count > 0 ? decideHeld({ method: 'approve', of }) : undefined;
+  });
   let proposal = $state.raw<Proposal>();
   const propose = (next: Proposal): void => void (proposal = next);
   const chosen = new SvelteSet<string>();
@@ -71,6 +82,7 @@
   const missing = $derived(cluster === '' ? review?.missing : undefined);
   const total = $derived(review?.total ?? 0);
   const waiting = $derived(sites.filter((site) => countsOf(site).waiting > 0));
+  const kept = $derived(sites.reduce((sum, site) => sum + countsOf(site).kept, 0));
   const selected = $derived(services.filter((row) => chosen.has(keyOf(row))));
   const isConnected = $derived(daemonState.connection.state === 'connected');
   const holding = $derived((daemonState.state?.peers?.peers ?? []).filter((peer) => peer.held > 0));
@@ -81,12 +93,18 @@
     if (waiting[0]) return t('held.headline', { count, cluster: waiting[0].cluster });
     if (review === undefined || !isConnected) return t('ui.page.held');
     if (missing !== undefined) return t('ui.held.missing.title');
+    if (kept > 0) return t('ui.held.kept-title', { count: kept });
     return cluster === '' ? t('ui.held.none-here') : t('ui.held.none-of', { cluster });
   });
 
   $effect(() => {
     dependOn(daemonState.pulse);
     void held.refresh();
+  });
+
+  // With nothing left to ask about, the dialog closes for good.
+  $effect(() => {
+    if (approval === undefined) asked = undefined;
   });
 
   const decisions: Decisions = {
@@ -119,6 +137,8 @@
         {t('ui.held.read-only')}
       {:else if waiting.length === 0 && missing !== undefined}
         {t('ui.held.missing.remedy')}
+      {:else if waiting.length === 0 && kept > 0}
+        {t('ui.held.kept-about')}
       {:else}
         {t(waiting.length > 0 ? 'ui.held.nothing-removed' : 'ui.empty.held')}
       {/if}
@@ -164,12 +184,17 @@
         </Card>{/if}
     {/if}
     {#each sites.filter((site) => !waiting.includes(site)) as site (site.cluster)}
-      <p class="second">
-        <StateBadge
-          tone="off"
-          word={t('held.decided', { cluster: site.cluster, ...countsOf(site) })}
-        />
-      </p>
+      {@const counts = countsOf(site)}
+      {@const from = counts.approved > 0 ? [site.cluster] : []}
+      <div class="row second">
+        <StateBadge tone="off" word={t('held.decided', { cluster: site.cluster, ...counts })} />
+        {#if counts.kept > 0}
+          <DecisionButtons size="low" subject={siteSubject(site, services, true)} {decisions} />
+        {/if}
+      </div>
+      {#each obstacleLines({ from }, daemonState.state, t) as line (line)}
+        <p class="note" data-tone="warn">{line}</p>
+      {/each}
     {/each}
   {/if}
 
@@ -181,9 +206,10 @@
         onchange={(value: string) => router.refine({ text: value })}
       />
       {#if selected.length > 0}
+        {@const areKept = selected.every((row) => countsOf(row).waiting === 0)}
         <div class="row end" role="group" aria-label={t('ui.held.decide')}>
           <span class="second">{t('ui.held.chosen', { count: selected.length })}</span>
-          <DecisionButtons subject={servicesSubject(selected, sites)} {decisions} />
+          <DecisionButtons subject={servicesSubject(selected, sites, areKept)} {decisions} />
         </div>
       {/if}
     </div>
@@ -206,14 +232,12 @@
     {...proposal}
     onclose={() => (proposal = undefined)}
   />{/if}
-{#if asked !== undefined}
+{#if approval !== undefined}
   <ActionDialog
-    action={decideHeld({ method: 'approve', of: asked })}
-    ondone={({ count }: { count: number }) => {
-      toasts.done(t('ui.held.approved', { count }));
-      void settle(true);
-    }}
+    action={approval}
     onclose={() => (asked = undefined)}
+    ondone={() => void settle(true)}
+    notesResult
   />
 {/if}
 

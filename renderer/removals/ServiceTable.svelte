@@ -3,7 +3,7 @@
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import { SvelteMap, type SvelteSet } from 'svelte/reactivity';
-  import { countsOf } from '../../proto/control/held-facts.ts';
+  import { countsOf, isLosing } from '../../proto/control/held-facts.ts';
   import type { HeldService } from '../../proto/gen/syncer/control/v1/held.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
@@ -11,7 +11,6 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import CopyTable from './CopyTable.svelte';
-  import { isLosing } from '../../proto/actions/held.ts';
   import SortButton from '../components/SortButton.svelte';
   import { keyOf, type Decisions } from './decision.ts';
 

@@ -7,15 +7,22 @@ export function keyOf({ cluster, originServiceId }: HeldService): string {
   return `${cluster}\n${originServiceId}`;
 }
 
-export function copySubject({ id, service, isLast, cluster }: HeldCopy): Subject {
+export function copySubject({ id, service, isLast, cluster, decision }: HeldCopy): Subject {
   const losers = isLast ? [service] : [];
-  return { origin: cluster, selections: [{ ids: [id] }], count: 1, losing: losers.length, losers };
+  return {
+    origins: [cluster],
+    selections: [{ ids: [id] }],
+    count: 1,
+    withKept: decision === 'keep',
+    losing: losers.length,
+    losers,
+  };
 }
 
 /** What the buttons of the page do. */
 export interface Decisions {
   /** Without a duration: until the site lists the instances again. */
   readonly keep: (subject: Subject, durationMs?: number) => void;
-  /** Asks for the confirmation. */
-  readonly remove: (subject: Subject) => void;
+  /** Asks for the confirmation. `subject` is reactive, so that the dialog follows what happens meanwhile. */
+  readonly remove: (subject: () => Subject | undefined) => void;
 }

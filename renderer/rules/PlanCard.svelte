@@ -1,5 +1,6 @@
 <!-- What the draft would change, and the buttons that apply or discard it. -->
 <script lang="ts">
+  import { obstacleLines, reachOf } from '../../proto/actions/obstacles.ts';
   import { replaceRules } from '../../proto/actions/rules.ts';
   import { amountsOf, problemLines } from '../../proto/actions/settings-effects.ts';
   import { fingerprint } from '../../proto/rules/pairing.ts';
@@ -82,6 +83,8 @@
       ),
   );
 
+  const heldBack = $derived(obstacleLines(reachOf(effects), daemonState.state, t));
+
   const sum = $derived.by((): { tone: Tone; text: string } => {
     if (error !== undefined) return { tone: 'unknown', text: t('ui.rules.plan.failed') };
     if (isUnfinished) return { tone: 'unknown', text: t('ui.rules.plan.unfinished') };
@@ -89,14 +92,15 @@
     if (effects === undefined)
       return { tone: 'bad', text: t('ui.rules.plan.errors', { count: notes.length }) };
     const [first, ...rest] = planParts(effects, t);
+    const count = notes.length + heldBack.length;
     const parts = [
       first?.title ??
         t(effects.unknownSites.length > 0 ? 'ui.rules.plan.none-known' : 'ui.rules.plan.none'),
       ...(rest.length > 0 ? [t('ui.rules.plan.other-effects', { count: rest.length })] : []),
-      ...(notes.length > 0 ? [t('ui.rules.plan.warnings', { count: notes.length })] : []),
+      ...(count > 0 ? [t('ui.rules.plan.warnings', { count })] : []),
     ];
     return {
-      tone: confirmation !== undefined || notes.length > 0 ? 'warn' : 'good',
+      tone: confirmation !== undefined || count > 0 ? 'warn' : 'good',
       text: parts.join(' · '),
     };
   });
@@ -162,7 +166,7 @@
     {:else if !rulesDraft.isEdited && effects.changes.length === 0}
       <p class="message quiet">{t('ui.rules.plan.untouched')}</p>
     {:else}
-      <PlanEffects {effects} {warnings} />
+      <PlanEffects {effects} warnings={[...heldBack, ...warnings]} />
     {/if}
   </div>
   {#if rulesDraft.isEdited}

@@ -1,6 +1,7 @@
 <!-- Compares the problems after a change with those before it, and offers to undo the change. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
+  import { arrived, obstacleLines, obstaclesTo, reachOf } from '../../proto/actions/obstacles.ts';
   import { effectClauses } from '../../proto/rules/change-text.ts';
   import { renderSentence, renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
@@ -37,8 +38,11 @@
 
   const verdict = $derived(judgeChange(before, healthNow()));
 
+  const reach = $derived(reachOf(changeWatch.effects));
+  const heldBack = $derived(obstacleLines(reach, daemonState.state, t));
   const done = $derived.by(() => {
-    const { effects } = changeWatch;
+    const effects =
+      changeWatch.effects && arrived(changeWatch.effects, obstaclesTo(reach, daemonState.state));
     return effects?.changes.some(({ sites }) => sites.length > 0) === true
       ? renderSentence(effectClauses(effects), t, 0)
       : t('ui.watch.applied');
@@ -61,6 +65,7 @@
         return worse(text === undefined ? state : renderText(text, t, clock.daemonMs));
       }
     }
+    if (heldBack.length > 0) return { tone: 'warn', text: [done, ...heldBack].join(' ') };
     if (left > 0) return { tone: 'good', text: done };
     if (verdict.kind !== 'no-worse')
       return { tone: 'unknown', text: t('ui.watch.unknown', { state }) };
@@ -73,7 +78,7 @@
   $effect(() => {
     if (left > 0 || verdict.kind !== 'no-worse') return;
     untrack(() => {
-      toasts.done(said.text);
+      toasts.done(said.text, heldBack.length > 0);
       changeWatch.end();
     });
   });

@@ -14,12 +14,13 @@
   interface Props {
     history: SiteHistory;
     kind: 'delay' | 'copies';
+    isOwn: boolean;
     /** Of the inward and the outward line. */
     names: readonly [string, string];
     /** Why there are no values, if it is not the usual reason. */
     empty?: string | undefined;
   }
-  const { history, kind, names, empty }: Props = $props();
+  const { history, kind, isOwn, names, empty }: Props = $props();
   const { t } = language;
   const figures = {
     delay: ['delayInMs', 'delayOutMs'],
@@ -28,7 +29,7 @@
   let asTable = $state(false);
   const title = $derived(t(kind === 'delay' ? 'ui.column.delay' : 'ui.column.copies'));
   const period = $derived(chartPeriod(history));
-  const lines = $derived(linesOf(history, figures[kind]));
+  const lines = $derived(linesOf(history, figures[kind], isOwn));
   const marks = $derived(marksOf(history.spans, period));
   const hint = $derived(
     t('ui.site.chart-hint', { kind, hours: (period.toMs - period.fromMs) / 3_600_000 }),

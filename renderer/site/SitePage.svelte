@@ -147,12 +147,14 @@
       <Chart
         history={history.value}
         kind="delay"
+        {isOwn}
         empty={goSites().includes(name) ? t('ui.site.go-delay') : undefined}
         names={isOwn ? [t('ui.site.slowest-in'), t('ui.site.slowest-out')] : directions}
       />
       <Chart
         history={history.value}
         kind="copies"
+        {isOwn}
         names={isOwn ? [t('ui.site.copies-here'), t('ui.site.offered')] : directions}
       />
     </div>

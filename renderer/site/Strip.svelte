@@ -57,6 +57,9 @@
       roundingMode: 'floor',
     }),
   );
+  const shareText = $derived(
+    share === undefined ? '–' : `${share.isLowerBound ? '≥ ' : ''}${percent.format(share.share)}`,
+  );
 
   function tickOf(fromMs: number, index: number): string | undefined {
     if (!isDay) return index % 7 === 0 && index < 27 ? formatTick(fromMs, 'day') : undefined;
@@ -77,7 +80,8 @@
       {#each cells as cell, index (cell.fromMs)}
         {@const [worst] = cell.problems}
         {@const lengthMs = cell.toMs - cell.fromMs}
-        {@const partial = cell.recordedMs === 0 || isPartial(cell.recordedMs, lengthMs)}
+        {@const partial =
+          cell.recordedMs === 0 || cell.gaps !== undefined || isPartial(cell.recordedMs, lengthMs)}
         {@const tick = tickOf(cell.fromMs, index)}
         {@const when = isDay ? formatMoment(cell.fromMs) : formatTick(cell.fromMs, 'day')}
         <div class="cell" class:partial title={`${when}\n${cellText(cell)}`}>
@@ -97,11 +101,11 @@
     {/if}
   </div>
   <div class="share">
-    <b class="num">{share === undefined ? '–' : percent.format(share)}</b>
+    <b class="num">{shareText}</b>
     <div class="small quiet">{t(isOwn ? 'ui.site.answered' : 'ui.site.connected')}</div>
-    {#if share !== undefined && isPartial(summary.recordedMs, history.nowMs - whole.fromMs)}
+    {#if share !== undefined && isPartial(share.ofMs, history.nowMs - whole.fromMs)}
       <div class="small quiet">
-        {t('ui.site.of-recorded', { duration: formatBriefly(summary.recordedMs, t) })}
+        {t('ui.site.of-recorded', { duration: formatBriefly(share.ofMs, t) })}
       </div>
     {/if}
   </div>
@@ -110,7 +114,7 @@
 <style>
   .strip {
     display: grid;
-    grid-template-columns: 120px minmax(0, 1fr) 76px;
+    grid-template-columns: 120px minmax(0, 1fr) 88px;
     gap: 0 var(--space-2);
   }
   .name,
@@ -122,6 +126,7 @@
   }
   .share b {
     font: var(--type-heading);
+    white-space: nowrap;
   }
   .course {
     position: relative;

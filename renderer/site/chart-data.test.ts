@@ -6,14 +6,34 @@ const samples = [0, 10, 20, 80, 90].map((timeMs) => ({ timeMs, delayInMs: 7, cop
 const history = { nowMs: 90, stepMs: 10, samples, spans: [silence] };
 
 it('breaks lines where no syncer ran, and the delay also in a silence between two samples', () => {
-  expect(linesOf(history, ['copiesIn', 'copiesOut'])).toEqual([
+  expect(linesOf(history, ['copiesIn', 'copiesOut'], false)).toEqual([
     [0, 10, 20, 50, 80, 90],
     [0, 0, 0, null, 0, 0],
     [null, null, null, null, null, null],
   ]);
-  const [, delays] = linesOf(history, ['delayInMs', 'delayOutMs']);
+  const [, delays] = linesOf(history, ['delayInMs', 'delayOutMs'], false);
   expect(delays).toEqual([7, 7, null, 7, null, 7, 7]);
   expect(loneValues(delays)).toEqual([3]);
+});
+
+it.each([
+  ['a gap', [], false, [5, null, 5]],
+  ['a stop of this site', ['away'], true, [5, null, 5]],
+  ['a stop of the other site', ['away'], false, [5, 5]],
+  ['an outage of the registry here', ['local-registry'], false, [5, null, 5]],
+])('draws the copies between two samples with %s', (_name, between, isOwn, values) => {
+  const minute = (state: string, at: number) => {
+    const fromMs = at * 60_000;
+    return { state, fromMs, toMs: fromMs + 60_000, durationMs: 60_000, count: 1 };
+  };
+  const spans = [minute('connected', 0), ...between.map((state) => minute(state, 1))];
+  const course = {
+    nowMs: 180_000,
+    stepMs: 300_000,
+    samples: [0, 180_000].map((timeMs) => ({ timeMs, copiesIn: 5 })),
+    spans: [...spans, minute('connected', 2)],
+  };
+  expect(linesOf(course, ['copiesIn', 'copiesOut'], isOwn)[1]).toEqual(values);
 });
 
 it('shows an hour of a new history, and a day of an old one', () => {

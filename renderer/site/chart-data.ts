@@ -1,7 +1,7 @@
 // The lines of a chart from the samples of a site's history.
 
 import type { SiteHistory, SiteSample } from '../../proto/gen/syncer/control/v1/site_history.ts';
-import type { Period } from '../../proto/status/site-periods.ts';
+import { marksOf, type Period } from '../../proto/status/site-periods.ts';
 
 export type Figure = Exclude<keyof SiteSample, 'timeMs'>;
 /** As uPlot takes them: the times, and the values of two lines. `null` breaks a line. */
@@ -16,15 +16,25 @@ export function chartPeriod({ nowMs, spans }: SiteHistory): Period {
   return { fromMs: nowMs - hours * hourMs, toMs: nowMs };
 }
 
-/** A line is broken where its figure was not measured and where no syncer ran, and a delay also by a short silence. */
-export function linesOf(history: SiteHistory, figures: readonly [Figure, Figure]): Lines {
-  const { samples, spans, stepMs } = history;
-  const silences =
-    figures[0] === 'delayInMs' ? spans.filter(({ state }) => state === 'silent') : [];
+/** A line is broken where its figure was not measured, also if that was only so between two samples. */
+export function linesOf(
+  history: SiteHistory,
+  figures: readonly [Figure, Figure],
+  isOwn: boolean,
+): Lines {
+  const { samples, spans, stepMs, nowMs } = history;
+  // Copies are counted in the registry here, and a delay needs changes that flow.
+  const uncounted = ['unknown', ...(isOwn ? ['away', 'registry'] : ['local-registry'])];
+  const breaks = marksOf(spans, { fromMs: 0, toMs: nowMs }).filter(
+    ({ state, fromMs, toMs, durationMs }) =>
+      // A merged span does not say when within it the state held.
+      durationMs === toMs - fromMs &&
+      (figures[0] === 'delayInMs' ? state !== 'held' : uncounted.includes(state)),
+  );
   const points = samples.flatMap((sample, index): SiteSample[] => {
     const [fromMs, toMs] = [samples[index - 1]?.timeMs ?? sample.timeMs, sample.timeMs];
     const isBroken =
-      toMs - fromMs > 2 * stepMs || silences.some((one) => one.fromMs > fromMs && one.toMs < toMs);
+      toMs - fromMs > 2 * stepMs || breaks.some((one) => one.fromMs >= fromMs && one.toMs <= toMs);
     return isBroken ? [{ timeMs: (fromMs + toMs) / 2 }, sample] : [sample];
   });
   const line = (figure: Figure) => points.map((point) => point[figure] ?? null);

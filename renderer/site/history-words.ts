@@ -42,10 +42,10 @@ export function markText(mark: Mark): string {
 }
 
 /** `1 silence, 1 pause` */
-export function countsText({ problems, recordedMs }: Summary): string {
+export function countsText({ problems, gaps, recordedMs }: Summary): string {
   if (recordedMs === 0) return t('ui.site.not-recorded');
-  const counts = Map.groupBy(problems, ({ state }) =>
-    state === 'silent' || state === 'paused' ? state : 'other',
+  const counts = Map.groupBy([...problems, ...(gaps ? [gaps] : [])], ({ state }) =>
+    ['silent', 'paused', 'away', 'unknown'].includes(state) ? state : 'other',
   );
   const parts = [...counts].map(([kind, totals]) =>
     t('ui.site.count', { kind, count: totals.reduce((sum, { count }) => sum + count, 0) }),
@@ -54,10 +54,13 @@ export function countsText({ problems, recordedMs }: Summary): string {
 }
 
 /** Every state of a cell with its time, and the time that was not recorded. */
-export function cellText({ totals, recordedMs, fromMs, toMs }: Summary): string {
+export function cellText({ totals, gaps, recordedMs, fromMs, toMs }: Summary): string {
   const gapMs = toMs - fromMs - recordedMs;
   if (recordedMs === 0) return t('ui.site.not-recorded');
-  const gap = gapMs < 60_000 ? [] : [`${t('ui.site.not-recorded')} ${formatDuration(gapMs, t)}`];
+  const gap =
+    gapMs < 60_000 && gaps === undefined
+      ? []
+      : [`${t('ui.site.not-recorded')} ${formatDuration(gapMs, t)}`];
   const parts = totals.map((one) =>
     totalText(one.state === 'connected' ? { ...one, count: 1 } : one),
   );

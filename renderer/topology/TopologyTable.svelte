@@ -131,7 +131,7 @@
           </th>
           <td><StateBadge calm tone={site.tone} word={stateText(site)} /></td>
           {@render dots(site.syncers)}
-          <td class="numeric">{count(site.peer?.copies)}</td>
+          <td class="numeric">{count(countedHere(site.peer?.copies))}</td>
           <td class="numeric"><Delay of={site.inward} withAge /></td>
           <td class="numeric"><Delay of={site.outward} withAge /></td>
         </tr>

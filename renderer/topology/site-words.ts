@@ -5,6 +5,7 @@ import type { Direction, SiteState } from '../../proto/status/site-state.ts';
 import { clock } from '../lib/daemon-state.svelte.ts';
 import { formatBriefly, formatDelay } from '../lib/format.ts';
 import { registryLabel } from '../lib/labels.ts';
+import { countedHere } from '../lib/counted-here.ts';
 import { language } from '../lib/language.svelte.ts';
 import { formatRoute } from '../lib/router.svelte.ts';
 
@@ -25,8 +26,9 @@ export function registryText(kind = ''): string {
 /** `Nacos · 638 copies` */
 export function summaryText({ peer }: SiteState): string {
   const registry = registryText(peer?.registryKind);
-  if (peer === undefined || (peer.registryKind === '' && peer.copies === 0)) return registry;
-  return `${registry} · ${language.t('ui.topology.copies', { count: peer.copies })}`;
+  const count = countedHere(peer?.copies);
+  if (count === undefined || (peer?.registryKind === '' && count === 0)) return registry;
+  return `${registry} · ${language.t('ui.topology.copies', { count })}`;
 }
 
 /** `12 min ago` */

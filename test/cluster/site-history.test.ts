@@ -75,6 +75,7 @@ describe('the history of a single syncer', () => {
     const second = await single(first.disk);
     clock.advance(10 * minuteMs);
     expect(second.spans()).toEqual(['connected 0-9', 'silent 9-15', 'silent 60-70']);
+    expect(second.spans('beijing')).toEqual(['connected 0-15', 'away 15-60', 'connected 60-70']);
     const { spans, samples } = second.history.read('shanghai');
     // One silence, although it was seen twice.
     expect(spans.map(({ count }) => count)).toEqual([1, 1, 0]);
@@ -96,6 +97,19 @@ describe('the history of a single syncer', () => {
     set('shanghai', 'connected');
     clock.advance(5 * minuteMs);
     expect(second.spans()).toEqual(['connected 0-10', 'connected 20-25']);
+  });
+
+  it('does not prolong a stop by a crash soon after it', async () => {
+    const { clock, single } = world();
+    const first = await single();
+    clock.advance(10 * minuteMs);
+    first.stop();
+    clock.advance(10 * minuteMs);
+    await single(first.disk);
+    const crashed = new Disk();
+    for (const [key, value] of first.disk.values) crashed.putState(key, value);
+    clock.advance(10 * minuteMs);
+    expect((await single(crashed)).spans('beijing')).toEqual(['connected 0-10', 'away 10-20']);
   });
 
   it('has a gap while the machine sleeps', async () => {

@@ -53,6 +53,9 @@ describe('the engine', () => {
     expect(await second.approve({ ids: [keep!.id] })).toBe(0);
     await clock.advanceAsync(5000);
     expect(copies()).toBe(3);
+    expect(await second.approve({ cluster: 'b', kept: true })).toBe(1);
+    await clock.advanceAsync(5000);
+    expect([copies(), second.held()]).toEqual([2, []]);
     void second.stop(0);
     await clock.advanceAsync(1000);
   });

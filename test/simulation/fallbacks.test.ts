@@ -27,6 +27,26 @@ describe('a silent site', () => {
     expect(site.offered()).toEqual(all);
   });
 
+  it.each([false, true])(
+    'is withheld and offered again in the history (restart: %s)',
+    async (restarts) => {
+      const site = await besideSite(2);
+      site.network.answer = () => 'silent';
+      await site.fallSilent();
+      await site.pass(10);
+      if (restarts) await site.restart();
+      site.network.answer = () => 'open';
+      site.connect();
+      await site.pass(70);
+      expect(site.offered()).toEqual(all);
+      const sums: Record<string, number> = {};
+      for (const { counters } of site.engine.incidents)
+        for (const [name, { count }] of Object.entries(counters))
+          sums[name] = (sums[name] ?? 0) + count;
+      expect(sums).toEqual({ added: 2, withheld: 2, offered: 2 });
+    },
+  );
+
   it('keeps everything if only its syncer has died, even if most addresses never answered', async () => {
     const site = await besideSite(20);
     site.network.answer = (host) => (host === '10.0.0.0' ? 'open' : 'silent');

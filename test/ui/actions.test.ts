@@ -263,5 +263,5 @@ it('takes two clicks and one typing at most for what people do most', async ({ o
   await clickTwice('Removals', 'Remove 12 …');
   await page.getByLabel('Type 12 to confirm').fill('12');
   await page.keyboard.press('Enter');
-  await page.getByText('Removing 12 copies.').waitFor();
+  await page.getByText('12 removals approved.').waitFor();
 });

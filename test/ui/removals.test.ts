@@ -50,11 +50,31 @@ it('gives the facts first, and removes held copies only after their number is ty
   await remove.click();
   await page.getByLabel('Type 11 to confirm').fill('11');
   await confirm.click();
-  await page.getByText('Removing 11 copies.').waitFor();
-  await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
-  await page.getByText('lab-1: 1 copy kept').waitFor();
+  await page.getByText('11 removals approved.').waitFor();
+  await page.getByRole('heading', { name: '1 copy is kept' }).waitFor();
   await page.getByText('Removals from lab-1 are held at frankfurt (12).').waitFor();
+
+  await page.getByRole('button', { name: 'Remove 1 …' }).first().click();
+  await page.getByRole('heading', { name: 'Remove 1 kept copy from this registry?' }).waitFor();
+  for (const field of await page.getByLabel('Type 1 to confirm').all()) await field.fill('1');
+  await page.getByRole('button', { name: 'Remove 1 copy' }).click();
+  await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
   expect(complaints).toEqual([]);
+});
+
+it('keeps the numbers of its dialog up to date', async ({ open }) => {
+  const { page, url } = await open('loaded', 'held');
+  await page.getByRole('button', { name: 'Remove 12 …' }).click();
+  await page.getByLabel('Type 12 to confirm').fill('12');
+
+  const other = await page.context().newPage();
+  await other.goto(`${url}/#/held`);
+  await other.locator('main tbody').getByRole('button').first().click();
+  await other.locator('main li').getByRole('button', { name: 'Keep' }).first().click();
+  await other.getByRole('menuitem', { name: 'Keep for 1 h' }).click();
+  await page.bringToFront();
+  await page.getByRole('heading', { name: 'Remove 11 copies from this registry?' }).waitFor();
+  expect(await page.getByRole('button', { name: 'Remove 11 copies' }).isDisabled()).toBe(true);
 });
 
 it('folds changes, opens an incident to its own entries, and scrolls in one place', async ({

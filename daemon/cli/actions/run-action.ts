@@ -126,14 +126,14 @@ export function printPlan(
   { plan, summary, again }: Planned<unknown>,
   isDryRun = true,
 ): number {
-  const { lines, notes = [], warnings = [], kind } = summary;
+  const { lines, notes = [], warnings = [], heldBack = [], kind } = summary;
   if (kind === 'refused' && command.refuse !== undefined) return command.refuse(plan);
   if (session.json) session.printJson(command.planJson(plan, isDryRun));
   else {
     if (again) session.paragraph(session.t(`action.${again}`), '  ', '! ');
     if (command.printPlan !== undefined) command.printPlan(plan);
     for (const text of command.printPlan ? notes : [...notes, ...lines]) session.paragraph(text);
-    for (const text of warnings) session.paragraph(text, '  ', '! ');
+    for (const text of [...warnings, ...heldBack]) session.paragraph(text, '  ', '! ');
   }
   return kind === 'refused' ? exitCodes.failure : exitCodes.ok;
 }
@@ -152,8 +152,12 @@ export async function carryOut(
   if (outcome.state === 'planned') return outcome;
   const { result, report } = outcome;
   if (json) session.printJson(command.resultJson(result, plan));
-  else if (command.printResult !== undefined) await command.printResult(result, plan);
-  else for (const text of report.lines) session.paragraph(text);
+  else {
+    const { lines, heldBack = [] } = report;
+    if (command.printResult !== undefined) await command.printResult(result, plan);
+    else for (const text of lines) if (!heldBack.includes(text)) session.paragraph(text);
+    for (const text of heldBack) session.paragraph(text, '  ', '! ');
+  }
   if (report.isIncomplete !== true) return exitCodes.ok;
   return command.failure?.(result) ?? exitCodes.failure;
 }

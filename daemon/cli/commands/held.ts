@@ -95,8 +95,9 @@ const approveCommand: CommandSpec = {
     'syncer held approve --site shanghai',
     'syncer held approve --site shanghai --service orders',
     'syncer held approve --site shanghai --at all',
+    'syncer held approve --site shanghai --kept',
   ],
-  options: selectionOptions,
+  options: [...selectionOptions, { flags: '--kept', about: 'cli.option.held-kept' }],
   exits: ['notFound'],
   ...atAnySites(decision('approve')),
 };
@@ -131,27 +132,46 @@ function decision(method: 'approve' | 'keep'): ActionOf {
     // Each site has its own ids.
     if (isPlanned && ids.length > 0)
       throw wrongArgument('[ids...]', ids.join(' '), '--site | --all');
-    const selections = [
-      await selectionFrom(session, ids, isPlanned ? { ...options, service: undefined } : options),
-    ];
+    const given = isPlanned ? { ...options, service: undefined } : options;
+    const selection = await selectionFrom(session, ids, given);
+    const withKept = options.kept === true;
+    const meant = method === 'approve' && !isPlanned ? await heldOf(session, selection) : [];
+    const removed = meant.filter(({ decision }) => withKept || decision !== 'keep');
+    const origins = [...new Set(removed.map(({ cluster }) => cluster))];
     const of = isPlanned
-      ? { origin, service }
-      : { origin, selections, count: 0, losing: 0, losers: [] };
+      ? { origin, service, withKept }
+      : { origins, selections: [selection], withKept, count: 0, losing: 0, losers: [] };
     const action = decideHeld({ method, of, forMs });
     return actionCommand({
       action,
       subject: origin,
       planJson(subjects) {
-        const held = subjects.map(({ origin: cluster, count }) => ({ cluster, count }));
+        const held = subjects.map(({ origins: [cluster = ''], count }) => ({ cluster, count }));
         return held.length === 0 ? {} : { action: method, held };
       },
       resultJson: (result) => result,
       async printResult(result) {
         for (const line of action.report(result, session.t).lines) session.line(line);
+        const count = meant.length - removed.length;
+        if (count > 0) session.paragraph(session.t('cli.say.kept-stay', { count }));
         if (!isPlanned) await printElsewhere(session, origin);
       },
     });
   };
+}
+
+async function heldOf(session: Session, selection: Selection) {
+  const { held } = await (await session.connect()).call('listHeld', { cluster: '' });
+  const ids = new Set('ids' in selection ? selection.ids : []);
+  return held.filter(({ id, cluster, originServiceId }) => {
+    if ('group' in selection) {
+      const { group } = selection;
+      return cluster === group.cluster && group.originServiceIds.includes(originServiceId);
+    }
+    return 'cluster' in selection
+      ? cluster === selection.cluster
+      : 'all' in selection || ids.has(id);
+  });
 }
 
 /**

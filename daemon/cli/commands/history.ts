@@ -45,8 +45,9 @@ function printHistory(session: Session, { spans, nowMs }: SiteHistory, isOwn: bo
         ? t('ui.site.not-recorded')
         : t('cli.say.history-share', {
             own: isOwn,
-            share: words.percent(share),
-            recorded: words.duration(summary.recordedMs),
+            share: words.percent(share.share),
+            least: share.isLowerBound,
+            recorded: words.duration(share.ofMs),
           });
     session.paragraph(t('ui.site.at', { time: t(`ui.site.range.${range}`), text }));
   }

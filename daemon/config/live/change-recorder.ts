@@ -1,7 +1,9 @@
 // Writes each change of rules or settings into the activity log, with its author, its difference and its effect. A change
 // of a site's rules is recorded once, by the replica at which it was made.
 
+import { obstaclesTo, reachOf } from '../../../proto/actions/obstacles.ts';
 import type { ValueChange } from '../../../proto/gen/syncer/control/v1/changes.ts';
+import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { Person } from '../../model/person.ts';
 import { because } from '../../model/reason.ts';
 import type { RuleInventory } from '../../model/rule-inventory.ts';
@@ -23,6 +25,8 @@ export interface RecorderParts {
   readonly inventory: () => RuleInventory;
   /** Whether the inventory is complete after a start, or was awaited long enough. */
   readonly isKnown: () => boolean;
+  /** `undefined` during the start. */
+  readonly state?: () => State | undefined;
 }
 
 /** State key: the settings that were recorded last, so that a start finds what has changed since. */
@@ -132,12 +136,14 @@ export class ChangeRecorder implements ConfigObserver {
     this.#lastMs = timeMs;
     const keys = [...new Set(values.map(({ key }) => key))].join(', ');
     const { effects, services } = (values.some(({ ofSite }) => ofSite) ? outcome : undefined) ?? {};
+    const obstacles = effects ? obstaclesTo(reachOf(effects), this.#parts.state?.()) : [];
+    const sites = [...new Set(obstacles.flatMap((obstacle) => obstacle.sites))];
     const change = {
       id: timeMs.toString(36),
       source,
       values: values.slice(0, maxValues),
       valueCount: values.length,
-      effects,
+      effects: effects && sites.length > 0 ? { ...effects, heldBack: { sites } } : effects,
       version,
     };
     record({

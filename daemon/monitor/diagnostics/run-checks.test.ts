@@ -125,6 +125,17 @@ describe('the self-checks', () => {
     },
   );
 
+  it('fail as soon as the only server hangs, before the daemon has noticed', async () => {
+    const { status } = await check('registry', {
+      running: { node: 'n', sync: syncStatus({}), members: [], etcd: undefined },
+      registryAddresses: ['http://a'],
+      checkServers: async () => [
+        { address: 'http://a', kind: 'silent', detail: '', isPast: false },
+      ],
+    });
+    expect(status).toBe('fail');
+  });
+
   it('warn of one bad address of the only name', async () => {
     const { status } = await check('registry', {
       running: { node: 'n', sync: syncStatus({}), members: [], etcd: undefined },

@@ -8,6 +8,7 @@ import { noRoutes } from '../../mesh/directory/routes.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import type { CallFacts } from '../health/call-facts.ts';
 import { addCallMetrics } from './call-metrics.ts';
+import { isAway } from '../../sync/local/condition.ts';
 
 /** Where the figures come from. */
 export interface MetricsSource {
@@ -154,12 +155,16 @@ export function createMetrics(source: MetricsSource): Registry {
   plain('registry_read_delay_seconds', 'Longest time that a change waits for the next read.', (s) =>
     seconds(s.registry.readLoad?.delayMs),
   );
-  plain('native_services', 'Native services of the registry.', (s) => s.nativeServices);
-  plain('native_instances', 'Native instances of the registry.', (s) => s.nativeInstances);
-  plain('foreign_services', 'Services created by syncers.', (s) => s.foreignServices);
-  plain('foreign_instances', 'Copies in the registry.', (s) => s.foreignInstances);
-  plain('exported_services', 'Services that peers can import.', (s) => s.exportedServices);
-  plain('exported_instances', 'Instances that peers can import.', (s) => s.exportedInstances);
+  /** A registry that was never read only seems to be empty. */
+  const counted =
+    (name: `${'native' | 'foreign' | 'exported'}${'Services' | 'Instances'}`) => (s: SyncStatus) =>
+      s[name] === 0 && isAway(s.condition) ? undefined : s[name];
+  plain('native_services', 'Native services of the registry.', counted('nativeServices'));
+  plain('native_instances', 'Native instances of the registry.', counted('nativeInstances'));
+  plain('foreign_services', 'Services created by syncers.', counted('foreignServices'));
+  plain('foreign_instances', 'Copies in the registry.', counted('foreignInstances'));
+  plain('exported_services', 'Services that peers can import.', counted('exportedServices'));
+  plain('exported_instances', 'Instances that peers can import.', counted('exportedInstances'));
   plain('export_revision', 'Last revision of the export log.', (s) => s.exportRevision);
   plain('leader', '1 on the replica that writes to the registry.', (s) =>
     s.role === 'leader' ? 1 : 0,

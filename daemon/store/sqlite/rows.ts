@@ -1,5 +1,6 @@
 // Reads and writes the rows of the state file, and checks the sum that protects each of them.
 
+import { actionsByReason } from '../../../proto/text/shown-action.ts';
 import { hash52 } from '../../support/hash.ts';
 import type { Cell, Database } from '../../support/sqlite/database.ts';
 import { readReason, writeReason, type Reason } from '../../model/reason.ts';
@@ -221,8 +222,12 @@ export function* readAudit(database: Database, filter: AuditFilter): Generator<A
     if (wanted === undefined) continue;
     const isReplaced = column === 'action' && wanted === 'replaced';
     if (isReplaced) conditions.push(`instr(reason, '"replaced":true') > 0`);
+    const [, stored] =
+      Object.entries(actionsByReason).find(([word]) => column === 'action' && word === wanted) ??
+      [];
+    if (stored !== undefined) conditions.push(`instr(reason, '"key":"${stored.key}"') > 0`);
     conditions.push(`${column} = ?`);
-    cells.push(isReplaced ? 'removed' : wanted);
+    cells.push(isReplaced ? 'removed' : (stored?.action ?? wanted));
   }
   if (filter.service !== undefined) {
     // The reasons of the first version are sentences.

@@ -51,6 +51,11 @@ export class TamperDetector {
     this.#watched.set(key, { ...(isOver ? begun : before), lostHash: hash, lastMs: nowMs });
   }
 
+  /** The registry may have lost its data, which explains the losses so far. */
+  reset(): void {
+    this.#watched.clear();
+  }
+
   /** Counts a write that brings back the previous content. A restore does not count: the registry had lost its data. */
   onWrite(event: WriteEvent): void {
     const key = instanceKey(event.ref);

@@ -3,9 +3,11 @@
 import { addressed, because, type Reason } from '../../model/reason.ts';
 import type { WriteFailure } from '../../registry/driver.ts';
 import { isRefusal } from '../../registry/write-failure.ts';
+import { boundedMap } from '../../support/expiring-map.ts';
 import type { DecisionLog } from '../history/decision-log.ts';
 import { isAway } from '../local/condition.ts';
 import type { ReadBack } from '../measure/read-back.ts';
+import { isWithheldReason } from '../plan/offer.ts';
 import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import { endpointKeys } from '../rules/copy.ts';
@@ -15,16 +17,41 @@ import type { WriteJob } from './write-job.ts';
 /** A failure that may pass by itself, such as an HTTP 5xx, counts as a refusal after this time. */
 const lastingAfterMs = 5_000;
 
-export function auditWrite(decisions: DecisionLog, event: WriteEvent): void {
+/** Beyond this, a withheld copy that returns counts as a new one. */
+const maxWithheld = 50_000;
+
+/** Records each write as a decision. */
+export class WriteAudit {
+  readonly #decisions: DecisionLog;
+  /** The ids of the copies that callers do not get at present. */
+  readonly #withheld = boundedMap<string, true>(maxWithheld);
+
+  constructor(decisions: DecisionLog) {
+    this.#decisions = decisions;
+  }
+
+  noteWithheld(copyId: string): void {
+    this.#withheld.set(copyId, true);
+  }
+
+  onWrite(event: WriteEvent): void {
+    const id = event.ref.instanceId;
+    auditWrite(this.#decisions, event, this.#withheld.delete(id));
+    if (event.type === 'removed' && isWithheldReason(event.cause.reason)) this.noteWithheld(id);
+  }
+}
+
+function auditWrite(decisions: DecisionLog, event: WriteEvent, wasWithheld: boolean): void {
   const instance = event.ref.instanceId;
   if (event.type === 'put') {
     const { peer, service } = event.planned.contribution;
+    const reason = event.isNew && wasWithheld ? because('offered-again') : changeOf(event);
     decisions.add({
       action: event.isNew ? 'created' : 'updated',
       cluster: peer.cluster,
       service: service.name,
       instance,
-      reason: addressed(changeOf(event), event.copy.endpoints),
+      reason: addressed(reason, event.copy.endpoints),
     });
     return;
   }

@@ -8,7 +8,7 @@ import { waitingOf } from './incidents.ts';
 
 /** Returns the parts of one sentence for `renderSentence`, the main fact first. */
 export function incidentText(incident: Incident): readonly Text[] {
-  const { removed, back, approved, kept, held, waits } = incident.counters;
+  const { removed, back, withheld, offered, approved, kept, held, waits } = incident.counters;
   const { kind, toMs } = incident;
   const clauses = [describeHead(incident)];
   if (kind === 'changes') return clauses;
@@ -26,6 +26,8 @@ export function incidentText(incident: Incident): readonly Text[] {
       textOf('incident.kept', { count: Math.min(kept.count, held?.count ?? kept.count) }),
     );
   }
+  if (withheld !== undefined) clauses.push(textOf('incident.withheld', spanOf(withheld)));
+  if (offered !== undefined) clauses.push(textOf('incident.offered', spanOf(offered)));
   if (removed !== undefined) clauses.push(textOf('incident.removed', spanOf(removed)));
   if (back !== undefined) {
     const all = back.count >= (removed?.count ?? 0) ? 'yes' : 'no';
@@ -115,6 +117,8 @@ function describeHead(incident: Incident): Text {
         changed: changed - rewritten,
         rewritten,
         replaced,
+        withheld: counters.withheld?.count ?? 0,
+        offered: counters.offered?.count ?? 0,
         removed,
       });
     }

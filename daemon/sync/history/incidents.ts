@@ -62,6 +62,8 @@ const counterOfAction: Readonly<Record<string, Counter>> = {
   updated: 'changed',
   removed: 'removed',
   replaced: 'replaced',
+  withheld: 'withheld',
+  offered: 'offered',
   held: 'held',
   approved: 'approved',
   kept: 'kept',
@@ -254,6 +256,13 @@ export class Incidents {
   /** Counts a decision in the incident that it belongs to. */
   #count(counter: Counter, entry: AuditEntry): Incident {
     const { cluster, timeMs } = entry;
+    if (counter === 'withheld' || counter === 'offered') {
+      const cause =
+        counter === 'withheld'
+          ? this.#causeOfRemoval(entry)
+          : this.#returnOf(entry, 'withheld', 'offered');
+      return counted(cause ?? this.#period('changes', entry), counter, timeMs);
+    }
     if (counter === 'removed' || counter === 'added') {
       const cause = counter === 'added' ? this.#returnOf(entry) : this.#causeOfRemoval(entry);
       if (cause !== undefined)
@@ -289,11 +298,15 @@ export class Incidents {
     );
   }
 
-  /** Returns the incident whose removed copies are coming back. */
-  #returnOf({ cluster, timeMs }: AuditEntry): Incident | undefined {
+  /** Returns the incident whose removed or withheld copies are coming back. */
+  #returnOf(
+    { cluster, timeMs }: AuditEntry,
+    gone: Counter = 'removed',
+    back: Counter = 'back',
+  ): Incident | undefined {
     return this.#lastOf(['closed', 'silent', 'away'], cluster).find(
-      ({ toMs = timeMs, counters: { removed, back } }) =>
-        timeMs - toMs < returnMs && (removed?.count ?? 0) > (back?.count ?? 0),
+      ({ toMs = timeMs, counters }) =>
+        timeMs - toMs < returnMs && (counters[gone]?.count ?? 0) > (counters[back]?.count ?? 0),
     );
   }
 

@@ -13,7 +13,7 @@ const ofOneReplica: ReadonlySet<IncidentKind> = new Set([
   'configured',
 ]);
 /** Each replica counts only what was done there. */
-const summed: readonly Counter[] = ['removed', 'back', 'approved', 'kept'];
+const summed: readonly Counter[] = ['removed', 'back', 'withheld', 'offered', 'approved', 'kept'];
 /** Replicas notice the same event within this time. */
 const sameEventMs = 10_000;
 

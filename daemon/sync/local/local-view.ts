@@ -113,6 +113,10 @@ export class LocalView {
     return { ...change, removedInstances: [...change.removedInstances, ...implied] };
   }
 
+  get isEmpty(): boolean {
+    return this.#byId.size === 0;
+  }
+
   /**
    * Applies a reading of the driver, and returns the keys of the changed services. `lost` is called with each copy that
    * vanished from the registry or changed there.

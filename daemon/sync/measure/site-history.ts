@@ -1,5 +1,6 @@
 // Records the history of every site: its states for a month, and its delays and copies for a day. Only the leader
-// records. Time in which nobody did is a gap, which says nothing about any site.
+// records. Time in which nobody did is a gap, which says nothing about any site. Only after a stop is the gap known to be
+// one of this site.
 
 import { offeredPrefix, untilKey, type LeaderValues } from '../../store/leader-values.ts';
 import { every, type Clock } from '../../support/clock.ts';
@@ -106,7 +107,11 @@ export class SiteHistory {
     return () => {
       timer.cancel();
       unsubscribe();
-      saveNow();
+      this.#tick();
+      const run = this.#run;
+      const own = run?.tracks.get(this.#own);
+      if (run && own) setTrack(run, this.#own, change(own, 'away', seconds(run.toMs)));
+      this.#save();
       this.#observe = undefined;
     };
   }
@@ -177,7 +182,7 @@ export class SiteHistory {
     this.#store.contribute(`${outwardPrefix}${slot}/${sites[0].site}`, value);
   }
 
-  /** Ends the states of the last run where it ended. Returns `undefined` while the clock is behind that time. */
+  /** Ends the states of the last run where it ended, and a stop of this site now. Returns `undefined` while the clock is behind that time. */
   #begin(nowMs: number): Run | undefined {
     const [untilMs, monotonicMs] = [this.#untilMs(), this.#clock.monotonicMs()];
     if (nowMs < untilMs && monotonicMs - (this.#behindSinceMs ??= monotonicMs) < trustAfterMs) {
@@ -186,8 +191,13 @@ export class SiteHistory {
     this.#behindSinceMs = undefined;
     const tracks = new Map<string, Track>();
     for (const [site, text] of this.#entries(trackPrefix)) {
-      const { spans } = change(decodeTrack(text), undefined, seconds(untilMs));
-      tracks.set(site, { spans: clip(spans, 0, seconds(nowMs)) });
+      const track = decodeTrack(text);
+      const wasStopped = site === this.#own && track.open?.state === 'away';
+      const { spans } = change(track, undefined, seconds(wasStopped ? nowMs : untilMs));
+      const ended = { spans: clip(spans, 0, seconds(nowMs)) };
+      tracks.set(site, ended);
+      // Otherwise a crash before the first save would prolong the stop.
+      if (wasStopped) this.#store.put(trackPrefix + site, encodeTrack(ended));
     }
     for (const [slot] of this.#entries(samplePrefix)) {
       if (Number(slot) > slotOf(nowMs)) this.#store.put(`${samplePrefix}${slot}`, undefined);

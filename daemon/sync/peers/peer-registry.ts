@@ -115,6 +115,12 @@ export class PeerRegistry {
     return new Set([...this.#peers.keys(), ...this.#heard.keys(), ...this.#retired]);
   }
 
+  /** The sites that only an earlier process has heard. They have no copies here, but may have ours. */
+  get remembered(): readonly string[] {
+    const others = [this.#peers, this.#retired, this.#ended, this.#renames];
+    return [...this.#heard.keys()].filter((site) => !others.some((some) => some.has(site)));
+  }
+
   setSuccessions(successions: Successions): void {
     this.#forgetReopened();
     this.pauses.successions = successions;

@@ -141,12 +141,14 @@ export class HeldRemovals {
   }
 
   /**
-   * Approves the selected removals that are waiting, and returns them. Copies that a person keeps are not affected.
-   * Rejects like `HeldList.decide`.
+   * Approves the selected removals that are waiting, and returns them. Copies that a person keeps need
+   * `selection.kept`, so that a script which approves everything does not undo that decision. Rejects like `HeldList.decide`.
    */
   approve(selection: HeldSelection, by?: Person): Promise<readonly HeldRemoval[]> {
-    const waiting = this.#select(selection).filter(({ decision }) => decision === 'waiting');
-    return this.#decide('approved', waiting, undefined, because('person-approved'), by);
+    const open = this.#select(selection).filter(
+      ({ decision }) => decision === 'waiting' || (decision === 'keep' && selection.kept === true),
+    );
+    return this.#decide('approved', open, undefined, because('person-approved'), by);
   }
 
   /**

@@ -1,6 +1,7 @@
 // The facts for a decision about held removals, by site and by service. Each request takes a pass over the held
 // copies, so nothing is kept up to date while nobody asks.
 
+import { isLosing } from '../../../proto/control/held-facts.ts';
 import type {
   HeldCopy,
   HeldCounts,
@@ -107,11 +108,15 @@ export function heldCopies(
 }
 
 /** Returns the ids of the removals that a group stands for. */
-export function idsOfGroup(sources: HeldSources, group: HeldGroup): readonly string[] {
+export function idsOfGroup(
+  sources: HeldSources,
+  group: HeldGroup,
+  withKept = false,
+): readonly string[] {
   const services = new Set(group.originServiceIds);
   const isMeant = ({ decision, originServiceId }: HeldRemoval): boolean =>
     services.size === 0
-      ? decision === 'waiting'
+      ? decision === 'waiting' || (withKept && decision === 'keep')
       : decision !== 'approved' && services.has(originServiceId);
   return sources
     .removals()
@@ -139,21 +144,24 @@ function groupsOfSite(
   all: readonly HeldRemoval[],
 ): readonly Group[] {
   const byId = new Map(all.map((removal) => [removal.id, removal]));
-  const places = new Map<string, { readonly here: ServiceHere; up: number; leaving: number }>();
+  const places = new Map<
+    string,
+    { readonly here: ServiceHere; up: number; leaving: number; keptUp: number }
+  >();
   for (const here of sources.servicesOf(site)) {
-    const place = { here, up: 0, leaving: 0 };
+    const place = { here, up: 0, leaving: 0, keptUp: 0 };
     for (const { status } of here.natives.values()) if (status === 'UP') place.up += 1;
     for (const [id, { instance }] of here.copies) {
       const removal = byId.get(id);
       if (removal !== undefined) places.set(removal.originServiceId, place);
       if (instance.status !== 'UP') continue;
       place.up += 1;
-      if (removal !== undefined && removal.decision !== 'keep') place.leaving += 1;
+      if (removal !== undefined) place[removal.decision === 'keep' ? 'keptUp' : 'leaving'] += 1;
     }
   }
   return [...Map.groupBy(all, ({ originServiceId }) => originServiceId)].map(
     ([originServiceId, removals]) => {
-      const { here, up = 0, leaving = 0 } = places.get(originServiceId) ?? {};
+      const { here, up = 0, leaving = 0, keptUp = 0 } = places.get(originServiceId) ?? {};
       const { name = originServiceId, app = '', version = '' } = here?.service ?? {};
       const counts = countsOf(sources, removals);
       const row = {
@@ -164,6 +172,7 @@ function groupsOfSite(
         version,
         counts,
         leftUp: up - leaving,
+        keptUp,
       };
       return { row, removals, here, up };
     },
@@ -207,14 +216,11 @@ function reviewSite(
     listed: sources.listedAt?.(site),
     services: groups.filter(({ row }) => row.counts.waiting > 0).length,
     losing: groups.filter(({ row }) => isLosing(row)).length,
+    losingWithKept: groups.filter(({ row }) => isLosing(row, true)).length,
     firstHeldMs,
     lastHeldMs,
     ...causeOfHeld(site, firstHeldMs, sources.incidents()),
   };
-}
-
-function isLosing({ counts, leftUp }: Group['row']): boolean {
-  return counts.waiting > 0 && leftUp === 0;
 }
 
 function endpointOf({ here }: Group, id: string): string {

@@ -149,10 +149,14 @@ export interface InstanceFilter {
   readonly text?: string;
 }
 
-export type HeldSelection =
+export type HeldSelection = (
   | { readonly ids: readonly string[] }
   | { readonly cluster: string }
-  | { readonly all: true };
+  | { readonly all: true }
+) & {
+  /** An approval also covers the copies that a person keeps. */
+  readonly kept?: boolean | undefined;
+};
 
 /** A service at a ServiceCenter, and the applications that may call it. */
 export interface FrameworkFacts {

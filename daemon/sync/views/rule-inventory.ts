@@ -42,7 +42,7 @@ export function ruleInventory(state: SyncState, visibility: Visibility): RuleInv
   return {
     cluster: state.cluster,
     rules: state.rules.source,
-    sites: peers.map(({ cluster }) => cluster).sort(),
+    sites: [...peers.map(({ cluster }) => cluster), ...state.peers.remembered].sort(),
     unknownSites: [...(state.viewed && state.isAnswering ? [] : [state.cluster]), ...unheard],
     subjects,
     compareCopies: (rules, changed) =>

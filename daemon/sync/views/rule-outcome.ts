@@ -17,7 +17,7 @@ export interface RuleOutcome {
 const maxKept = 50;
 
 export function* ruleOutcome(inventory: RuleInventory, rules: Rules): Steps<RuleOutcome> {
-  const { changes, unknownSites } = yield* reviewRules(inventory, rules);
+  const { changes, unknownSites, origins } = yield* reviewRules(inventory, rules);
   const listed = changes.flatMap(({ losses, gains, addresses }) => [
     ...(losses?.services ?? []),
     ...(gains?.services ?? []),
@@ -41,7 +41,7 @@ export function* ruleOutcome(inventory: RuleInventory, rules: Rules): Steps<Rule
   const changesImport = importing(rules) !== importing(inventory.rules);
   const unknown = unknownSites.filter((site) => changesImport || site === inventory.cluster);
   return {
-    effects: { ...unknownOutcome(unknown).effects, changes: kept },
+    effects: { ...unknownOutcome(unknown).effects, changes: kept, origins },
     services: [...services],
   };
 }

@@ -81,7 +81,28 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
     importUses,
     warnings: yield* ruleWarnings(inventory, other, { export: exportUses, import: importUses }),
     unknownSites: [...inventory.unknownSites],
+    origins: { sites: originsOf(inventory, rules, isChange(here) ? changed : []) },
   };
+}
+
+function originsOf(
+  { sites, unknownSites, rules: present }: RuleInventory,
+  rules: Rules,
+  changed: readonly RuleSubject[],
+): string[] {
+  const known = new Set(changed.map(({ cluster }) => cluster));
+  // A policy for silent sites also applies without their records.
+  const rulesFor = (site: string, { import: list }: Rules): string =>
+    JSON.stringify(
+      list
+        .filter(({ match }) => admits([match.cluster ?? '*'], site))
+        .map(({ name: _name, absence: _absence, ...rule }) => rule),
+    );
+  return sites.filter(
+    (site) =>
+      known.has(site) ||
+      (unknownSites.includes(site) && rulesFor(site, present) !== rulesFor(site, rules)),
+  );
 }
 
 /** Returns one effect for each group of sites that are treated alike. */

@@ -42,7 +42,10 @@ export function syncHandlers(
         .map((held) => ({ ...held })),
     })),
     approve: serve.unary(async (selection, _signal, by) => ({
-      count: await engine.approve(parseSelection(backend, selection), by),
+      count: await engine.approve(
+        { ...parseSelection(backend, selection), kept: selection.kept },
+        by,
+      ),
     })),
     keep: serve.unary(async ({ selection, untilMs }, _signal, by) => ({
       count: await engine.keep(parseSelection(backend, selection), untilMs, by),
@@ -131,7 +134,7 @@ function parseSelection(
     case 'cluster':
       return { cluster: which.cluster };
     case 'group':
-      return { ids: idsOfGroup(heldSources, which.group) };
+      return { ids: idsOfGroup(heldSources, which.group, message?.kept) };
     case 'all':
       if (which.all) return { all: true };
       break;

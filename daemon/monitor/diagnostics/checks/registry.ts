@@ -46,12 +46,15 @@ export const registry: Check = {
       });
     }
     const servers = (await context.countServers?.()) ?? registryAddresses.length;
-    // A driver's reads show the state of a single server. A ServiceCenter tells its version even without its database.
-    const isRead = askDriver !== undefined || condition?.state === 'answering';
-    if (servers < 2 && (isRead || finding.status !== 'ok')) return finding;
+    // The daemon's last read may be seconds old, and a ServiceCenter tells its version even without its database.
+    const isRead = condition?.state === 'answering';
+    if (servers < 2 && !isRead && (askDriver !== undefined || finding.status !== 'ok'))
+      return finding;
     const failing = ((await context.checkServers?.()) ?? []).filter(
-      ({ kind, detail }) => servers > 1 || kind === 'silent' || detail.startsWith('HTTP 5'),
+      ({ kind, detail }) =>
+        servers > 1 || ['silent', 'unreachable'].includes(kind) || detail.startsWith('HTTP 5'),
     );
+    if (servers < 2 && failing.length === 0) return finding;
     const areAllBad = failing.length >= servers;
     if (areAllBad && finding.status === 'fail') return finding;
     // Only the daemon knows of failed writes and stale data.

@@ -1297,10 +1297,14 @@ export interface HeldRemoval {
 }
 
 export interface HeldSelection {
-  which: { $case: "ids"; ids: Ids } | { $case: "cluster"; cluster: string } | { $case: "all"; all: boolean } | {
-    $case: "group";
-    group: HeldGroup;
-  } | undefined;
+  which:
+    | { $case: "ids"; ids: Ids }
+    | { $case: "cluster"; cluster: string }
+    | { $case: "all"; all: boolean }
+    | { $case: "group"; group: HeldGroup }
+    | undefined;
+  /** For an approval: also the copies that a person keeps. */
+  kept?: boolean | undefined;
 }
 
 export interface Ids {
@@ -12911,7 +12915,7 @@ export const HeldRemoval: MessageFns<HeldRemoval> = {
 };
 
 function createBaseHeldSelection(): HeldSelection {
-  return { which: undefined };
+  return { which: undefined, kept: undefined };
 }
 
 export const HeldSelection: MessageFns<HeldSelection> = {
@@ -12929,6 +12933,9 @@ export const HeldSelection: MessageFns<HeldSelection> = {
       case "group":
         HeldGroup.encode(message.which.group, writer.uint32(34).fork()).join();
         break;
+    }
+    if (message.kept !== undefined) {
+      writer.uint32(40).bool(message.kept);
     }
     return writer;
   },
@@ -12978,6 +12985,14 @@ export const HeldSelection: MessageFns<HeldSelection> = {
             message.which = { $case: "group", group: HeldGroup.decode(reader, reader.uint32()) };
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.kept = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -13021,6 +13036,7 @@ export const HeldSelection: MessageFns<HeldSelection> = {
         break;
       }
     }
+    message.kept = object.kept ?? undefined;
     return message;
   },
 };

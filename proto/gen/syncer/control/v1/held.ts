@@ -87,7 +87,11 @@ export interface HeldSite {
     | number
     | undefined;
   /** The instances in its registry; absent while that is not known. */
-  listed?: number | undefined;
+  listed?:
+    | number
+    | undefined;
+  /** As `losing`, if the kept copies are removed too. */
+  losingWithKept?: number | undefined;
 }
 
 export interface HeldService {
@@ -102,6 +106,8 @@ export interface HeldService {
     | undefined;
   /** Instances of the service that would still be up here after the waiting removals of this site. */
   leftUp: number;
+  /** Those of `left_up` that are kept copies of this site. */
+  keptUp?: number | undefined;
 }
 
 /** Removals that wait for a person at another site. */
@@ -150,7 +156,7 @@ export interface HeldCopy {
 /** Held removals of one site, without naming each. */
 export interface HeldGroup {
   cluster: string;
-  /** None: all removals of the site that are waiting. */
+  /** None: all removals of the site that are waiting, or with `HeldSelection.kept` also kept. */
   originServiceIds: string[];
   /** `HeldSite.last_held_ms`, so that a decision covers nothing that was held after the person has looked. */
   heldUntilMs: number;
@@ -626,6 +632,7 @@ function createBaseHeldSite(): HeldSite {
     causeFromMs: undefined,
     causeToMs: undefined,
     listed: undefined,
+    losingWithKept: undefined,
   };
 }
 
@@ -663,6 +670,9 @@ export const HeldSite: MessageFns<HeldSite> = {
     }
     if (message.listed !== undefined) {
       writer.uint32(88).uint64(message.listed);
+    }
+    if (message.losingWithKept !== undefined) {
+      writer.uint32(96).uint64(message.losingWithKept);
     }
     return writer;
   },
@@ -768,6 +778,14 @@ export const HeldSite: MessageFns<HeldSite> = {
             message.listed = longToNumber(reader.uint64());
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.losingWithKept = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -798,12 +816,22 @@ export const HeldSite: MessageFns<HeldSite> = {
     message.causeFromMs = object.causeFromMs ?? undefined;
     message.causeToMs = object.causeToMs ?? undefined;
     message.listed = object.listed ?? undefined;
+    message.losingWithKept = object.losingWithKept ?? undefined;
     return message;
   },
 };
 
 function createBaseHeldService(): HeldService {
-  return { cluster: "", originServiceId: "", name: "", app: "", version: "", counts: undefined, leftUp: 0 };
+  return {
+    cluster: "",
+    originServiceId: "",
+    name: "",
+    app: "",
+    version: "",
+    counts: undefined,
+    leftUp: 0,
+    keptUp: undefined,
+  };
 }
 
 export const HeldService: MessageFns<HeldService> = {
@@ -828,6 +856,9 @@ export const HeldService: MessageFns<HeldService> = {
     }
     if (message.leftUp !== 0) {
       writer.uint32(56).uint64(message.leftUp);
+    }
+    if (message.keptUp !== undefined) {
+      writer.uint32(64).uint64(message.keptUp);
     }
     return writer;
   },
@@ -901,6 +932,14 @@ export const HeldService: MessageFns<HeldService> = {
             message.leftUp = longToNumber(reader.uint64());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.keptUp = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -927,6 +966,7 @@ export const HeldService: MessageFns<HeldService> = {
       ? HeldCounts.fromPartial(object.counts)
       : undefined;
     message.leftUp = object.leftUp ?? 0;
+    message.keptUp = object.keptUp ?? undefined;
     return message;
   },
 };

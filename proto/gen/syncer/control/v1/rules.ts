@@ -61,6 +61,16 @@ export interface RuleEffects {
   warnings: RuleWarning[];
   /** Sites, possibly this one, whose services are not all known now. More may change than is listed. */
   unknownSites: string[];
+  /** The sites whose copies here would change. For one of `unknown_sites`: may change. */
+  origins?:
+    | AffectedSites
+    | undefined;
+  /** In the history: the sites for which a pause, an absence or a registry held the change back. */
+  heldBack?: AffectedSites | undefined;
+}
+
+export interface AffectedSites {
+  sites: string[];
 }
 
 /** The same change at each of some sites. The lists hold at most 1,000 entries; the counts are complete. */
@@ -582,6 +592,8 @@ function createBaseRuleEffects(): RuleEffects {
     importUses: undefined,
     warnings: [],
     unknownSites: [],
+    origins: undefined,
+    heldBack: undefined,
   };
 }
 
@@ -604,6 +616,12 @@ export const RuleEffects: MessageFns<RuleEffects> = {
     }
     for (const v of message.unknownSites) {
       writer.uint32(50).string(v!);
+    }
+    if (message.origins !== undefined) {
+      AffectedSites.encode(message.origins, writer.uint32(58).fork()).join();
+    }
+    if (message.heldBack !== undefined) {
+      AffectedSites.encode(message.heldBack, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -669,6 +687,22 @@ export const RuleEffects: MessageFns<RuleEffects> = {
             message.unknownSites.push(reader.string());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.origins = AffectedSites.decode(reader, reader.uint32());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.heldBack = AffectedSites.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -696,6 +730,67 @@ export const RuleEffects: MessageFns<RuleEffects> = {
       : undefined;
     message.warnings = object.warnings?.map((e) => RuleWarning.fromPartial(e)) || [];
     message.unknownSites = object.unknownSites?.map((e) => e) || [];
+    message.origins = (object.origins !== undefined && object.origins !== null)
+      ? AffectedSites.fromPartial(object.origins)
+      : undefined;
+    message.heldBack = (object.heldBack !== undefined && object.heldBack !== null)
+      ? AffectedSites.fromPartial(object.heldBack)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseAffectedSites(): AffectedSites {
+  return { sites: [] };
+}
+
+export const AffectedSites: MessageFns<AffectedSites> = {
+  encode(message: AffectedSites, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.sites) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AffectedSites {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAffectedSites();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.sites.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<AffectedSites>): AffectedSites {
+    return AffectedSites.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AffectedSites>): AffectedSites {
+    const message = createBaseAffectedSites();
+    message.sites = object.sites?.map((e) => e) || [];
     return message;
   },
 };
