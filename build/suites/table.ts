@@ -154,7 +154,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     paths: [
       'daemon/api/control/fleet',
       'daemon/config/live',
-      'proto/status/fleet*',
+      'proto/status/{causes,failures,fleet,incidents}*',
       'renderer/{manage,all-sites}',
     ],
   },

@@ -2,7 +2,7 @@
 
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
-import { gatherConditions } from '../api/control/state-view.ts';
+import { explainedConditions } from '../api/control/state-view.ts';
 import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import { titleOf } from '../model/outage.ts';
 import { incidentOf } from '../monitor/health/incident-of.ts';
@@ -40,7 +40,7 @@ export function startNotifications(
     clock,
     ...parts,
     dataDir,
-    conditions: () => gatherConditions(backend),
+    conditions: () => explainedConditions(backend),
     outages: () => engine.outages()?.map(({ key }) => titleOf(key)),
     incident: (matter) => {
       const incident = incidentOf(matter, engine.incidents);

@@ -4,6 +4,7 @@ import { controlAddress } from '../../proto/control/address.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { siteReport } from '../../proto/status/site-report.ts';
+import { statusOf } from '../../proto/status/status.ts';
 import { createFleet, type Fleet } from '../api/control/fleet/fleet.ts';
 import { reachOf } from '../api/control/fleet/reach.ts';
 import { viewSiteState } from '../api/control/follower-state.ts';
@@ -58,7 +59,10 @@ export async function startApi(context: StartContext, parts: ControlParts) {
   onStop('history', history.start(observe));
   const control = await startControlServer(controlAddress(config.dataDir), backend);
   onStop('control', () => control.stop());
-  const stopFleet = backend.fleet?.start(async () => siteReport(await viewSiteState(backend)));
+  const stopFleet = backend.fleet?.start(async () => {
+    const state = await viewSiteState(backend);
+    return siteReport(state, statusOf(state).own);
+  });
   onStop('management', () => stopFleet?.());
   started.web = await servePage(config, backend, control.address, loggerOf('web'));
   onStop('web', () => started.web?.stop());

@@ -1,5 +1,6 @@
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
+import { statusOf } from '../../proto/status/status.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { fixtureBackend } from '../api/control/backend.fixture.ts';
 import { peerStatus, syncStatus } from '../api/control/samples.fixture.ts';
@@ -46,8 +47,11 @@ function printed(
     { json: false, wide: false, socket: undefined, dataDir: undefined },
     'test',
   );
-  const [verdict] = session.linesOf(() => printSentence(session, state));
-  return { verdict, lines: session.linesOf(() => printFittedState(session, state)) };
+  const [verdict] = session.linesOf(() => printSentence(session, state, statusOf(state)));
+  return {
+    verdict,
+    lines: session.linesOf(() => printFittedState(session, state, statusOf(state))),
+  };
 }
 
 it.each([

@@ -2,15 +2,11 @@
 
 import { countedAt } from '../../proto/status/counted-here.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-import {
-  siteStates,
-  worstFirst,
-  type Direction,
-  type SiteState,
-} from '../../proto/status/site-state.ts';
+import { worstFirst, type Direction, type SiteState } from '../../proto/status/site-state.ts';
+import type { Status } from '../../proto/status/status.ts';
 import type { Session } from './session.ts';
 import {
-  conditionGroups,
+  incidentGroups,
   oldDelayCell,
   printFacts,
   printGroup,
@@ -26,24 +22,29 @@ const shellLines = 2;
 const leastTableLines = 5;
 
 /** Prints the whole state where there is room for it, and otherwise what matters most. */
-export function printFittedState(session: Session, state: State): void {
+export function printFittedState(session: Session, state: State, status: Status): void {
   const { io, wide } = session;
-  const whole = session.linesOf(() => printState(session, state));
+  const whole = session.linesOf(() => printState(session, state, status));
   const room = io.rows - shellLines;
   const fits = !io.isTerminal || wide || whole.length <= room;
-  for (const line of fits ? whole : summaryLines(session, state, room)) session.line(line);
+  for (const line of fits ? whole : summaryLines(session, state, status, room)) session.line(line);
 }
 
-function summaryLines(session: Session, state: State, room: number): readonly string[] {
+function summaryLines(
+  session: Session,
+  state: State,
+  status: Status,
+  room: number,
+): readonly string[] {
   const { t, style } = session;
   const lines = [
     ...session.linesOf(() => {
-      printSentence(session, state);
+      printSentence(session, state, status);
       printFacts(session, state);
     }),
   ];
-  const sites = worstFirst(siteStates(state));
-  const conditions = conditionGroups(session, state);
+  const sites = worstFirst(status.sites);
+  const conditions = incidentGroups(session, status);
   /** One line is kept for the note at the end. */
   const linesLeft = (): number => room - 1 - lines.length;
 

@@ -11,7 +11,6 @@ import type {
   State,
   Text,
 } from '../../proto/gen/syncer/control/v1/control.ts';
-import { groupByCause, nameSites, type Group } from '../../proto/status/causes.ts';
 import { oldDelay, type OldDelay } from '../../proto/status/delay.ts';
 import {
   formatMeasured,
@@ -20,8 +19,15 @@ import {
   textOf,
   timeOfDay,
 } from '../../proto/status/health.ts';
+import {
+  groupIncidents,
+  nameSites,
+  type Group,
+  type OpenIncident,
+} from '../../proto/status/incidents.ts';
 import { readLoadValues } from '../../proto/status/read-load.ts';
-import { ownRouteText, siteStates, type SiteState } from '../../proto/status/site-state.ts';
+import { ownRouteText, type SiteState } from '../../proto/status/site-state.ts';
+import type { Status } from '../../proto/status/status.ts';
 import { plainReason } from '../../proto/text/system-reason.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import type { SiteTone } from '../../proto/status/site-kinds.ts';
@@ -32,10 +38,10 @@ import type { Cell, Column } from './table.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 
 /** Prints the whole state. */
-export function printState(session: Session, state: State): void {
-  printSentence(session, state);
+export function printState(session: Session, state: State, status: Status): void {
+  printSentence(session, state, status);
   printFacts(session, state);
-  printPeers(session, state);
+  printPeers(session, status.sites, state.nowMs);
   printStreams(session, state);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
   const calls = state.peers?.calls;
@@ -43,27 +49,33 @@ export function printState(session: Session, state: State): void {
     session.line();
     printCalls(session, calls);
   }
-  const groups = conditionGroups(session, state);
+  const groups = incidentGroups(session, status);
   if (groups.length > 0) session.line();
   for (const group of groups) printGroup(session, group, state.nowMs);
 }
 
-export function conditionGroups(
+export function incidentGroups(
   { wide }: Session,
-  { summary, peers }: State,
-): readonly Group<Condition>[] {
-  const conditions = summary?.conditions ?? [];
-  return wide ? conditions.map((one) => [one]) : groupByCause(conditions, peers?.peers);
+  { incidents }: Status,
+): readonly Group<OpenIncident>[] {
+  const groups = groupIncidents(incidents);
+  return wide ? groups.flat().map((one) => [one]) : groups;
 }
 
 export function printGroup(
   session: Session,
-  [first, ...others]: Group<Condition>,
+  [first, ...others]: Group<OpenIncident>,
   nowMs: number,
 ): void {
-  printCondition(session, first, nowMs);
+  const { failure, condition } = first;
+  if (failure !== undefined) {
+    const said = [textOf('health.sentence.whole', { clauses: failure.headline }), condition?.text];
+    const text = said.flatMap((one) => (one ? renderText(one, session.t, nowMs) : [])).join(' ');
+    session.paragraph(text, '  ', markFor(session, failure.tone));
+    session.paragraph(renderText(failure.remedy, session.t, nowMs), '    ', '  → ');
+  } else if (condition !== undefined) printCondition(session, condition, nowMs);
   if (others.length === 0) return;
-  const sites = others.map(({ subject }) => subject);
+  const sites = others.map(({ site }) => site);
   session.paragraph(
     session.t('cli.status.grouped', { names: nameSites(sites, session.t) }),
     '  ',
@@ -89,12 +101,21 @@ export function printFacts(
   );
 }
 
-/** Prints the sentence that sums it up. */
-export function printSentence(session: Session, { summary, nowMs }: State): void {
+/** Prints the sentence that sums it up. It knows nothing of causes and of other sites' reports, so these come first. */
+export function printSentence(
+  session: Session,
+  { summary, nowMs }: State,
+  { verdict }: Status,
+): void {
   if (summary === undefined) return;
-  const { mark, tone } = markOf(summary.overall);
-  const text = renderSentence(summary.sentence, session.t, nowMs);
-  session.paragraph(text, '  ', `${session.style.paint(mark, tone)} `);
+  const first = verdict.headline.key.startsWith('fleet.') ? [[verdict.headline]] : [];
+  const text = [...first, summary.sentence].map((one) => renderSentence(one, session.t, nowMs));
+  session.paragraph(text.join(' '), '  ', markFor(session, verdict.tone));
+}
+
+function markFor({ style }: Session, state: SiteTone): string {
+  const { mark, tone } = markOf(markedAs[state]);
+  return `${style.paint(mark, tone)} `;
 }
 
 function printFigures(session: Session, figures: Figures, registry: State['registry']): void {
@@ -156,9 +177,7 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
   session.paragraph(text, '  ', isOpen ? `${style.paint('!', 'warning')} ` : '  ');
 }
 
-function printPeers(session: Session, state: State): void {
-  const { nowMs } = state;
-  const sites = siteStates(state);
+function printPeers(session: Session, sites: readonly SiteState[], nowMs: number): void {
   const peers = sites.flatMap((site) =>
     site.peer ? [{ ...site.peer, site, route: site.route }] : [],
   );
@@ -347,14 +366,9 @@ export function printCondition(
   nowMs: number,
 ): void {
   const { mark, tone } = markOf(severity);
-  if (text !== undefined) {
-    session.paragraph(
-      renderText(text, session.t, nowMs),
-      '  ',
-      `${session.style.paint(mark, tone)} `,
-    );
-  }
-  if (remedy !== undefined) session.paragraph(renderText(remedy, session.t, nowMs), '    ', '  → ');
+  const say = (one: Text): string => renderText(one, session.t, nowMs);
+  if (text !== undefined) session.paragraph(say(text), '  ', `${session.style.paint(mark, tone)} `);
+  if (remedy !== undefined) session.paragraph(say(remedy), '    ', '  → ');
 }
 
 /** A state as a cell: its mark, its word, its colour. */

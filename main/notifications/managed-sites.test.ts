@@ -3,7 +3,6 @@ import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/contr
 import { settingsSchema } from '../../proto/ipc/settings.ts';
 import { FailingPool } from '../../proto/status/failing-pool.fixture.ts';
 import { holding, managedOf, missing, registryDown } from '../../proto/status/fleet.fixture.ts';
-import { fleetSites } from '../../proto/status/fleet.ts';
 import { asAway } from '../../proto/status/site-report.ts';
 import { conditionOf, nowMs, stateOf } from '../../proto/status/state.fixture.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
@@ -25,11 +24,12 @@ const process = {
 function notified(situations: readonly ManagedSite[][], state?: State): string[] {
   const policy = createNoticePolicy();
   return situations.flatMap((managed, index) => {
-    const causes = causesOf(process, state?.summary?.conditions ?? [], fleetSites(managed, state));
+    const causes = causesOf(process, state, managed);
     return [0, 10_000, 60_000]
       .flatMap((ms) => policy.update(causes, wanted, false, index * 120_000 + ms).show)
       .map(
-        (cause) => `${chooseWords(cause, { process, state }, t, nowMs).title} > ${routeOf(cause)}`,
+        (cause) =>
+          `${chooseWords(cause, { process, state }, t, nowMs).title} > ${routeOf(cause, true)}`,
       );
   });
 }

@@ -108,7 +108,9 @@ describe('causes', () => {
       condition('registry-unreachable', 'error'),
       condition('no-peers', 'info'),
     ];
-    expect(causesOf(process, conditions).map(({ key, category }) => [key, category])).toEqual([
+    expect(
+      causesOf(process, stateOf({ conditions })).map(({ key, category }) => [key, category]),
+    ).toEqual([
       ['held-removals', 'held'],
       ['outage', 'peers'],
       ['registry-unreachable', 'registry'],
@@ -118,23 +120,25 @@ describe('causes', () => {
   it('have a title and a body that stay true, and open the matching page', () => {
     const lastLines = ['a log', 'Port 1 is taken.', 'Take 2.'];
     const failed = { ...process, state: 'failed' as const, reason: 'exit-system', lastLines };
-    const peers = [
-      ...outage(6).conditions.map(({ subject }) =>
-        peerOf(subject, { expiresAtMs: nowMs + 600_000 }),
-      ),
-      peerOf('lab', { held: 3 }),
-    ];
     const skew = ['a', 'b'].map((subject) => ({
       ...conditionOf('clock-skew', subject),
       text: textOf('reason.verbatim', { text: `The clock of ${subject} is ahead. Logs differ.` }),
       remedy: textOf('reason.verbatim', { text: 'Set it.' }),
     }));
     const others = [conditionOf('held-removals'), conditionOf('registry-suspicious-loss'), ...skew];
-    const known = { process: failed, state: stateOf({ peers }) };
-    const notified = [...causesOf(failed, others), outage(1), outage(6)].map((cause) => {
-      const { title, body } = chooseWords(cause, known, createTranslator('en'), nowMs);
-      return [routeOf(cause), title, body];
-    });
+    const losing = (count: number) => {
+      const { conditions } = outage(count);
+      const lost = { link: 'silent', expiresAtMs: nowMs + 600_000 };
+      const peers = [peerOf('lab'), ...conditions.map(({ subject }) => peerOf(subject, lost))];
+      return { process, state: stateOf({ peers, conditions }) };
+    };
+    const troubled = stateOf({ peers: [peerOf('lab', { held: 3 })], conditions: others });
+    const notified = [{ process: failed, state: troubled }, losing(1), losing(6)].flatMap((known) =>
+      causesOf(known.process, known.state).map((cause) => {
+        const { title, body } = chooseWords(cause, known, createTranslator('en'), nowMs);
+        return [routeOf(cause), title, body];
+      }),
+    );
     expect(notified).toEqual([
       [
         'settings',
@@ -149,44 +153,42 @@ describe('causes', () => {
       ],
       ['overview', 'The clock of a is ahead.', 'The same applies to b. Set it.'],
       [
-        'site?name=site-0',
-        'site-0 has been silent since 16:47',
+        'overview',
+        'site-0 is offline since 16:47',
         'Changes are not synced. 10 copies are kept until 17:02 at least.',
       ],
       [
         'overview',
-        '6 sites have been silent since 16:47',
+        '6 sites are offline',
         'site-0, site-1, site-2, site-3 and 2 more. Changes are not synced. 60 copies are kept until 17:02 at least.',
       ],
     ]);
   });
 
   it.each([
-    ['peer-origin-unknown', 'shanghai', 'The registry of shanghai does not answer', 'site'],
-    ['peer-stopped', 'lab', 'lab has been stopped since 16:47', 'site'],
+    ['peer-origin-unknown', 'shanghai', 'The registry of shanghai does not answer', 'overview'],
+    ['peer-stopped', 'lab', 'lab was stopped at 16:47', 'overview'],
     ['service-down', 'orders', 'orders has had no healthy instance since 16:47', 'service'],
     ['backlog-there', 'lab', 'Warning about lab', 'site'],
   ] as const)('give %s a short title, and no command', (code, subject, title, page) => {
     const text = textOf('reason.verbatim', { text: 'A long sentence'.repeat(5) });
     const remedy = textOf('health.remedy.peer-origin-unknown', { subject });
     const conditions = [{ ...conditionOf(code, subject), text, remedy }];
+    const down = { originHealth: 'unknown', originReason: 'unreachable: refused' };
     const peers = [
-      peerOf('shanghai', { originHealth: 'unknown', originReason: 'unreachable: refused' }),
+      peerOf('shanghai', code === 'peer-origin-unknown' ? down : {}),
+      peerOf('lab', code === 'peer-stopped' ? { link: 'left' } : {}),
     ];
-    const [cause] = causesOf(process, conditions);
-    const words = chooseWords(
-      cause!,
-      { process, state: stateOf({ peers, conditions }) },
-      createTranslator('en'),
-      nowMs,
-    );
+    const state = stateOf({ peers, conditions });
+    const [cause] = causesOf(process, state);
+    const words = chooseWords(cause!, { process, state }, createTranslator('en'), nowMs);
     expect([words.title, routeOf(cause!).split('?')[0]]).toEqual([title, page]);
     expect(words.body).not.toContain('syncer status');
   });
 
   it('include a daemon that is no longer restarted', () => {
-    expect(causesOf({ ...process, state: 'failed' }, [])).toEqual([daemon]);
-    expect(causesOf({ ...process, state: 'stopped' }, [])).toEqual([]);
+    expect(causesOf({ ...process, state: 'failed' })).toEqual([daemon]);
+    expect(causesOf({ ...process, state: 'stopped' })).toEqual([]);
   });
 
   it.each([
@@ -194,7 +196,7 @@ describe('causes', () => {
     ['stopped', 'attached-ended'],
     ['attached', 'silent'],
   ] as const)('include a daemon that is %s without an order from here (%s)', (state, reason) => {
-    expect(causesOf({ ...process, state, reason }, [])).toEqual([daemon]);
+    expect(causesOf({ ...process, state, reason })).toEqual([daemon]);
   });
 });
 
@@ -208,5 +210,7 @@ it('reports a request for calls, although it is no fault', () => {
     lastLines: [],
   };
   const request = { ...conditionOf('calls-requested', 'lab-2'), severity: 'info' };
-  expect(causesOf(process, [request]).map(routeOf)).toEqual(['overview']);
+  expect(causesOf(process, stateOf({ conditions: [request] })).map((one) => routeOf(one))).toEqual([
+    'overview',
+  ]);
 });

@@ -1,13 +1,17 @@
 // Decides about notifications: only for problems that last, once per cause, and withdrawn when the cause is gone.
 
-import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
+import {
+  State,
+  type Condition,
+  type ManagedSite,
+} from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
-import { causeKey } from '../../proto/status/causes.ts';
 import { factsOf } from '../../proto/status/conditions.ts';
-import { groupFailures, type Failure } from '../../proto/status/fleet-failures.ts';
-import { reportedConditions, type Reported } from '../../proto/status/fleet-incidents.ts';
-import type { FleetSite } from '../../proto/status/fleet.ts';
+import type { Failure } from '../../proto/status/failures.ts';
+import { fleetSites } from '../../proto/status/fleet.ts';
+import { causeKey, reportedConditions, type Reported } from '../../proto/status/incidents.ts';
+import { statusOf } from '../../proto/status/status.ts';
 
 export type Category = keyof Settings['notifications'];
 
@@ -54,24 +58,29 @@ const unordered: ReadonlySet<string> = new Set([
 /** Returns the causes there are now. */
 export function causesOf(
   process: DaemonProcess,
-  conditions: readonly Condition[],
-  fleet: readonly FleetSite[] = [],
+  state?: State,
+  managed: readonly ManagedSite[] = [],
 ): readonly Cause[] {
   const isDown = process.state === 'failed' || unordered.has(process.reason);
   const causes: Cause[] = isDown ? [{ key: 'process', category: 'daemon', conditions: [] }] : [];
-  causes.push(...failureCauses(fleet));
-  const reported = reportedConditions(fleet, 'last');
-  const own = fleet.find(({ isOwn }) => isOwn);
-  const isRepeated = ({ code, subject, severity }: Condition): boolean =>
-    own === undefined
-      ? code === 'workstation-cut-off' && fleet.some(({ failures }) => failures.length > 0)
-      : severity !== 'info' &&
-        !reported.some(
-          ({ site, condition }) =>
-            site === own && condition.code === code && condition.subject === subject,
-        );
+  const fleet = fleetSites(managed, state);
+  const { incidents } = statusOf(state ?? State.fromPartial({}), fleet);
+  const reporting = new Set(managed.flatMap(({ name, connected }) => (connected ? name : [])));
+  const warnedOf = new Set(
+    fleet.flatMap((site) => site.managed?.report?.conditions.map(({ subject }) => subject) ?? []),
+  );
+  // A site that reports the failure of its registry has a condition. A stop is intended, until it isolates sites or they warn of it.
+  const worthTelling = ({ kind, site, tone }: Failure): boolean =>
+    kind === 'stopped'
+      ? tone === 'bad' || warnedOf.has(site)
+      : kind !== 'registry' || !reporting.has(site);
+  for (const [key, same] of Map.groupBy(incidents, ({ cause }) => cause)) {
+    const failures = same.flatMap(({ failure }) => failure ?? []).filter(worthTelling);
+    if (failures.length > 0) causes.push({ key, category: 'peers', conditions: [], failures });
+  }
+  const reported = managed.length === 0 ? [] : reportedConditions(fleet, 'last');
   const here = Map.groupBy(
-    conditions.filter((one) => !isRepeated(one)),
+    incidents.flatMap(({ failure, condition }) => (failure ? [] : (condition ?? []))),
     causeKey,
   );
   const anywhere = Map.groupBy(reported, ({ condition }) => causeKey(condition));
@@ -81,7 +90,7 @@ export function causesOf(
     const category = first && categoryOf(first);
     if (category === undefined) continue;
     // Our own words say more, unless another site has something to add.
-    const isOurs = ours.length > 0 && all.filter(isPresent).every(({ site }) => site === own);
+    const isOurs = ours.length > 0 && all.filter(isPresent).every(({ site }) => site.isOwn);
     causes.push({ key, category, conditions: ours, ...(!isOurs && { reported: all }) });
   }
   return causes;
@@ -89,30 +98,6 @@ export function causesOf(
 
 export function isPresent({ site }: Reported): boolean {
   return site.managed?.connected === true;
-}
-
-/** A registry that fails is a condition of its site. A stop is intended, until it isolates sites or they warn of it. */
-function failureCauses(fleet: readonly FleetSite[]): Cause[] {
-  const warnedOf = new Set(
-    fleet.flatMap(({ managed }) => managed?.report?.conditions.map(({ subject }) => subject) ?? []),
-  );
-  const reports = (name: string): boolean =>
-    fleet.some((site) => site.name === name && site.managed?.connected === true);
-  const worthTelling = groupFailures(fleet)
-    .flat()
-    .filter(({ kind, site, tone }) => {
-      if (kind === 'stopped') return tone === 'bad' || warnedOf.has(site);
-      return kind === 'registry' ? !reports(site) : kind !== 'paused';
-    });
-  const byKey = Map.groupBy(worthTelling, ({ kind, key, isolated }) =>
-    isolated.length > 0 ? key : kind,
-  );
-  return [...byKey].map(([key, failures]) => ({
-    key,
-    category: 'peers',
-    conditions: [],
-    failures,
-  }));
 }
 
 /** What to do with notifications. */

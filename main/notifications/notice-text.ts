@@ -1,23 +1,16 @@
 // What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
 import type { Condition, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { nameSites, outageKey } from '../../proto/status/causes.ts';
 import { renderText, textOf, timeOfDay } from '../../proto/status/health.ts';
 import { outageWords } from '../../proto/status/outages.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import {
-  faultHeadline,
-  heldVerdict,
-  siteHeadline,
-  stoppedHeadline,
-  warningHeadline,
-} from '../../proto/status/verdict.ts';
-import { chooseAction, routeOfAction } from '../../proto/status/actions.ts';
-import { factsOf } from '../../proto/status/conditions.ts';
-import { headlineOfGroup } from '../../proto/status/fleet-failures.ts';
-import { remedyOf, routeAt, type Reported } from '../../proto/status/fleet-incidents.ts';
+import { heldVerdict, siteHeadline, warningHeadline } from '../../proto/status/verdict.ts';
+import { chooseAction, remedyOf, routeAt, routeOfAction } from '../../proto/status/actions.ts';
+import { factsOf, faultHeadline } from '../../proto/status/conditions.ts';
+import { headlineOfGroup } from '../../proto/status/fleet.ts';
+import { nameSites, type Reported } from '../../proto/status/incidents.ts';
 import { wholeSentence } from '../tray/tray-view.ts';
 import { isPresent, type Cause } from './notice-policy.ts';
 
@@ -43,40 +36,28 @@ export function chooseWords(
   t: Translate,
   nowMs: number,
 ): Words {
+  const peers = known.state?.peers?.peers ?? [];
   if (failure !== undefined) {
     const title = renderText(headlineOfGroup([failure, ...further]), t, nowMs);
-    const names = [failure, ...further].map(({ site }) => site);
-    const body =
-      further.length > 0 ? nameSites(names, t, maxNamed) : renderText(failure.remedy, t, nowMs);
-    return { title, body };
+    const names = [failure, ...further].flatMap(({ site, isolated }) => [site, ...isolated]);
+    const lost = peers.filter((one) => one.link !== 'connected' && names.includes(one.cluster));
+    const sites = further.length > 0 ? nameSites(names, t, maxNamed) : '';
+    if (lost.length === 0) return { title, body: sites || renderText(failure.remedy, t, nowMs) };
+    const endMs = Math.min(...lost.map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
+    const kept = t('desktop.notice.kept', {
+      copies: lost.reduce((sum, { copies }) => sum + copies, 0),
+      ends: endMs !== Infinity,
+      end: endMs === Infinity ? '' : timeOfDay(endMs, t, nowMs),
+    });
+    return { title, body: `${sites} ${kept}`.trim() };
   }
   if (reported !== undefined) return reportedWords(reported.filter(isPresent), t, nowMs);
   const [first] = conditions;
   if (first?.text === undefined) {
     return { title: wholeSentence(known, t, nowMs), body: t('desktop.notice.process-body') };
   }
-  const peers = known.state?.peers?.peers ?? [];
   const sinceMs = Math.min(...conditions.map((one) => one.sinceMs ?? nowMs));
   const time = timeOfDay(sinceMs, t, nowMs);
-  if (key === outageKey || key === 'peer-stopped') {
-    const silent = peers.filter(({ cluster }) =>
-      conditions.some(({ subject }) => subject === cluster),
-    );
-    const endMs = Math.min(...silent.map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
-    const kept = t('desktop.notice.kept', {
-      copies: silent.reduce((sum, { copies }) => sum + copies, 0),
-      ends: endMs !== Infinity,
-      end: endMs === Infinity ? '' : timeOfDay(endMs, t, nowMs),
-    });
-    if (key === 'peer-stopped') {
-      return { title: renderText(stoppedHeadline(conditions), t, nowMs), body: kept };
-    }
-    if (conditions.length === 1) {
-      return { title: t('desktop.notice.silent', { subject: first.subject, time }), body: kept };
-    }
-    const title = t('desktop.notice.outage', { count: conditions.length, time });
-    return { title, body: `${subjectsOf(conditions, t)} ${kept}` };
-  }
   if (key === 'held-removals') {
     const { headline, detail } = heldVerdict(peers);
     const body = detail.map((text) => renderText(text, t, nowMs)).join(' ');
@@ -101,10 +82,11 @@ export function chooseWords(
   const [sentence = ''] = text.split(/(?<=[.。])\s*(?=\p{Lu}|\p{Lo})/u);
   const isTitle = headline === undefined && sentence.length <= maxTitle;
   const remedy = first.remedy === undefined ? '' : say(first.remedy);
-  const others = conditions.slice(1).filter(({ subject }) => subject !== first.subject);
+  const others = conditions.map(({ subject }) => subject).filter((one) => one !== first.subject);
+  const subjects = nameSites(others, t, maxNamed);
   const body = [
     ...(isTitle ? [] : [text]),
-    ...(others.length === 0 ? [] : [t('health.group.also', { subjects: subjectsOf(others, t) })]),
+    ...(others.length === 0 ? [] : [t('health.group.also', { subjects })]),
     // A click opens the page, which has a button for each command.
     ...(isTitle ? [remedy.includes('“syncer ') ? text.slice(sentence.length).trim() : remedy] : []),
   ];
@@ -137,19 +119,12 @@ function headlineOf(condition: Condition): Text {
   return textOf('desktop.notice.warning', { subject, named: String(subject !== '') });
 }
 
-function subjectsOf(conditions: readonly Condition[], t: Translate): string {
-  const names = conditions.map(({ subject }) => subject);
-  return nameSites(names, t, maxNamed);
-}
-
 /** Returns the page that explains the problem and offers a solution. */
-export function routeOf({
-  category,
-  conditions: [first, ...others],
-  reported,
-  failures,
-}: Cause): string {
-  if (failures !== undefined) return 'all-sites';
+export function routeOf(
+  { category, conditions: [first, ...others], reported, failures }: Cause,
+  isManager = false,
+): string {
+  if (failures !== undefined) return isManager ? 'all-sites' : 'overview';
   if (reported !== undefined) {
     const [only, second] = reported.filter(isPresent);
     return only && !second ? routeAt(only.site, remedyOf(only.condition)) : 'all-sites';

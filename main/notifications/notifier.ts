@@ -4,7 +4,6 @@ import { app, dialog, Notification } from 'electron';
 import type { ManagedSite, State } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Settings } from '../../proto/ipc/settings.ts';
-import { fleetSites } from '../../proto/status/fleet.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { createAwakeClock, readIntervalMs } from './awake-clock.ts';
 import { routeOf, chooseWords } from './notice-text.ts';
@@ -70,9 +69,7 @@ export function createNotifier(ports: NotifierPorts): Notifier {
 
   const update = (): void => {
     clearTimeout(timer);
-    const [state, managed] = [ports.state(), ports.managed()];
-    const fleet = managed.length === 0 ? [] : fleetSites(managed, state);
-    const causes = causesOf(ports.process(), state?.summary?.conditions ?? [], fleet);
+    const causes = causesOf(ports.process(), ports.state(), ports.managed());
     // Neither a night of sleep nor a corrected clock makes a problem last.
     const notices = policy.update(causes, ports.wanted(), ports.isLookedAt(), awakeMs());
     for (const key of notices.close) {
@@ -87,7 +84,10 @@ export function createNotifier(ports: NotifierPorts): Notifier {
 
   const show = (cause: Cause, nowMs: number): void => {
     const known = { process: ports.process(), state: ports.state() };
-    shown.set(cause.key, post(chooseWords(cause, known, ports.t(), nowMs), routeOf(cause)));
+    shown.set(
+      cause.key,
+      post(chooseWords(cause, known, ports.t(), nowMs), routeOf(cause, ports.managed().length > 0)),
+    );
   };
 
   return {

@@ -2,7 +2,7 @@
 
 import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
-import { routeAt } from '../../proto/status/fleet-incidents.ts';
+import { routeAt } from '../../proto/status/actions.ts';
 import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { pauseMenu } from './pause-menu.ts';

@@ -10,7 +10,6 @@ import { item, submenu, type TrayEntry } from './tray-entry.ts';
 const maxLines = 6;
 /** A longer submenu would not fit on a small screen. */
 const maxFolded = 20;
-const minuteMs = 60_000;
 
 export function siteEntries(
   sites: readonly SiteState[],
@@ -23,7 +22,7 @@ export function siteEntries(
       page: routeOfAction({ do: 'site', site: site.name }),
     }),
     icon: `sign-${site.tone}`,
-    isMeasured: site.kind === 'in-sync',
+    isMeasured: site.tone === 'good',
   });
   return foldedEntries(worstFirst(sites), entryOf, 'clusters', t);
 }
@@ -63,14 +62,9 @@ export function midSentence(text: Text, t: Translate, nowMs: number): string {
   return said.charAt(0).toLowerCase() + said.slice(1);
 }
 
-/** Times are in whole minutes, because an open menu flickers whenever it changes. */
-function stateOf(
-  { kind, tone, word, text, sinceMs, inward }: SiteState,
-  t: Translate,
-  nowMs: number,
-): string {
-  if (kind === 'in-sync' && inward.delayMs !== undefined) return formatDuration(inward.delayMs, t);
-  if (tone !== 'silent' || sinceMs === undefined) return midSentence(text, t, nowMs);
-  const minutes = Math.floor((nowMs - sinceMs) / minuteMs);
-  return midSentence(minutes < 1 ? word : text, t, sinceMs + minutes * minuteMs);
+/** It has no length of time, because an open menu flickers whenever it changes. */
+function stateOf({ tone, word, text, inward }: SiteState, t: Translate, nowMs: number): string {
+  if (tone === 'good' && inward.delayMs !== undefined) return formatDuration(inward.delayMs, t);
+  const counts = text.arguments.some(({ value }) => value?.$case === 'elapsedSinceMs');
+  return midSentence(counts ? word : text, t, nowMs);
 }

@@ -47,7 +47,11 @@ it('names problems among two hundred sites, puts the action first, and folds the
       'Topology',
       '-',
     ],
-    ...['guangzhou, 180 removals held', 'singapore, silent for 4 min', 'lab-1, paused until 18:00'],
+    ...[
+      'guangzhou, 180 removals held',
+      'singapore, offline since 16:47',
+      'lab-1, paused until 18:00',
+    ],
     ...['197 sites in sync', '-'],
   ]);
   expect(menu[6]).toMatchObject({ icon: 'sign-silent', action: { page: 'site?name=singapore' } });
@@ -56,8 +60,8 @@ it('names problems among two hundred sites, puts the action first, and folds the
 });
 
 it('keeps the spelling of a name at the beginning of the verdict', () => {
-  const peers = [peerOf('Shanghai', { link: 'silent' })];
-  expect(viewOf(stateOf({ peers })).tooltip).toBe('beijing: Shanghai is silent');
+  const peers = [peerOf('a'), peerOf('Shanghai', { link: 'silent', sinceMs: nowMs })];
+  expect(viewOf(stateOf({ peers })).tooltip).toBe('beijing: Shanghai is offline since 16:52');
 });
 
 it('needs no new menu for a new delay, or for a second more of silence', () => {

@@ -6,9 +6,9 @@ import { renderSentence, renderText, timeOfDay } from '../../proto/status/health
 import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import { exitErrorOf } from '../../proto/ipc/exit-error.ts';
 import { nextUpdateStep, updateSentence, type UpdateState } from '../../proto/ipc/update.ts';
-import { hasProblem, siteStates } from '../../proto/status/site-state.ts';
+import { statusOf } from '../../proto/status/status.ts';
 import type { MessageKey, Translate } from '../../proto/text/translate.ts';
-import { judgeStatus } from '../../proto/status/verdict.ts';
+import type { StatusVerdict } from '../../proto/status/verdict.ts';
 import { routeOfAction, topologyRoute, type Action } from '../../proto/status/actions.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 import { managedEntries } from './managed-entries.ts';
@@ -61,7 +61,7 @@ export function wholeSentence({ process, state }: Known, t: Translate, nowMs: nu
   });
 }
 
-function iconOf({ process, state }: Known): TrayIcon {
+function iconOf({ process, state }: Known, verdict: StatusVerdict | undefined): TrayIcon {
   switch (process.state) {
     case 'stopped':
     case 'stopping':
@@ -74,7 +74,8 @@ function iconOf({ process, state }: Known): TrayIcon {
       return 'unknown';
     case 'running':
     case 'attached':
-      return verdictIcon(state);
+      if (state?.summary?.overall === 'starting') return 'starting';
+      return iconsByTone[verdict?.tone ?? 'unknown'];
   }
 }
 
@@ -90,21 +91,15 @@ const iconsByTone = {
   off: 'unknown',
 } as const;
 
-/** The icon agrees with the verdict beside it. */
-function verdictIcon(state: State | undefined): TrayIcon {
-  const overall = state?.summary?.overall ?? 'unknown';
-  if (overall === 'starting' || overall === 'unknown') return overall;
-  return state === undefined ? 'unknown' : iconsByTone[judgeStatus(state).tone];
-}
-
 export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
   const { process, managed = [] } = known;
   const state = answers(process) ? known.state : undefined;
-  const sites = state === undefined ? [] : siteStates(state);
-  const fleet = state === undefined || managed.length === 0 ? [] : fleetSites(managed, state);
-  const unmanaged = sites.filter(({ name }) => !managed.some((one) => one.name === name));
+  const all = state === undefined ? [] : fleetSites(managed, state);
+  const fleet = managed.length === 0 ? [] : all;
+  const status = state?.summary && statusOf(state, all);
+  const unmanaged = status?.sites.filter(({ name }) => !managed.some((one) => one.name === name));
   const isSite = !isWorkstation(state);
-  const verdict = state?.summary === undefined ? undefined : judgeStatus(state, sites);
+  const verdict = status?.own;
   const title =
     state === undefined || verdict === undefined
       ? processLine(known, t, nowMs)
@@ -113,14 +108,13 @@ export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
           verdict: midSentence(verdict.headline, t, nowMs),
         });
   const action = verdict?.action;
-  const own = { ...item(title, { do: 'open', page: '' }), icon: iconOf(known) };
+  const own = { ...item(title, { do: 'open', page: '' }), icon: iconOf(known, verdict) };
   const whole = judgeFleet(fleet);
   const ofAll = {
     ...item(renderText(whole.headline, t, nowMs), { do: 'open', page: 'all-sites' }),
     icon: iconsByTone[whole.tone],
   };
-  const isFineHere = verdict !== undefined && !hasProblem(verdict) && process.state !== 'starting';
-  const leading = fleet.length > 0 && isFineHere && (!isSite || hasProblem(whole)) ? ofAll : own;
+  const leading = status?.verdict === verdict || process.state === 'starting' ? own : ofAll;
   const page = topologyRoute(fleet.length > 0 || !isSite);
   const topology = item(t('ui.topology.title'), { do: 'open', page });
   const groups: readonly (readonly TrayEntry[])[] = [
@@ -132,7 +126,7 @@ export function trayView(known: Known, t: Translate, nowMs: number): TrayView {
       ...(state === undefined ? [] : [topology]),
     ],
     fleet.length === 0 ? [] : [ofAll, ...managedEntries(fleet, t, nowMs)],
-    state === undefined ? lastKnownEntries(known, t) : siteEntries(unmanaged, t, nowMs),
+    state === undefined ? lastKnownEntries(known, t) : siteEntries(unmanaged ?? [], t, nowMs),
     [
       ...(state === undefined || !isSite ? [] : pauseEntries(state, action, t)),
       ...(isUp(process) ? [stopMenu(known, t)] : []),

@@ -1,10 +1,12 @@
-// The buttons of a condition, and the pages that they open.
+// The buttons of a condition or a failure, and the pages that they open.
 
 import type { Condition } from '../gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../text/translate.ts';
 import type { Button, Verb } from './condition-facts.ts';
 import { factsOf } from './conditions.ts';
+import type { FleetSite } from './fleet.ts';
 import { textArgument } from './health.ts';
+import type { OpenIncident } from './incidents.ts';
 
 /** What a person can do about a condition or a verdict. */
 export interface Action {
@@ -125,4 +127,47 @@ export function routeOfAction(action: Action): string {
 /** Returns the page with the topology: for a manager that of all sites, else that of its own site. */
 export function topologyRoute(isManager: boolean): string {
   return `${isManager ? 'all-sites' : 'overview'}?view=topology`;
+}
+
+/** Like `chooseAction`. From afar, a registry that is out of reach is mended by its address or not at all. */
+export function remedyOf(condition: Condition): Action | undefined {
+  if (condition.code !== 'registry-unreachable') return chooseAction(condition);
+  return { do: 'settings', site: '', query: { key: 'registry.addresses' } };
+}
+
+/** Returns the page of a site, or of the manager, for an action, as it stands after `#/`. By default its overview. */
+export function routeAt(
+  site: Pick<FleetSite, 'name' | 'isOwn'> | undefined,
+  action?: Action,
+): string {
+  const route = action === undefined ? 'overview' : routeOfAction(action);
+  if (site === undefined || site.isOwn) return route;
+  return `${route}${route.includes('?') ? '&' : '?'}${new URLSearchParams({ at: site.name }).toString()}`;
+}
+
+/**
+ * Returns the page at which a person looks into an incident, or ends it, and the site that has that page: the
+ * failing one if it answers, or else the `shown` one. A workstation has no checks of sites, so it asks a witness.
+ */
+export function firstStep(
+  { failure, condition, at: reporter }: Partial<OpenIncident>,
+  sites: readonly FleetSite[],
+  shown: string,
+): { readonly at: FleetSite | undefined; readonly action: Action | undefined } {
+  if (failure === undefined) return { at: reporter, action: condition && remedyOf(condition) };
+  const { kind, site, others, affected } = failure;
+  // Only the manager knows why its requests fail.
+  if (kind === 'requests') return { at: undefined, action: { do: 'diagnose', site: '' } };
+  const reporting = sites.filter(
+    ({ managed }) => managed?.connected === true && managed.requestFailure === undefined,
+  );
+  const find = (names: readonly string[]) => {
+    const found = reporting.filter(({ name }) => names.includes(name));
+    // A site that others connect to knows most about their connections.
+    return found.find(({ managed }) => managed?.report?.dialsOut === false) ?? found[0];
+  };
+  const at = find([site]) ?? find([shown]) ?? find(others) ?? find(affected);
+  if (kind === 'paused') return { at, action: { do: 'resume', site: '' } };
+  const isKnown = at !== undefined && (kind === 'stopped' || kind === 'registry');
+  return { at, action: isKnown ? { do: 'site', site } : { do: 'diagnose', site: '' } };
 }

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { createTranslator } from '../text/translate.ts';
 import type { Condition } from '../gen/syncer/control/v1/control.ts';
 import { conditionTable, type HealthCode } from './condition-table.ts';
-import { factsOf } from './conditions.ts';
+import { factsOf, faultHeadline } from './conditions.ts';
 import { renderText, textOf } from './health.ts';
 import { siteStates } from './site-state.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
-import { faultHeadline, judgeStatus } from './verdict.ts';
+import { judgeStatus } from './verdict.ts';
 
 const t = createTranslator('en');
 const all = (Object.keys(conditionTable) as HealthCode[]).map((code) => conditionOf(code, 'a'));

@@ -1,8 +1,9 @@
 // Looks up what a condition means. The daemon may be newer than its reader, so a code need not be in the table.
 
-import type { Condition } from '../gen/syncer/control/v1/control.ts';
+import type { Condition, Text } from '../gen/syncer/control/v1/control.ts';
 import type { ConditionFacts, Severity } from './condition-facts.ts';
 import { conditionTable, type HealthCode } from './condition-table.ts';
+import { textOf } from './health.ts';
 
 export type Coded = Pick<Condition, 'code' | 'severity' | 'subject'>;
 
@@ -53,4 +54,8 @@ export function concerns({ subject }: Coded, site: string): boolean {
 export function isAbsence(condition: Coded): boolean {
   const { cause, siteState } = factsOf(condition);
   return cause === 'outage' || siteState === 'stopped';
+}
+
+export function faultHeadline(condition: Coded): Text {
+  return textOf('health.verdict.fault', { topic: factsOf(condition).headline ?? 'other' });
 }

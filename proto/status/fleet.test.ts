@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { Pool, State, type ManagedSite, type Text } from '../gen/syncer/control/v1/control.ts';
 import { createTranslator } from '../text/translate.ts';
-import { fleetIncidents, remedyOf, routeAt } from './fleet-incidents.ts';
+import { remedyOf, routeAt } from './actions.ts';
+import { fleetIncidents, groupIncidents } from './incidents.ts';
 import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
-import { fleetSites, judgeFleet, withReports } from './fleet.ts';
+import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
 import { renderText } from './health.ts';
 import { asAway } from './site-report.ts';
-import { siteStates } from './site-state.ts';
+import { statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
@@ -29,10 +30,10 @@ it.each<[string, string, ManagedSite[]]>([
   ['1 of 2 sites is unknown', 'unknown', [managedOf('a'), away('b')]],
   [
     'This computer is cut off from all sites since 16:52',
-    'bad',
+    'silent',
     [away('a'), asAway(managedOf('b', holding))],
   ],
-  ['b is offline since 16:47', 'bad', [managedOf('a', missing('b')), away('b')]],
+  ['b is offline since 16:47', 'silent', [managedOf('a', missing('b')), away('b')]],
   [
     'The registry of b does not answer',
     'bad',
@@ -40,12 +41,12 @@ it.each<[string, string, ManagedSite[]]>([
   ],
   [
     'The connection between a and b is down since 16:47',
-    'bad',
+    'silent',
     [managedOf('a', missing('b')), managedOf('b', missing('a'))],
   ],
   [
     'hub is offline since 16:47',
-    'bad',
+    'silent',
     [managedOf('a', missing('hub')), managedOf('b', missing('hub'))],
   ],
   ['1 of 2 sites needs you', 'held', [managedOf('a', holding), managedOf('b')]],
@@ -94,7 +95,7 @@ it('lists trouble first, and neither workstations nor names that only a report h
 it('counts a manager that has a registry, and knows nothing without its daemon', () => {
   const state = { ...stateOf({ peers: [peerOf('a')] }), pool: Pool.fromPartial({ sites: ['a'] }) };
   const tones = (isOutdated: boolean) =>
-    fleetSites([managedOf('a')], state, { isOutdated }).map(({ tone }) => tone);
+    fleetSites([managedOf('a')], state, isOutdated).map(({ tone }) => tone);
   expect([tones(false), tones(true)]).toEqual([
     ['good', 'good'],
     ['unknown', 'unknown'],
@@ -102,10 +103,10 @@ it('counts a manager that has a registry, and knows nothing without its daemon',
 });
 
 it('does not call a site fine that reports a problem', () => {
-  const seen = siteStates(stateOf({ peers: [peerOf('a'), peerOf('b'), peerOf('c')] }));
+  const seen = stateOf({ peers: [peerOf('a'), peerOf('b'), peerOf('c')] });
   const pausing = { peers: [peerOf('hub', { paused: true })] };
   const fleet = fleetSites([managedOf('a', holding), managedOf('b', pausing), managedOf('c')]);
-  expect(withReports(seen, fleet).map(({ tone }) => tone)).toEqual(['held', 'paused', 'good']);
+  expect(statusOf(seen, fleet).sites.map(({ tone }) => tone)).toEqual(['held', 'paused', 'good']);
 });
 
 it('has one incident for one cause, and none from an old report', () => {
@@ -117,8 +118,8 @@ it('has one incident for one cause, and none from an old report', () => {
     asAway(managedOf('e', holding)),
     managedOf('hub', { conditions: [conditionOf('held-there')] }),
   ]);
-  const routes = [...fleetIncidents(sites).values()].map((group) =>
-    group.map(({ site, condition }) => routeAt(site, remedyOf(condition))),
+  const routes = groupIncidents(fleetIncidents(sites, failuresOf(sites))).map((group) =>
+    group.map(({ at, condition }) => routeAt(at, remedyOf(condition!))),
   );
   expect(routes).toEqual([['settings?key=registry.addresses&at=b'], ['held?at=c', 'held?at=d']]);
 });

@@ -1,5 +1,5 @@
-// All sites as a manager sees them: which of them need a person, their order, and the verdict on the whole. The page, the
-// tray and the command line take these from here, so that they agree.
+// All sites of the pool: what has failed where, which sites need a person, their order, and the verdict on the whole. A
+// manager has their reports for that. Any other site has only its own, and their heartbeats.
 
 import type {
   Condition,
@@ -9,13 +9,14 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { compareVersions } from '../versions.ts';
+import { findCauses } from './causes.ts';
 import { factsOf, isAbsence } from './conditions.ts';
-import { findCauses } from './fleet-causes.ts';
-import { describeCause, groupFailures, headlineOfGroup, type Failure } from './fleet-failures.ts';
+import { describeCause, isAbout, type Failure } from './failures.ts';
 import { textOf } from './health.ts';
-import type { SiteTone } from './site-kinds.ts';
+import { failureGroups, type Group } from './incidents.ts';
+import { compareTones, type SiteTone } from './site-kinds.ts';
 import { asAway, siteReport } from './site-report.ts';
-import { compareNames, hasProblem, type SiteState } from './site-state.ts';
+import { compareNames } from './site-state.ts';
 import { warningHeadline, type StatusVerdict } from './verdict.ts';
 import { isWorkstation } from './workstation.ts';
 
@@ -35,19 +36,6 @@ const standings = [
 ] as const;
 export type Standing = (typeof standings)[number];
 
-/** The worst first. */
-const tones: readonly SiteTone[] = [
-  'bad',
-  'held',
-  'silent',
-  'warn',
-  'unknown',
-  'paused',
-  'busy',
-  'off',
-  'good',
-];
-
 /** How many further failures the verdict names. */
 const maxAlso = 2;
 
@@ -64,6 +52,8 @@ export interface FleetSite {
   readonly text: Text;
   /** Those that are mended here. A manager that is cut off has no site, so each one has that failure. */
   readonly failures: readonly Failure[];
+  /** `now` if it reports, or if its changes arrive here. */
+  readonly seen: 'now' | number | undefined;
   /** Its present conditions, without those that have to be mended at another site. */
   readonly problems: readonly Condition[];
   /** Empty if it is not known. */
@@ -74,39 +64,48 @@ export interface FleetSite {
   readonly isOnTrial: boolean;
 }
 
-export interface OwnFacts {
-  /** Our daemon does not answer, so nothing is known. */
-  readonly isOutdated?: boolean;
-}
+/** While this member has one of these conditions, the silence of the others says nothing about them. */
+const unheeded = ['workstation-connecting', 'pool-expelled', 'name-refused'];
 
-/** Returns the sites, trouble first. The manager's `state` adds its own site, and those that it does not manage. */
+/**
+ * Returns the sites, trouble first. The manager's `state` adds its own site, and those that it does not manage.
+ * `isOutdated`: its daemon does not answer, so nothing is known.
+ */
 export function fleetSites(
   managedSites: readonly ManagedSite[],
   state?: State,
-  { isOutdated = false }: OwnFacts = {},
+  isOutdated = false,
 ): readonly FleetSite[] {
   const own = state && ownSite(state);
   const all = [...managedSites, ...(own ? [own] : [])].map((one) =>
     isOutdated ? asAway(one) : one,
   );
   const byName = new Map(all.map((one) => [one.name, one]));
-  const names = [...new Set([...byName.keys(), ...(state ? sitesOfPool(state, all) : [])])];
+  const peers = new Map(state?.peers?.peers.map((peer) => [peer.cluster, peer]));
+  const names = [...new Set([...byName.keys(), ...(state ? sitesOfPool(state, all, own) : [])])];
   const evidence = {
     names,
     managed: byName,
     own: own?.name,
+    peers,
     members: state?.members,
     isDialable: state?.identity?.dialsOut === false,
   };
-  const isConnecting = state?.summary?.conditions.some(
-    ({ code }) => code === 'workstation-connecting',
+  const conditions = state?.summary?.conditions ?? [];
+  const isBlind = isOutdated || conditions.some(({ code }) => unheeded.includes(code));
+  const failures = (isBlind ? [] : findCauses(evidence)).map((cause, rank) =>
+    describeCause(cause, rank, evidence, conditions),
   );
-  const causes = isOutdated || isConnecting === true ? [] : findCauses(evidence);
-  const failures = causes.map((cause, rank) => describeCause(cause, rank, evidence));
+  const alive = state?.members?.members.filter(({ status }) => status === 'alive') ?? [];
   const atSite = Map.groupBy(failures, ({ site }) => site);
   const worstAffecting = new Map(
     failures.toReversed().flatMap((one) => one.affected.map((name) => [name, one] as const)),
   );
+  /** Whether the condition only repeats a failure. Each missing connection between two listed sites has one. */
+  const isEffect = (one: Condition): boolean =>
+    isAbsence(one) || one.code === 'unknown-copies'
+      ? listed.has(one.subject)
+      : (atSite.get(one.subject) ?? []).some((failure) => isAbout(one, failure));
   const listed = new Set(names);
   const tagged = syncerVersions(state);
   const versionOf = (name: string) => byName.get(name)?.report?.version ?? tagged.get(name) ?? '';
@@ -118,13 +117,15 @@ export function fleetSites(
     .map((name): FleetSite => {
       const managed = byName.get(name);
       const report = presentReport(managed);
-      const problems = report?.conditions.filter((one) => !isEffect(one, listed, atSite)) ?? [];
-      const facts = {
-        managed,
-        problems,
-        own: atSite.get(name) ?? [],
-        cause: worstAffecting.get(name),
-      };
+      const problems = report?.conditions.filter((one) => !isEffect(one)) ?? [];
+      const peer = peers.get(name);
+      const isHeard = !isOutdated && peer?.link === 'connected';
+      // A workstation has no streams, so only gossip tells it of a site that it does not manage.
+      const isSeen =
+        isHeard || (!isOutdated && !managed && !peer && alive.some((one) => one.cluster === name));
+      const seenMs = Math.max(managed?.seenMs ?? 0, peer?.lastHeardMs ?? 0) || undefined;
+      const [here, cause] = [atSite.get(name) ?? [], worstAffecting.get(name)];
+      const facts = { name, isHeard, managed, problems, own: here, cause };
       const { standing, tone, text } = report ? judgeReport(report, facts) : judgeSilence(facts);
       const awaitsRestart =
         report?.awaitsRestart === true && ['well', 'affected'].includes(standing);
@@ -134,10 +135,11 @@ export function fleetSites(
         isOwn: name === own?.name,
         managed,
         standing,
-        needsYou: standing === 'troubled' || standing === 'missed',
+        needsYou: standing === 'troubled' || (standing === 'missed' && tone !== 'off'),
         tone,
         text: awaitsRestart ? textOf('fleet.awaits-restart', { text }) : text,
         failures: [...facts.own, ...(atSite.get('') ?? [])],
+        seen: isSeen || managed?.connected === true ? 'now' : seenMs,
         problems,
         version,
         isBehind: version !== '' && compareVersions(version, newest) < 0,
@@ -147,8 +149,8 @@ export function fleetSites(
     .sort(
       (a, b) =>
         standings.indexOf(a.standing) - standings.indexOf(b.standing) ||
-        tones.indexOf(a.tone) - tones.indexOf(b.tone) ||
         rankOf(a) - rankOf(b) ||
+        compareTones(a.tone, b.tone) ||
         compareNames(a.name, b.name),
     );
 }
@@ -158,29 +160,54 @@ export function presentReport(site: ManagedSite | undefined): SiteReport | undef
   return site?.connected === true ? site.report : undefined;
 }
 
+/** Returns the failures at all sites, the worst first. */
+export function failuresOf(sites: readonly FleetSite[]): readonly Failure[] {
+  const byRank = new Map(sites.flatMap(({ failures }) => failures.map((one) => [one.rank, one])));
+  return [...byRank.values()].sort((a, b) => a.rank - b.rank);
+}
+
+export function headlineOfGroup([first, ...others]: Group<Failure>): Text {
+  if (others.length === 0) return first.headline;
+  return textOf('fleet.many', { kind: first.kind, count: others.length + 1 });
+}
+
+const also = (groups: readonly Group<Failure>[]): Text[] =>
+  groups.slice(0, maxAlso).map((group) => textOf('fleet.also', { text: headlineOfGroup(group) }));
+
+/** Returns the verdict that names the worst failure, and then further ones and the `rest`, or else its remedy. */
+export function judgeFailures(
+  failures: readonly Failure[],
+  ...rest: readonly Text[]
+): StatusVerdict | undefined {
+  const [first, ...further] = failureGroups(failures);
+  if (first === undefined) return undefined;
+  const [{ tone, site, remedy }] = first;
+  const detail = [...also(further), ...rest];
+  return {
+    tone,
+    headline: headlineOfGroup(first),
+    detail: detail.length > 0 || first.length > 1 ? detail : [remedy],
+    ...(first.length === 1 && { action: { do: 'site', site } }),
+    ...(tone === 'silent' && { action: { do: 'diagnose', site: '' } }),
+  };
+}
+
 /** Returns the verdict on the result of `fleetSites`. It is only good if every managed site says so itself. */
 export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
   const counted = sites.filter(({ standing }) => standing !== 'unmanaged');
   const [worst] = counted;
   if (worst === undefined)
     return { tone: 'off', headline: textOf('fleet.verdict.none'), detail: [] };
-  const failures = groupFailures(sites);
-  const [first, ...further] = failures;
+  const failures = failuresOf(sites);
   const others = counted.filter(
     ({ needsYou, failures: own }) => needsYou && !own.some(needsPerson),
   );
   const [other] = others;
-  const also = (groups: typeof failures): Text[] =>
-    groups.slice(0, maxAlso).map((group) => textOf('fleet.also', { text: headlineOfGroup(group) }));
-  if (first !== undefined && tones.indexOf(first[0].tone) <= tones.indexOf(other?.tone ?? 'good')) {
-    const rest = other && textOf('fleet.also-needs', { count: others.length, site: other.name });
-    const detail = [...also(further), ...(rest ? [rest] : [])];
-    return {
-      tone: first[0].tone,
-      headline: headlineOfGroup(first),
-      detail: detail.length > 0 || first.length > 1 ? detail : [first[0].remedy],
-    };
-  }
+  const rest = other
+    ? [textOf('fleet.also-needs', { count: others.length, site: other.name })]
+    : [];
+  const failing = judgeFailures(failures, ...rest);
+  if (failing && compareTones(failing.tone, other?.tone ?? 'good') <= 0) return failing;
   const total = counted.length;
   const groups = Map.groupBy(sites, ({ standing }) =>
     standing === 'missed' ? 'troubled' : standing,
@@ -198,7 +225,7 @@ export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
     return {
       tone: isAlarming(tone) ? tone : 'warn',
       headline,
-      detail: first ? also(failures) : detail,
+      detail: failing ? also(failureGroups(failures)) : detail,
     };
   // A site that is alone has no problem, but it is not in sync either.
   return {
@@ -207,23 +234,6 @@ export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
       worst.standing === 'well' && tone === 'off' ? textOf('fleet.verdict.quiet') : headline,
     detail,
   };
-}
-
-/** Gives each site that looks fine from here the state that it reports itself, if that is worse. */
-export function withReports(
-  sites: readonly SiteState[],
-  fleet: readonly FleetSite[],
-): readonly SiteState[] {
-  const byName = new Map(fleet.map((one) => [one.name, one]));
-  return sites.map((site) => {
-    const own = byName.get(site.name);
-    if (hasProblem(site) || (own?.standing !== 'troubled' && own?.standing !== 'paused'))
-      return site;
-    const tone = hasProblem(own) ? own.tone : 'warn';
-    const kind = tone === 'paused' ? 'paused-there' : tone === 'bad' ? 'error' : 'warning';
-    const text = textOf('fleet.reports', { verdict: own.text });
-    return { ...site, kind, tone, word: textOf(`health.site.word.${kind}`), text };
-  });
 }
 
 /** Returns the oldest version among the syncers of each site, as gossip has them. */
@@ -254,29 +264,19 @@ function ownSite(state: State): ManagedSite | undefined {
 }
 
 /** Members that no site follows are workstations. A name that is only in a report may be made up. */
-function sitesOfPool({ pool }: State, all: readonly ManagedSite[]): readonly string[] {
+function sitesOfPool(
+  { pool }: State,
+  all: readonly ManagedSite[],
+  own: ManagedSite | undefined,
+): readonly string[] {
   const followed = new Set<string>();
   // Each site lists all others, so there may be tens of thousands of entries.
   for (const { report } of all) {
     for (const { site, state } of report?.peers ?? []) if (state !== 'retired') followed.add(site);
   }
-  return pool?.sites.filter((name) => followed.has(name)) ?? [];
-}
-
-/** Whether the condition only repeats a failure. Each missing connection between two listed sites has one. */
-function isEffect(
-  condition: Condition,
-  listed: ReadonlySet<string>,
-  failures: ReadonlyMap<string, readonly Failure[]>,
-): boolean {
-  const { code, subject } = condition;
-  if (isAbsence(condition) || code === 'unknown-copies') return listed.has(subject);
-  const has = (...kinds: readonly Failure['kind'][]): boolean =>
-    failures.get(subject)?.some(({ kind }) => kinds.includes(kind)) === true;
-  if (code === 'peer-origin-unknown') return has('registry');
-  return (
-    (code === 'calls-down' || code === 'export-unread') &&
-    has('offline', 'stopped', 'link', 'handshake', 'requests')
+  const ours = own?.report?.peers.filter(({ state }) => state !== 'expelled') ?? [];
+  return [...(pool?.sites ?? []), ...ours.map(({ site }) => site)].filter((name) =>
+    followed.has(name),
   );
 }
 
@@ -286,15 +286,14 @@ function rankOf({ failures }: FleetSite): number {
   return failures[0]?.rank ?? Number.MAX_SAFE_INTEGER;
 }
 
-function toneOf(report: SiteReport | undefined): SiteTone {
-  return tones.find((tone) => tone === report?.verdict?.tone) ?? 'unknown';
-}
-
 function isAlarming(tone: SiteTone): boolean {
-  return tones.indexOf(tone) < tones.indexOf('unknown');
+  return compareTones(tone, 'unknown') < 0;
 }
 
 interface SiteFacts {
+  readonly name: string;
+  /** Whether its stream to this site is up. */
+  readonly isHeard: boolean;
   readonly managed: ManagedSite | undefined;
   readonly problems: readonly Condition[];
   /** The failures at this site. */
@@ -308,17 +307,20 @@ type Judgement = Pick<FleetSite, 'standing' | 'tone' | 'text'>;
 /** A site's own verdict may be about another site, so its own problem comes first here. */
 function judgeReport(report: SiteReport, { problems, own, cause }: SiteFacts): Judgement {
   const said = {
-    tone: toneOf(report),
+    tone: (report.verdict?.tone ?? 'unknown') as SiteTone,
     text: report.verdict?.headline ?? textOf('health.verdict.away'),
   };
   const failure = own.find(needsPerson);
   if (failure !== undefined)
     return { standing: 'troubled', tone: failure.tone, text: failure.state };
-  const isAffected = cause !== undefined || problems.length < report.conditions.length;
+  const isAboutFailure = said.text.key.startsWith('fleet.');
+  const isAffected =
+    cause !== undefined || isAboutFailure || problems.length < report.conditions.length;
   const problem = problems.find((one) => factsOf(one).effect !== 'delays');
   // A report leaves out absent sites first.
   const hasUnlisted = report.moreConditions > 0 && !report.conditions.some(isAbsence);
-  const isAboutProblem = isAffected ? ['bad', 'held'].includes(said.tone) : isAlarming(said.tone);
+  const isAboutProblem =
+    !isAboutFailure && (isAffected ? ['bad', 'held'].includes(said.tone) : isAlarming(said.tone));
   if (problem !== undefined && !isAboutProblem) {
     const text = warningHeadline(problem) ?? problem.text ?? said.text;
     return { standing: 'troubled', tone: problem.severity === 'error' ? 'bad' : 'warn', text };
@@ -341,12 +343,17 @@ function judgeReport(report: SiteReport, { problems, own, cause }: SiteFacts): J
   return { standing: said.tone === 'good' || said.tone === 'off' ? 'well' : 'busy', ...said };
 }
 
-function judgeSilence({ managed, own: [failure], cause }: SiteFacts): Judgement {
+function judgeSilence({ name, isHeard, managed, own: [failure], cause }: SiteFacts): Judgement {
   if (failure !== undefined) return { standing: 'missed', tone: failure.tone, text: failure.state };
-  if (managed === undefined)
+  const relay = cause?.isolated.includes(name) === true ? cause.site : undefined;
+  if (relay && isHeard)
+    return { standing: 'affected', tone: 'off', text: textOf('fleet.affected', { site: relay }) };
+  if (managed === undefined && relay === undefined)
     return { standing: 'unmanaged', tone: 'off', text: textOf('fleet.unmanaged') };
-  const text = cause?.site
-    ? textOf('fleet.behind', { site: cause.site })
-    : textOf('fleet.away', { was: managed.lastVerdict?.tone ?? 'unknown' });
+  const text = relay
+    ? textOf('fleet.behind', { site: relay })
+    : textOf(isHeard ? 'fleet.unreported' : 'fleet.away', {
+        was: managed?.lastVerdict?.tone ?? 'unknown',
+      });
   return { standing: 'unknown', tone: 'unknown', text };
 }

@@ -35,3 +35,10 @@ export const siteTones = {
 
 export type SiteKind = keyof typeof siteTones;
 export type SiteTone = (typeof siteTones)[SiteKind];
+
+const tones: readonly string[] = 'bad silent held warn unknown paused busy off good'.split(' ');
+
+/** Orders tones, the worst first. */
+export function compareTones(a: SiteTone, b: SiteTone): number {
+  return tones.indexOf(a) - tones.indexOf(b);
+}

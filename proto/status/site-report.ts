@@ -5,16 +5,17 @@ import { isAbsence } from './conditions.ts';
 import { textOf } from './health.ts';
 import { siteTones } from './site-kinds.ts';
 import { siteStates } from './site-state.ts';
-import { judgeStatus } from './verdict.ts';
+import { judgeStatus, type StatusVerdict } from './verdict.ts';
 
 const maxConditions = 20;
 const maxSyncers = 9;
 const maxPeers = 1_000;
 
-export function siteReport(state: State): SiteReport {
+/** `peers` has what the site observes, without causes, because a manager finds those from all reports. */
+export function siteReport(state: State, verdict?: StatusVerdict): SiteReport {
   const { identity, registry } = state;
   const sites = siteStates(state);
-  const { tone, headline, detail } = judgeStatus(state, sites);
+  const { tone, headline, detail } = verdict ?? judgeStatus(state, sites);
   const conditions = state.summary?.conditions ?? [];
   const problems = conditions.filter(({ severity }) => severity !== 'info');
   // In an outage, absent sites would displace the site's own problems, and `peers` lists them anyway.

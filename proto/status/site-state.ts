@@ -1,15 +1,17 @@
-// The state of each other site: the worst of its stream, its registry and its removals, in words. Every picture, table
-// and menu takes it from here, so that they agree.
+// The state of each other site and of both directions, as this site observes them: the worst of the stream, the registry
+// and the removals, in words. People see it through status.ts, which adds the causes.
 
 import type {
   Condition,
   Identity,
   Link,
+  Member,
   Peer,
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { having, preventsSync, factsOf } from './conditions.ts';
+import type { Failure } from './failures.ts';
 import { siteTones, type SiteKind, type SiteTone } from './site-kinds.ts';
 import { oldDelay, type OldDelay } from './delay.ts';
 import { isPausedReason, textArgument, textOf, type TextValue } from './health.ts';
@@ -40,6 +42,8 @@ export interface SiteState {
   readonly word: Text;
   /** With its figure or time: "Silent for 4 min 12 s". */
   readonly text: Text;
+  /** The failure elsewhere that cuts it off, if that is all that is wrong with it. */
+  readonly cause?: Failure;
   /** When the state began, if that is known. */
   readonly sinceMs: number | undefined;
   /** `undefined` for Go syncers in a closed pool, with which nothing is synchronised. */
@@ -101,6 +105,13 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       !peer.originReason.startsWith('unreachable');
     const arrives = isOpen && isCrossing && !isPaused && kind !== 'refused';
     const leaves = isOpen && (isWaiting || state.registry?.state === 'answering');
+    const gossiped = members.get(name) ?? [];
+    // Gossip may have lost a site with its relay, while the stream from its syncer goes on.
+    const listed = gossiped.map((one) =>
+      isConnected && (gossiped.length === 1 || one.name === peer.leader)
+        ? { ...one, status: 'alive' }
+        : one,
+    );
     return {
       name,
       kind,
@@ -109,7 +120,7 @@ export function siteStates(state: State, isOutdated = false): readonly SiteState
       text: values === undefined ? textOf(`health.site.word.${kind}`) : detailed(kind, values),
       sinceMs,
       peer,
-      syncers: syncersOf(members.get(name) ?? [], isConnected ? peer.leader : undefined),
+      syncers: syncersOf(listed, isConnected ? peer.leader : undefined),
       relay: relayOf(name),
       route: routeText({
         dialsOut: peer?.dialsOut,
@@ -156,6 +167,17 @@ export function ownSyncers({ identity, members }: State): readonly Syncer[] {
   const own = members?.members.filter(({ cluster }) => cluster === identity.cluster) ?? [];
   const listed = own.length > 0 ? own : [{ name: identity.node, status: 'alive' }];
   return syncersOf(listed, identity.leader);
+}
+
+/** Returns the status of a member of the pool. That gossip has lost it with its relay does not mean that it has failed. */
+export function memberState(
+  { name, cluster, status }: Member,
+  sites: readonly SiteState[],
+): string {
+  if (status !== 'failed') return status;
+  const site = sites.find((one) => one.name === cluster);
+  if (site?.syncers.some((one) => one.name === name && one.answers) === true) return 'alive';
+  return site?.cause === undefined ? status : 'unknown';
 }
 
 /** Whether a person should look at the site. Catching up ends by itself, and a short or announced stop was intended. */

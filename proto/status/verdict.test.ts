@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import type { State } from '../gen/syncer/control/v1/control.ts';
 import { renderText } from './health.ts';
 import { conditionOf, nowMs, peerOf, stateOf, type Situation } from './state.fixture.ts';
 import { createTranslator, locales } from '../text/translate.ts';
-import { judgeStatus } from './verdict.ts';
+import { statusOf } from './status.ts';
 import { conditionTable, type HealthCode } from './condition-table.ts';
 
+const judgeStatus = (state: State) => statusOf(state).verdict;
 const t = createTranslator('en');
 const [a, b, c] = [peerOf('a'), peerOf('b'), peerOf('c')];
-const silent = (name: string) => peerOf(name, { link: 'silent' });
+const silent = (name: string) => peerOf(name, { link: 'silent', sinceMs: nowMs });
 const left = (name: string) => peerOf(name, { link: 'left' });
 const codes = Object.keys(conditionTable) as HealthCode[];
 
@@ -21,8 +23,8 @@ describe('the verdict', () => {
     ['off | No other site is in the pool', {}],
     ['good | In sync with 1 site', { peers: [a] }],
     ['good | In sync with all 3 sites', { peers: [a, b, c] }],
-    ['good | In sync with 2 of 3 sites', { peers: [a, b, left('c')] }],
-    ['warn | In sync with 1 of 4 sites', { peers: [a, left('b'), left('c'), left('d')] }],
+    ['warn | c was stopped | site', { peers: [a, b, left('c')] }],
+    ['warn | 3 sites were stopped', { peers: [a, left('b'), left('c'), left('d')] }],
     [
       'good | In sync with both sites',
       { peers: [a, b, left('c')], conditions: [conditionOf('peer-expelled', 'c')] },
@@ -43,7 +45,7 @@ describe('the verdict', () => {
       },
     ],
     [
-      'warn | b and c have been stopped since 16:47 | site',
+      'warn | b was stopped at 16:47 | site',
       {
         peers: [a, { ...b, link: 'left' }, { ...c, link: 'left' }],
         conditions: [conditionOf('peer-stopped', 'b'), conditionOf('peer-stopped', 'c')],
@@ -63,12 +65,15 @@ describe('the verdict', () => {
       { peers: [silent('a'), { ...b, held: 180 }], conditions: [conditionOf('peer-silent', 'a')] },
     ],
     [
-      'silent | a is silent | diagnose',
+      'silent | a is offline since 16:47 | diagnose',
       { peers: [silent('a'), b], conditions: [conditionOf('peer-silent', 'a')] },
     ],
-    ['silent | 2 of 3 sites are silent | diagnose', { peers: [silent('a'), silent('b'), c] }],
     [
-      'silent | In sync with 1 of 3 sites | diagnose',
+      'silent | beijing is cut off from all sites since 16:52 | diagnose',
+      { peers: [silent('a'), silent('b')] },
+    ],
+    [
+      'silent | a is offline since 16:52 | diagnose',
       { peers: [silent('a'), { ...b, paused: true }, c] },
     ],
     [

@@ -1,10 +1,10 @@
-// The state of this site in one headline, with its cause or consequence and the one thing to do about it. The page, the
-// tray and the command line all show these words.
+// The state of this site in one headline, with its cause or consequence and the one thing to do about it. People see it
+// through status.ts.
 
 import type { Condition, Peer, State, Text } from '../gen/syncer/control/v1/control.ts';
 import { chooseAction, type Action } from './actions.ts';
-import { concerns, factsOf, having } from './conditions.ts';
-import type { SiteTone } from './site-kinds.ts';
+import { concerns, factsOf, faultHeadline, having } from './conditions.ts';
+import { compareTones, type SiteTone } from './site-kinds.ts';
 import { textArgument, textOf } from './health.ts';
 import { outageWords } from './outages.ts';
 import { hasProblem, isCounted, siteStates, worstFirst, type SiteState } from './site-state.ts';
@@ -18,9 +18,16 @@ export interface StatusVerdict {
   readonly action?: Action | undefined;
 }
 
-/** Returns the verdict. A service with nothing up comes first, except for what may be its cause or waits for a decision. */
-export function judgeStatus(state: State, sites = siteStates(state)): StatusVerdict {
-  const verdict = syncVerdict(state, sites);
+/**
+ * Returns the verdict. A service with nothing up comes first, except for what may be its cause or waits for a decision.
+ * `failing` is the verdict on the failures in the pool.
+ */
+export function judgeStatus(
+  state: State,
+  sites = siteStates(state),
+  failing?: StatusVerdict,
+): StatusVerdict {
+  const verdict = syncVerdict(state, sites, failing);
   const outages = outageWords(state.summary?.conditions ?? []);
   if (outages === undefined) return verdict;
   const { headline, named, only } = outages;
@@ -35,7 +42,11 @@ export function judgeStatus(state: State, sites = siteStates(state)): StatusVerd
 }
 
 /** First what stops this site, then what waits for a person, then what mends itself. */
-function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
+function syncVerdict(
+  state: State,
+  sites: readonly SiteState[],
+  failing: StatusVerdict | undefined,
+): StatusVerdict {
   const conditions = state.summary?.conditions ?? [];
   if (isWorkstation(state)) return workstationVerdict(conditions);
   const find = (code: string) => conditions.find((one) => one.code === code);
@@ -65,7 +76,8 @@ function syncVerdict(state: State, sites: readonly SiteState[]): StatusVerdict {
     const word = halt.code === 'withdrawn' ? 'withdrawn' : 'paused';
     return about(halt, 'paused', textOf(`health.verdict.${word}`, directionOf(halt)));
   }
-  return sitesVerdict(sites.filter(isCounted), conditions);
+  const observed = sitesVerdict(sites.filter(isCounted), conditions);
+  return failing && compareTones(failing.tone, observed.tone) <= 0 ? failing : observed;
 }
 
 /** It is never green, which would seem to be about the sites. */
@@ -89,10 +101,6 @@ function about(condition: Condition, tone: SiteTone, headline: Text): StatusVerd
     ...(action?.do === 'stop-waiting' ? [textOf('health.verdict.stop-waiting-detail')] : []),
   ];
   return { tone, headline, detail, action };
-}
-
-export function faultHeadline(condition: Condition): Text {
-  return textOf('health.verdict.fault', { topic: factsOf(condition).headline ?? 'other' });
 }
 
 /** Returns the headline of a warning that says more than how many sites are in sync. */
@@ -128,8 +136,7 @@ function sitesVerdict(
   const counts = { good: good.length, total: sites.length };
   const unhealthy = worstFirst(expected.filter(hasProblem));
   const [worst] = unhealthy;
-  if (worst !== undefined)
-    return problemVerdict(worst, unhealthy, counts, expected.length, conditions);
+  if (worst !== undefined) return problemVerdict(worst, unhealthy.length, counts, conditions);
   const error = conditions.find(({ severity }) => severity === 'error');
   if (error !== undefined) return about(error, 'bad', faultHeadline(error));
   const warnings = conditions.filter(({ severity }) => severity !== 'info');
@@ -147,28 +154,14 @@ function sitesVerdict(
     const key = good.length < sites.length ? 'health.sentence.partly' : 'health.verdict.warning';
     return about(warning, 'warn', textOf(key, counts));
   }
-  if (good.length < sites.length) return stoppedVerdict(sites, good.length);
+  if (good.length < sites.length)
+    return { tone: 'off', headline: textOf('health.sentence.partly', counts), detail: [] };
   if (sites.length === 0) {
     const detail = [textOf('health.verdict.alone-detail')];
     return { tone: 'off', headline: textOf('health.verdict.alone'), detail };
   }
   const headline = textOf('health.verdict.in-sync', { count: good.length });
   return { tone: 'good', headline, detail: inSyncDetail(good) };
-}
-
-/** A short stop of a site is maintenance. That of most sites is a warning at once, unless they have announced its end. */
-function stoppedVerdict(sites: readonly SiteState[], good: number): StatusVerdict {
-  const total = sites.length;
-  const unannounced = sites.filter(({ kind }) => kind === 'left').length;
-  const calm = good === 0 ? 'off' : 'good';
-  return {
-    tone: unannounced > Math.max(1, total / 2) ? 'warn' : calm,
-    headline:
-      good === 0
-        ? textOf('health.verdict.all-stopped')
-        : textOf('health.sentence.partly', { good, total }),
-    detail: [textOf('health.verdict.stopped-detail', { count: total - good })],
-  };
 }
 
 /** Whether the condition is why the site is in its state. Others about the same site, such as its clock, are not. */
@@ -190,23 +183,15 @@ export function siteHeadline(condition: Condition, sites: readonly SiteState[]):
   );
 }
 
-/** The time is that since when all of them have been stopped. */
-export function stoppedHeadline(stops: readonly Condition[]): Text {
-  const [site = '', second = ''] = stops.map(({ subject }) => subject);
-  const time = { atMs: Math.max(...stops.map(({ sinceMs = 0 }) => sinceMs)) };
-  return textOf('health.verdict.stopped', { site, second, more: stops.length - 1, time });
-}
-
 function problemVerdict(
   worst: SiteState,
-  unhealthy: readonly SiteState[],
+  unhealthy: number,
   counts: Readonly<Record<'good' | 'total', number>>,
-  running: number,
   conditions: readonly Condition[],
 ): StatusVerdict {
   const { name: site, tone, kind } = worst;
   const cause = conditions.find((one) => explains(one, worst));
-  if (cause !== undefined && unhealthy.length === 1 && (kind === 'error' || kind === 'warning')) {
+  if (cause !== undefined && unhealthy === 1 && (kind === 'error' || kind === 'warning')) {
     const headline =
       factsOf(cause).headline === undefined ? siteHeadline(cause, [worst]) : undefined;
     return about(cause, tone, headline ?? faultHeadline(cause));
@@ -218,28 +203,8 @@ function problemVerdict(
       ? { do: 'diagnose', site: '' }
       : { do: kind === 'paused' ? 'resume' : 'site', site: shown };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
-  if (kind === 'stopped') {
-    const stops = conditions.filter(having('siteState', 'stopped'));
-    if (stops.length > 2) {
-      const since = textOf('health.sentence.whole', { clauses: stoppedHeadline(stops) });
-      return { tone, headline: textOf('health.sentence.partly', counts), detail: [since] };
-    }
-    const texts = stops.flatMap(({ text }) => text ?? []);
-    return { tone, headline: stoppedHeadline(stops), detail: texts, action };
-  }
-  const silent = unhealthy.filter((one) => one.tone === 'silent');
-  if (tone === 'silent' && silent.length > 1) {
-    const values = {
-      count: silent.length,
-      total: counts.total,
-      all: String(silent.length === running),
-      copies: silent.reduce((sum, { peer }) => sum + (peer?.copies ?? 0), 0),
-    };
-    const headline = textOf('health.verdict.silent', values);
-    return { tone, headline, detail: [textOf('health.verdict.silent-detail', values)], action };
-  }
   const headline =
-    unhealthy.length === 1
+    unhealthy === 1
       ? textOf('health.verdict.site', {
           site,
           kind: kind.replaceAll('-', '_'),

@@ -1,6 +1,12 @@
 <!-- What happened here: folded into incidents and periods of changes, or entry by entry. -->
 <script lang="ts">
-  import { groupByCause } from '../../proto/status/causes.ts';
+  import {
+    concernsSite,
+    groupHistory,
+    groupIncidents,
+    isOpen,
+    listingOf,
+  } from '../../proto/status/incidents.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -15,11 +21,10 @@
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import Conditions from '../overview/Conditions.svelte';
-  import { openConditions } from '../overview/open-incidents.ts';
+  import { status } from '../lib/status.svelte.ts';
+  import IncidentList from '../overview/IncidentList.svelte';
   import { incidentColumns } from './entries.ts';
-  import { countRecent, groupIncidents } from './incident-groups.ts';
-  import { isOpen } from '../../proto/status/open-incident.ts';
+  import { countRecent } from './incident-words.ts';
   import IncidentEntry from './IncidentEntry.svelte';
   import LogView from './LogView.svelte';
   import MissingReplicas from './MissingReplicas.svelte';
@@ -46,20 +51,18 @@
       .filter(({ kind }) => view !== 'incidents' || (kind !== 'changes' && kind !== 'configured'))
       .sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.fromMs - a.fromMs),
   );
-  const groups = $derived(groupIncidents(listed));
+  const groups = $derived(groupHistory(listed, status.sites));
   const isConnected = $derived(daemonState.connection.state === 'connected');
   /** The same as on the overview. Not every condition has an entry in the history. */
   const open = $derived(
-    (daemonState.state === undefined ? [] : openConditions(daemonState.state)).filter(
-      ({ subject }) => cluster === '' || subject.split(', ').includes(cluster),
+    status.incidents.filter(
+      (one) => listingOf(one) !== 'usual' && (cluster === '' || concernsSite(one, cluster)),
     ),
   );
   const headline = $derived(
     all === undefined || !isConnected
       ? t('ui.page.activity')
-      : t('ui.activity.headline', {
-          count: groupByCause(open, daemonState.state?.peers?.peers).length,
-        }),
+      : t('ui.activity.headline', { count: groupIncidents(open).length }),
   );
 
   $effect(() => {
@@ -74,12 +77,12 @@
       {#if all === undefined}
         <Loading text={t('ui.loading.activity')} error={incidents.error} brief />
       {:else}
-        {t('ui.activity.recent', { count: countRecent(all, clock.daemonMs) })}
+        {t('ui.activity.recent', { count: countRecent(all, clock.daemonMs, status.sites) })}
       {/if}
     </p>
   {/snippet}
 
-  {#if isConnected && view !== 'log'}<Conditions conditions={open} />{/if}
+  {#if view !== 'log'}<IncidentList incidents={open} />{/if}
 
   <div class="tools">
     <Segmented

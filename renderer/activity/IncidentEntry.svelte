@@ -2,7 +2,7 @@
 <script lang="ts">
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { Group } from '../../proto/status/causes.ts';
+  import type { Group } from '../../proto/status/incidents.ts';
   import { renderSentence, textArgument } from '../../proto/status/health.ts';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';

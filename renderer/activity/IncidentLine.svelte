@@ -1,14 +1,12 @@
 <!-- One incident, or a group of them, in a line. What is over is grey. -->
 <script lang="ts">
-  import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { Group } from '../../proto/status/causes.ts';
+  import { isOpen, type Group, type Recorded } from '../../proto/status/incidents.ts';
   import Sign from '../components/Sign.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { describeGroup } from './incident-groups.ts';
-  import { isOpen } from '../../proto/status/open-incident.ts';
+  import { describeGroup } from './incident-words.ts';
 
-  const { group }: { group: Group<Incident> } = $props();
+  const { group }: { group: Group<Recorded> } = $props();
   const { tone, title, detail, when } = $derived(describeGroup(group, language.t, clock.todayMs));
 </script>
 

@@ -1,13 +1,14 @@
 <!-- The last incidents that are over. -->
 <script lang="ts">
+  import { groupHistory, isOpen } from '../../proto/status/incidents.ts';
   import Failed from '../components/Failed.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
-  import { countRecent, groupIncidents } from './incident-groups.ts';
-  import { isOpen } from '../../proto/status/open-incident.ts';
+  import { status } from '../lib/status.svelte.ts';
+  import { countRecent } from './incident-words.ts';
   import IncidentLine from './IncidentLine.svelte';
 
   interface Props {
@@ -24,7 +25,10 @@
   );
   const all = $derived(incidents.value?.incidents);
   const past = $derived(
-    groupIncidents((all ?? []).filter((incident) => !isOpen(incident))).slice(0, limit),
+    groupHistory(
+      (all ?? []).filter((one) => !isOpen(one)),
+      status.sites,
+    ).slice(0, limit),
   );
 
   $effect(() => {
@@ -32,7 +36,7 @@
     void incidents.refresh();
   });
   $effect(() => {
-    count = all && countRecent(all, clock.daemonMs);
+    count = all && countRecent(all, clock.daemonMs, status.sites);
   });
 </script>
 

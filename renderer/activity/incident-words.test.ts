@@ -3,9 +3,8 @@ import type { Incident } from '../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { belongsTo } from './entries.ts';
-import { countRecent } from './incident-groups.ts';
-import { isOpen } from '../../proto/status/open-incident.ts';
-import { describeIncident } from './incident-words.ts';
+import { isOpen } from '../../proto/status/incidents.ts';
+import { countRecent, describeIncident } from './incident-words.ts';
 
 const english = createTranslator('en');
 /** Local time, so that the texts are the same in every time zone. */

@@ -1,15 +1,22 @@
 // An incident as a row of a list: a sign, what happened, and what came of it. The daemon's sentence has all the facts.
 
 import type { Incident, Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { isOpen } from '../../proto/status/open-incident.ts';
 import {
   formatDuration,
   laterParameters,
   parametersOf,
   renderSentence,
-  textArgument,
   timeOfDay,
 } from '../../proto/status/health.ts';
+import {
+  groupHistory,
+  isOpen,
+  isTrouble,
+  nameSites,
+  type Group,
+  type Recorded,
+  type Relayed,
+} from '../../proto/status/incidents.ts';
 import type { MessageKey, MessageParameters, Translate } from '../../proto/text/translate.ts';
 import type { Tone } from '../components/tone.ts';
 
@@ -31,7 +38,7 @@ const tones = {
 } as const satisfies Record<string, Tone>;
 type Kind = keyof typeof tones;
 
-export interface IncidentWords {
+interface IncidentWords {
   readonly tone: Tone;
   readonly title: string;
   /** May be empty. */
@@ -39,13 +46,26 @@ export interface IncidentWords {
   readonly when: string;
 }
 
-/** Whether its site was expelled or renamed, and not stopped. */
-export function isOfEndedSite({ text: [head] }: Incident): boolean {
-  return textArgument(head, 'ended') === 'true';
+const dayMs = 86_400_000;
+
+/** Returns how many problems have ended within a day. */
+export function countRecent(all: readonly Incident[], nowMs: number, sites?: Relayed): number {
+  const recent = all.filter((one) => !isOpen(one) && nowMs - one.lastMs < dayMs && isTrouble(one));
+  return groupHistory(recent, sites).length;
 }
 
-export function isTrouble({ kind }: Incident): boolean {
-  return tones[kind as Kind] !== 'good';
+export function describeGroup(group: Group<Recorded>, t: Translate, nowMs: number): IncidentWords {
+  const effects = group.flatMap(({ cluster, isEffect }) => (isEffect ? cluster : []));
+  const first = group.reduce((a, b) => (b.fromMs < a.fromMs && !b.isEffect ? b : a));
+  const words = describeIncident(first, t, nowMs);
+  if (group.length === 1) return words;
+  if (effects.length > 0)
+    return { ...words, detail: t('ui.incident.effects', { names: nameSites(effects, t) }) };
+  const { kind } = first;
+  const title = t('ui.incident.group', { kind, count: group.length, open: isOpen(first) });
+  if (kind === 'leader') return { ...words, tone: 'warn', title, detail: '' };
+  const sites = group.map(({ cluster }) => cluster);
+  return { ...words, title, detail: nameSites(sites, t) };
 }
 
 export function describeIncident(incident: Incident, t: Translate, nowMs: number): IncidentWords {

@@ -3,8 +3,14 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { SvelteSet } from 'svelte/reactivity';
   import { restart } from '../../proto/actions/restart.ts';
-  import { judgeFleet, presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+  import {
+    failuresOf,
+    judgeFleet,
+    presentReport,
+    type FleetSite,
+  } from '../../proto/status/fleet.ts';
   import { renderText } from '../../proto/status/health.ts';
+  import { fleetIncidents, groupIncidents, listingOf } from '../../proto/status/incidents.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
@@ -20,18 +26,16 @@
   import { managedSites } from '../lib/managed-sites.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import { machineDialogs, machineMethods, machineVerbs } from '../machines/dialogs.svelte.ts';
-  import Conditions from '../overview/Conditions.svelte';
+  import IncidentList from '../overview/IncidentList.svelte';
   import VerdictSign from '../overview/VerdictSign.svelte';
   import { overallState } from '../shell/overall-state.ts';
-  import { passingOf } from '../shell/pinned-conditions.ts';
   import { stateText } from '../topology/site-words.ts';
   import ActionDialog from '../actions/ActionDialog.svelte';
-  import { fleet } from './fleet.svelte.ts';
+  import { fleet, status } from '../lib/status.svelte.ts';
   import FleetMap from './FleetMap.svelte';
   import FleetTable from './FleetTable.svelte';
   import GrantSteps from './GrantSteps.svelte';
-  import Incidents from './Incidents.svelte';
-  import type { Proposal } from './offers.ts';
+  import { offersFor, type Proposal } from './offers.ts';
   import RecoveryNotice from './RecoveryNotice.svelte';
   import { hubOf } from './reported-map.ts';
   import { registryKindOf } from './site-facts.ts';
@@ -45,12 +49,11 @@
   const waiting = $derived(sites.filter(({ managed }) => presentReport(managed)?.awaitsRestart));
   /** A workstation has no row and no overview, and its problem may be why nobody reports. */
   const ownProblems = $derived(
-    passingOf(daemonState.state?.summary?.conditions ?? []).filter(
-      ({ severity, code }) =>
-        severity !== 'info' &&
-        (code !== 'workstation-cut-off' || sites.every(({ failures }) => failures.length === 0)),
+    status.incidents.filter(
+      (one) => !one.failure && listingOf(one) !== 'pinned' && one.condition?.severity !== 'info',
     ),
   );
+  const incidents = $derived(fleetIncidents(sites, failuresOf(sites)));
 
   let windowWidth = $state(innerWidth);
   const hub = $derived(windowWidth >= 900 && sites.length > 1 ? hubOf(sites) : undefined);
@@ -139,10 +142,20 @@
     </Button>
   {/snippet}
 
-  {#if isKnown && isWorkstation(daemonState.state)}<Conditions conditions={ownProblems} />{/if}
+  {#if isKnown && isWorkstation(daemonState.state)}<IncidentList incidents={ownProblems} />{/if}
   <RecoveryNotice />
   {#if sites.length > 0}
-    <Incidents {sites} {propose} />
+    {#if incidents.length > 0}
+      <section class="section" aria-labelledby="incidents">
+        <div class="row">
+          <h2 id="incidents">{t('ui.overview.incidents')}</h2>
+          <span class="quiet">
+            {t('ui.overview.incident-counts', { open: groupIncidents(incidents).length, past: 0 })}
+          </span>
+        </div>
+        <IncidentList {incidents} offers={(incident) => offersFor(incident, propose)} />
+      </section>
+    {/if}
     {#if hub !== undefined && showsMap}<FleetMap {sites} {hub} />{/if}
     <div class="tools">
       <FilterBox

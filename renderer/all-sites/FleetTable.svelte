@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { SvelteSet } from 'svelte/reactivity';
   import type { FleetSite } from '../../proto/status/fleet.ts';
+  import { fleetIncidents, groupIncidents } from '../../proto/status/incidents.ts';
   import Button from '../components/Button.svelte';
   import KindMark from '../components/KindMark.svelte';
   import Sign from '../components/Sign.svelte';
@@ -11,12 +12,10 @@
   import { access } from '../lib/access.svelte.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
-  import { rank } from '../overview/open-incidents.ts';
   import { stateText } from '../topology/site-words.ts';
-  import FailureButton from './FailureButton.svelte';
   import RemedyButton from './RemedyButton.svelte';
   import Seen from './Seen.svelte';
-  import { hrefOf, registryKindOf, seenOf, syncersAt } from './site-facts.ts';
+  import { hrefOf, registryKindOf, syncersAt } from './site-facts.ts';
   import Version from './Version.svelte';
 
   interface Props {
@@ -36,7 +35,7 @@
       registry: registryKindOf,
       syncers: (site) => syncersAt(site).length,
       version: ({ version }) => version,
-      seen: (site) => (seenOf(site) === 'now' ? Infinity : seenOf(site)),
+      seen: ({ seen }) => (seen === 'now' ? Infinity : seen),
     }),
   );
 
@@ -121,14 +120,13 @@
         <td class="wide second">
           <Version {version} {isBehind} {isOnTrial} />
         </td>
-        <td class="wide"><Seen at={seenOf(site)} /></td>
+        <td class="wide"><Seen at={site.seen} /></td>
         <td class="roomy numeric">
           {#if failure !== undefined && (managed?.connected !== true || !['registry', 'paused'].includes(failure.kind))}
-            <FailureButton {failure} />
+            <RemedyButton incident={{ failure }} />
           {:else if standing === 'troubled' || standing === 'paused'}
             <RemedyButton
-              {site}
-              condition={site.problems.toSorted((a, b) => rank(a) - rank(b))[0]}
+              incident={groupIncidents(fleetIncidents([site], []))[0]?.[0] ?? { at: site }}
             />
           {:else if managed === undefined}
             <Button size="low" kind="quiet" onclick={onexplain}>

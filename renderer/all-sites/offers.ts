@@ -6,7 +6,7 @@ import { decideHeld } from '../../proto/actions/held.ts';
 import { retire } from '../../proto/actions/retire.ts';
 import { dismissUpgrade } from '../../proto/actions/upgrade.ts';
 import { textArgument } from '../../proto/status/health.ts';
-import { heldOrigins } from '../../proto/status/fleet-incidents.ts';
+import { heldOrigins, type OpenIncident } from '../../proto/status/incidents.ts';
 import { isAbsence } from '../../proto/status/conditions.ts';
 import type { FleetSite } from '../../proto/status/fleet.ts';
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -15,7 +15,7 @@ import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { language } from '../lib/language.svelte.ts';
 import { managedSites } from '../lib/managed-sites.svelte.ts';
 import { machineOffers } from '../machines/dialogs.svelte.ts';
-import { fleet } from './fleet.svelte.ts';
+import { fleet } from '../lib/status.svelte.ts';
 
 export interface Proposal {
   readonly action: AnyAction;
@@ -46,12 +46,7 @@ export function holds({ managed, problems }: FleetSite, origin: string): boolean
   );
 }
 
-/** `own` stands for this machine in the window of another site, where the list of all sites lacks it. */
-export function heldOffers(
-  origin: string,
-  propose: Propose,
-  own: readonly FleetSite[] = [],
-): readonly MenuItem[] {
+export function heldOffers(origin: string, propose: Propose): readonly MenuItem[] {
   return (['keep', 'approve'] as const).map((does) => ({
     text: t(`ui.many.${does}.offer`, { origin }),
     does,
@@ -59,7 +54,7 @@ export function heldOffers(
     onselect: () =>
       propose({
         action: decideHeld({ method: does, of: { origin, service: '' } }),
-        sites: [...own, ...sitesWhere((site) => holds(site, origin), origin)],
+        sites: sitesWhere((site) => holds(site, origin), origin),
       }),
   }));
 }
@@ -74,15 +69,21 @@ function retireOffer(site: string, propose: Propose): MenuItem {
 }
 
 /** A member that is only retired would still be missed. */
-export function goneOffers(site: string, propose: Propose): readonly MenuItem[] {
+function goneOffers(site: string, propose: Propose): readonly MenuItem[] {
   const { sites = [], expelled = [] } = daemonState.state?.pool ?? {};
   return [...sites, ...expelled].includes(site)
     ? machineOffers(site)
     : [retireOffer(site, propose)];
 }
 
-/** Returns what can be decided about a condition, wherever it is reported. */
-export function offersFor(condition: Condition, propose: Propose): readonly MenuItem[] {
+/** Returns what can be decided about an incident, wherever it is reported. */
+export function offersFor(
+  { failure, condition }: OpenIncident,
+  propose: Propose,
+): readonly MenuItem[] {
+  if (failure?.kind === 'offline' || failure?.kind === 'stopped')
+    return goneOffers(failure.site, propose);
+  if (condition === undefined) return [];
   const { code, subject } = condition;
   if (code === 'held-removals')
     return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));

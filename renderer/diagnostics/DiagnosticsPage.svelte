@@ -6,7 +6,6 @@
   import { checkTitle } from '../../proto/status/checks.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { renderText } from '../../proto/status/health.ts';
-  import { siteStates } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import type { ExportColumn } from '../components/export-list.ts';
   import ExportMenu from '../components/ExportMenu.svelte';
@@ -15,10 +14,11 @@
   import VerdictSign from '../overview/VerdictSign.svelte';
   import { getHost } from '../lib/context.ts';
   import { copyText } from '../lib/copy-text.ts';
-  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatTime } from '../lib/format.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { status } from '../lib/status.svelte.ts';
   import { isCutOff } from '../site/cut-off.ts';
   import Impact from '../site/Impact.svelte';
   import CheckGroup from './CheckGroup.svelte';
@@ -37,10 +37,7 @@
   /** Each card asks the registry and tries addresses. The checks of further sites link to their pages. */
   const maxCutOff = 3;
   const cutOff = $derived(
-    (daemonState.state
-      ? siteStates(daemonState.state, daemonState.connection.state !== 'connected')
-      : []
-    )
+    status.sites
       .filter((site) => isCutOff(site) && (site.peer?.copies ?? 0) > 0)
       .sort((a, b) => (b.peer?.copies ?? 0) - (a.peer?.copies ?? 0))
       .slice(0, maxCutOff),
@@ -58,7 +55,7 @@
   const columns = (): readonly ExportColumn<Result>[] => [
     { id: 'id', title: t('ui.diagnostics.column.id'), value: ({ id }) => id },
     { id: 'check', title: t('ui.diagnostics.column.check'), value: ({ id }) => checkTitle(id, t) },
-    { id: 'status', title: t('ui.diagnostics.column.status'), value: ({ status }) => status },
+    { id: 'status', title: t('ui.diagnostics.column.status'), value: (one) => one.status },
     { id: 'finding', title: t('ui.diagnostics.column.finding'), value: ({ text }) => say(text) },
     { id: 'remedy', title: t('ui.diagnostics.remedy'), value: ({ remedy }) => say(remedy) },
     { id: 'time', title: t('ui.logs.time'), value: ({ atMs }) => new Date(atMs) },

@@ -24,8 +24,8 @@
   import { carryOut } from '../lib/order.ts';
   import { processState } from '../lib/process-state.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
-  import { overallState } from '../shell/overall-state.ts';
+  import { stateLabel } from '../lib/labels.ts';
+  import { briefVerdict } from '../shell/overall-state.ts';
   import { fieldsText } from './fields.ts';
   import { levels, LogTail, type KeptLine } from './log-tail.svelte.ts';
   import LogRow from './LogRow.svelte';
@@ -110,7 +110,7 @@
     {:else if pause !== undefined}
       <StateBadge chip tone="paused" word={stateLabel('paused')} />
     {:else if isAway}
-      <StateBadge chip tone={toneOf(overallState())} word={stateLabel(overallState())} />
+      <StateBadge chip {...briefVerdict(t)} />
     {:else}
       <StateBadge chip tone="busy" word={t('ui.logs.is-live')} />
     {/if}

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { isRole } from '../../proto/control/roles.ts';
   import { access } from '../lib/access.svelte.ts';
-  import { daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { language } from '../lib/language.svelte.ts';
   import { manager, ownSite, shownPlace } from './names.ts';
@@ -14,9 +14,12 @@
     connection.state === 'lost' && connection.error?.code === 'manage.refused',
   );
 
+  /** The manager's own connections count towards the causes, and a stream of them would hold a further connection. */
+  const refreshMs = 3_000;
+  const occasion = $derived(Math.floor(clock.daemonMs / refreshMs));
   $effect(() => {
-    dependOn(connection);
-    if (manager.value === undefined) void manager.refresh();
+    dependOn(connection, occasion);
+    void manager.refresh();
   });
 </script>
 

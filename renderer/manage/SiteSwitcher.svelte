@@ -8,13 +8,17 @@
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { recall, remember } from '../lib/remember.ts';
-  import { isShown } from '../lib/target.ts';
+  import { isShown, target } from '../lib/target.ts';
   import { briefVerdict } from '../shell/overall-state.ts';
-  import { siteChoices, switchTo } from './choices.ts';
-  import { shownPlace } from './names.ts';
+  import { siteChoices, stateOf, switchTo } from './choices.ts';
+  import { shownPlace, shownSite } from './names.ts';
 
   const { t } = language;
-  const verdict = $derived(briefVerdict(t));
+  const verdict = $derived.by(() => {
+    const { tone, hint: word } = stateOf(shownSite());
+    const isKnown = tone !== undefined && (target !== undefined || tone !== 'unknown');
+    return isKnown ? { tone, word } : briefVerdict(t);
+  });
   let button = $state<HTMLElement>();
   let isOpen = $state(false);
   let text = $state('');
@@ -48,7 +52,7 @@
   <Sign tone={verdict.tone} />
   <span class="label words">
     <b class="truncate">{shownPlace()}</b>
-    <span class="small second truncate">{verdict.word}</span>
+    <span class="small second truncate" title={verdict.word}>{verdict.word}</span>
   </span>
   <span class="label row quiet"><ChevronsUpDown size={14} /></span>
 </button>

@@ -2,13 +2,14 @@
 
 import type { Target } from '../../proto/control/transport.ts';
 import type { ManagedSite } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText } from '../../proto/status/health.ts';
 import type { Tone } from '../components/tone.ts';
 import { stateLabel } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { managedSites } from '../lib/managed-sites.svelte.ts';
 import { formatRouteAt, pages, router } from '../lib/router.svelte.ts';
+import { fleet } from '../lib/status.svelte.ts';
 import { isShown } from '../lib/target.ts';
+import { stateText } from '../topology/site-words.ts';
 import { isManaging, ownSite } from './names.ts';
 
 export interface SiteChoice {
@@ -20,14 +21,20 @@ export interface SiteChoice {
 
 export function siteChoices(): readonly SiteChoice[] {
   if (!isManaging()) return [];
-  const own = { at: undefined, name: ownSite(), hint: language.t('ui.manage.own') };
+  const hint = language.t('ui.manage.own');
+  const own = { at: undefined, name: ownSite(), ...stateOf(ownSite()), hint };
   return [own, ...managedSites.sites.flatMap(choicesAt)];
 }
 
+/** As in the list of all sites, which lacks a workstation. */
+export function stateOf(name: string): Pick<SiteChoice, 'hint' | 'tone'> {
+  const site = fleet.get(name);
+  return site === undefined ? { hint: '' } : { hint: stateText(site), tone: site.tone };
+}
+
 function choicesAt({ name: site, connected, report }: ManagedSite): readonly SiteChoice[] {
-  const { verdict, syncers = [] } = report ?? {};
-  const hint = verdict?.headline ? renderText(verdict.headline, language.t, Date.now()) : '';
-  const whole = { at: { site }, name: site, hint, tone: (verdict?.tone ?? 'unknown') as Tone };
+  const { syncers = [] } = report ?? {};
+  const whole = { at: { site }, name: site, ...stateOf(site) };
   if (!connected || syncers.length < 2) return [whole];
   const machines = syncers.map(({ node, status, leader }) => ({
     at: { site, node },

@@ -6,12 +6,12 @@ import { managedSites } from '../lib/managed-sites.svelte.ts';
 import { Resource } from '../lib/resource.svelte.ts';
 import { target } from '../lib/target.ts';
 
-/** Only loaded while a managed site is shown. */
-export const manager = new Resource(() => daemonAt(undefined).cluster({}));
+/** The state of the page's own daemon. Only loaded while a managed site is shown. */
+export const manager = new Resource(() => daemonAt(undefined).state({}));
 
 /** The site of the page's own daemon; empty until it is known. */
 export function ownSite(): string {
-  return (target === undefined ? daemonState.state?.identity : manager.value)?.cluster ?? '';
+  return (target === undefined ? daemonState.state : manager.value)?.identity?.cluster ?? '';
 }
 
 export function shownSite(): string {

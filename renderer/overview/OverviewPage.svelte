@@ -3,30 +3,26 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { answerText, causeText, lossText } from '../../proto/control/held-facts.ts';
   import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { groupByCause } from '../../proto/status/causes.ts';
   import { renderText } from '../../proto/status/health.ts';
-  import { siteStates } from '../../proto/status/site-state.ts';
-  import { judgeStatus } from '../../proto/status/verdict.ts';
+  import { groupIncidents, listingOf } from '../../proto/status/incidents.ts';
   import PastIncidents from '../activity/PastIncidents.svelte';
-  import ElsewhereNotice from '../all-sites/ElsewhereNotice.svelte';
   import Button from '../components/Button.svelte';
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
   import { getHost } from '../lib/context.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
-  import { keeping } from '../lib/keep-equal.ts';
   import { toneOf } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
+  import { fleet, status } from '../lib/status.svelte.ts';
   import { overallState } from '../shell/overall-state.ts';
   import PauseMenu from '../site/PauseMenu.svelte';
   import InviteDialog from '../sites/InviteDialog.svelte';
   import { openInvitation } from '../sites/open-invitation.ts';
   import ActionButton from './ActionButton.svelte';
-  import Conditions from './Conditions.svelte';
-  import { openConditions } from './open-incidents.ts';
+  import IncidentList from './IncidentList.svelte';
   import PoolCard from './PoolCard.svelte';
   import VerdictSign from './VerdictSign.svelte';
 
@@ -34,15 +30,10 @@
   const { daemon } = getHost();
   const pool = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
-  const sites = $derived.by(
-    keeping(() => (pool === undefined ? [] : siteStates(pool, isOutdated))),
-  );
-  const verdict = $derived.by(
-    keeping(() => (pool === undefined || isOutdated ? undefined : judgeStatus(pool, sites))),
-  );
-  const conditions = $derived(pool === undefined ? [] : openConditions(pool));
-  const openCount = $derived(groupByCause(conditions, pool?.peers?.peers).length);
-  const hasOpen = $derived(!isOutdated && conditions.length > 0);
+  const { sites } = $derived(status);
+  const verdict = $derived(isOutdated ? undefined : status.current?.verdict);
+  const open = $derived(status.incidents.filter((one) => listingOf(one) !== 'usual'));
+  const hasOpen = $derived(open.length > 0);
   let isInviting = $state(false);
   let pastCount = $state<number | undefined>();
 
@@ -64,7 +55,7 @@
   });
   /** The incidents stand directly below the verdict, which need not repeat them. */
   const isListed = (text: Text): boolean =>
-    conditions.some((one) => JSON.stringify(one.text) === JSON.stringify(text));
+    open.some(({ condition }) => JSON.stringify(condition?.text) === JSON.stringify(text));
   const detail = $derived(
     verdict?.tone === 'held' && heldSite !== undefined
       ? [causeText(heldSite)]
@@ -79,18 +70,19 @@
       <span class="quiet">
         {isOutdated
           ? t('ui.overview.unknown')
-          : t('ui.overview.incident-counts', { open: openCount, past: pastCount ?? 0 })}
+          : t('ui.overview.incident-counts', {
+              open: groupIncidents(open).length,
+              past: pastCount ?? 0,
+            })}
       </span>
       <a class="small end" href={formatRoute({ page: 'activity', query: {} })}>
         {t('ui.overview.all-events')}
       </a>
     </div>
-    {#if !isOutdated}
-      <Conditions
-        {conditions}
-        heldFacts={heldSite === undefined ? [] : [lossText(heldSite), answerText(heldSite)]}
-      />
-    {/if}
+    <IncidentList
+      incidents={open}
+      heldFacts={heldSite === undefined ? [] : [lossText(heldSite), answerText(heldSite)]}
+    />
     <PastIncidents limit={hasOpen ? 0 : 3} bind:count={pastCount} />
   </section>
 {/snippet}
@@ -113,6 +105,11 @@
   {/snippet}
   {#snippet actions()}
     {#if verdict !== undefined}
+      {#if fleet.sites.some(({ isOwn, needsYou }) => needsYou && !isOwn)}
+        <Button href="#/all-sites" size={verdict.action === undefined ? 'normal' : 'high'}>
+          {t('ui.page.all-sites')}
+        </Button>
+      {/if}
       {#if pool?.figures?.pausedAll !== true}
         <PauseMenu
           site=""
@@ -142,7 +139,6 @@
   {/snippet}
 
   {#if pool !== undefined}
-    <ElsewhereNotice />
     {#if hasOpen}{@render incidents()}{/if}
     <PoolCard
       {pool}

@@ -2,14 +2,12 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { withReports } from '../../proto/status/fleet.ts';
   import {
     hasProblem,
     ownSyncers,
     worstFirst,
     type SiteState,
   } from '../../proto/status/site-state.ts';
-  import { fleet } from '../all-sites/fleet.svelte.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import { keeping } from '../lib/keep-equal.ts';
@@ -37,7 +35,6 @@
   let width = $state(0);
   const isNarrow = $derived(windowWidth < 900);
   const isTable = $derived(isNarrow || router.get('view') === 'table');
-  const reported = $derived(withReports(sites, fleet.sites));
   // Times change with every heartbeat, and the picture shows none. Without them, most sites stay the same.
   const timeless = {
     lastHeardMs: undefined,
@@ -48,14 +45,14 @@
   };
   const drawn = $derived.by(
     keeping(() =>
-      reported.map((site) => ({ ...site, peer: site.peer && { ...site.peer, ...timeless } })),
+      sites.map((site) => ({ ...site, peer: site.peer && { ...site.peer, ...timeless } })),
     ),
   );
   // Figures change with every heartbeat, but places only with these.
   const places = $derived.by(
     keeping(() => ({
       sites: sites.map(({ name, relay }) => ({ name, relay })),
-      unhealthy: isOutdated ? [] : worstFirst(reported.filter(hasProblem)).map(({ name }) => name),
+      unhealthy: isOutdated ? [] : worstFirst(sites.filter(hasProblem)).map(({ name }) => name),
       hasReplicas: pool.identity?.oneMayFail !== undefined,
     })),
   );
@@ -111,7 +108,7 @@
   <div bind:clientWidth={width}>
     <Figures state={pool} {sites} {isOutdated} />
     {#if isTable}
-      <TopologyTable state={pool} sites={reported} {isOutdated} />
+      <TopologyTable state={pool} {sites} {isOutdated} />
       {#if sites.length === 0}<div class="vacancy tools">{@render invitation()}</div>{/if}
     {:else if width > 0}
       <Topology state={pool} sites={drawn} {layout} {isOutdated} {invitation} />

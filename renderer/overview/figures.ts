@@ -6,7 +6,9 @@ import { worstFirst, type Direction, type SiteState } from '../../proto/status/s
 /** Returns how many sites are in each state other than in sync, the worst first. */
 export function countsByTone(sites: readonly SiteState[]) {
   const others = worstFirst(sites.filter(({ kind }) => kind !== 'in-sync'));
-  const groups = Map.groupBy(others, ({ tone }) => (tone === 'bad' ? 'warn' : tone));
+  const groups = Map.groupBy(others, ({ kind, tone }) =>
+    kind === 'left' || kind === 'stopped' ? 'off' : tone === 'bad' ? 'warn' : tone,
+  );
   return [...groups].map(([tone, some]) => ({ tone, count: some.length }));
 }
 

@@ -3,7 +3,7 @@
   import type { SiteNames } from '../../proto/gen/syncer/control/v1/service.ts';
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import { renderText } from '../../proto/status/health.ts';
-  import { compareNames, siteStates } from '../../proto/status/site-state.ts';
+  import { compareNames } from '../../proto/status/site-state.ts';
   import type { MessageKey } from '../../proto/text/translate.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
@@ -15,6 +15,7 @@
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
+  import { status } from '../lib/status.svelte.ts';
   import SharingDialog from '../rules/SharingDialog.svelte';
   import Cell from '../services/Cell.svelte';
   import { cellAt, cellText, sharingsOf, sourceGroups, type Sharing } from '../services/cells.ts';
@@ -29,9 +30,6 @@
 
   const current = $derived(daemonState.state);
   const own = $derived(current?.identity?.cluster ?? '');
-  const states = $derived(
-    current === undefined ? [] : siteStates(current, daemonState.connection.state === 'lost'),
-  );
   const marked = $derived(router.get('site'));
   const formerAt = (site: string) => row.former?.homes.find((home) => home.site === site);
   const rankOf = (site: string): number =>
@@ -87,7 +85,7 @@
           {@const cell = cellAt(row, site)}
           {@const former = formerAt(site)}
           {@const groups = sourceGroups(cell)}
-          {@const peer = states.find(({ name }) => name === site)}
+          {@const peer = status.sites.find(({ name }) => name === site)}
           {@const registry =
             (site === own ? current?.registry?.kind : peer?.peer?.registryKind) ?? ''}
           {@const there = names.find((each) => each.site === site)?.names}

@@ -7,7 +7,6 @@
     ServiceMatrix,
     ServiceMatrixRequest,
   } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-  import { siteStates } from '../../proto/status/site-state.ts';
   import Choice from '../components/Choice.svelte';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
@@ -27,6 +26,7 @@
   import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
+  import { status } from '../lib/status.svelte.ts';
   import { exportColumns } from './cells.ts';
   import CellSign from './CellSign.svelte';
   import { groupsOf } from './matrix-layout.ts';
@@ -68,10 +68,7 @@
   const apps = $derived.by(keeping(() => [...new Set(['', ...(matrix?.apps ?? []), filter.app])]));
 
   const isLost = $derived(daemonState.connection.state === 'lost');
-  const states = $derived.by(() => {
-    const all = daemonState.state === undefined ? [] : siteStates(daemonState.state, isLost);
-    return new Map(all.map((site) => [site.name, site]));
-  });
+  const states = $derived(new Map(status.sites.map((site) => [site.name, site])));
   const sites = $derived.by(keeping(() => matrix?.sites ?? []));
   const healths = $derived(matrix?.healths);
   const verdict = $derived.by(() => {
@@ -84,8 +81,10 @@
   });
 
   function silentForMs(site: string): number | undefined {
-    const { kind, sinceMs } = states.get(site) ?? {};
-    return kind === 'silent' && sinceMs !== undefined ? clock.daemonMs - sinceMs : undefined;
+    const { kind, sinceMs, cause } = states.get(site) ?? {};
+    return kind === 'silent' && !cause && sinceMs !== undefined
+      ? clock.daemonMs - sinceMs
+      : undefined;
   }
 
   async function load(request: ServiceMatrixRequest): Promise<ServiceMatrix> {

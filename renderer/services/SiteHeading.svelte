@@ -32,7 +32,7 @@
     <Sign tone={state.tone} size={12} />
     <span class="truncate">
       {renderText(state.word, t, 0)}
-      {#if state.kind === 'silent' && state.sinceMs !== undefined}
+      {#if state.tone === 'silent' && state.sinceMs !== undefined}
         {formatBriefly(clock.daemonMs - state.sinceMs, t)}
       {/if}
     </span>

@@ -1,8 +1,8 @@
 <!-- Conditions that need a person, shown on every page until resolved, each with a button. -->
 <script lang="ts">
   import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { renderText } from '../../proto/status/health.ts';
   import { having } from '../../proto/status/conditions.ts';
+  import { renderText } from '../../proto/status/health.ts';
   import Button from '../components/Button.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { getHost } from '../lib/context.ts';
@@ -17,7 +17,6 @@
   import { changeWatch } from '../settings/change-watch.svelte.ts';
   import HealthWatch from '../settings/HealthWatch.svelte';
   import RulesDue from './RulesDue.svelte';
-  import { pinnedConditions } from './pinned-conditions.ts';
 
   /** The page lists the conditions itself. */
   const { isListed }: { isListed: boolean } = $props();
@@ -27,7 +26,7 @@
   const atOnce = 3;
   const pinned = $derived(
     daemonState.connection.state === 'connected'
-      ? pinnedConditions(daemonState.state?.summary?.conditions ?? [])
+      ? (daemonState.state?.summary?.conditions ?? []).filter(having('listing', 'pinned'))
       : [],
   );
 

@@ -1,9 +1,7 @@
 // The overall state in one word. Without a connection, the state of the connection is used instead.
 
 import type { Overall } from '../../proto/status/health.ts';
-import { siteStates } from '../../proto/status/site-state.ts';
 import type { Translate } from '../../proto/text/translate.ts';
-import { judgeStatus } from '../../proto/status/verdict.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 import type { Tone } from '../components/tone.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
@@ -12,6 +10,7 @@ import { formatTime } from '../lib/format.ts';
 import { stateLabel, toneOf } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { processState } from '../lib/process-state.svelte.ts';
+import { status } from '../lib/status.svelte.ts';
 import { target } from '../lib/target.ts';
 import { describeSilence } from '../manage/silence.ts';
 
@@ -40,21 +39,18 @@ export function overallState(): OverallState {
 export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word: string } {
   const overall = overallState();
   const { state, connection } = daemonState;
-  if (state === undefined || connection.state !== 'connected') {
+  if (status.current === undefined || connection.state !== 'connected') {
     return { tone: toneOf(overall), word: stateLabel(overall) };
   }
-  const sites = siteStates(state);
-  const { tone } = judgeStatus(state, sites);
-  const silent = sites.filter((site) => site.tone === 'silent').length;
+  const { tone } = status.current.own;
   if (tone === 'off' && isWorkstation(state)) return { tone, word: t('ui.manage.workstation') };
-  if (tone === 'held') return { tone, word: t('ui.app.needs-you') };
-  if (tone === 'silent' && silent > 0) return { tone, word: t('ui.app.silent', { count: silent }) };
+  if (tone === 'held' || tone === 'silent') return { tone, word: t('ui.app.needs-you') };
   const words: Partial<Record<Tone, string>> = {
     good: 'in-sync',
     busy: overall === 'starting' ? overall : 'catching-up',
     paused: 'paused',
     unknown: 'unknown',
-    off: 'alone',
+    off: status.sites.length === 0 ? 'alone' : 'degraded',
   };
   return { tone, word: stateLabel(words[tone] ?? 'degraded') };
 }

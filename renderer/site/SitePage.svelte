@@ -1,10 +1,7 @@
 <!-- One site, another or this one: its state over time, both directions, and what its failure would cost. -->
 <script lang="ts">
   import { formatDuration, renderText } from '../../proto/status/health.ts';
-  import { withReports } from '../../proto/status/fleet.ts';
-  import { siteStates } from '../../proto/status/site-state.ts';
-  import { fleet } from '../all-sites/fleet.svelte.ts';
-  import OwnReport from '../all-sites/OwnReport.svelte';
+  import { concernsSite, fleetIncidents, listingOf } from '../../proto/status/incidents.ts';
   import SiteCalls from '../calls/SiteCalls.svelte';
   import { callsWith } from '../calls/view.ts';
   import Button from '../components/Button.svelte';
@@ -19,13 +16,13 @@
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { goSites } from '../lib/go-sites.ts';
-  import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
-  import Conditions from '../overview/Conditions.svelte';
+  import { fleet, status } from '../lib/status.svelte.ts';
+  import IncidentList from '../overview/IncidentList.svelte';
   import ReplicasCard from '../replicas/ReplicasCard.svelte';
-  import { passingOf } from '../shell/pinned-conditions.ts';
   import MemberTable from '../sites/MemberTable.svelte';
   import Chart from './Chart.svelte';
   import { isCutOff } from './cut-off.ts';
@@ -48,16 +45,24 @@
   const own = $derived(current?.identity?.cluster ?? '');
   const name = $derived(router.get('name') || own);
   const isOwn = $derived(name === own);
-  const site = $derived(
-    current &&
-      withReports(siteStates(current, isOutdated), fleet.sites).find((one) => one.name === name),
-  );
+  const site = $derived(status.sites.find((one) => one.name === name));
+  /** This site has its state in the list of all sites. */
+  const shown = $derived(site ?? (isOutdated ? undefined : fleet.get(name)));
   const isKnown = $derived(current !== undefined && (isOwn || site !== undefined));
-  const overall = $derived(isOutdated ? 'unknown' : (current?.summary?.overall ?? 'unknown'));
   const problems = $derived(
-    passingOf(isOutdated ? [] : (current?.summary?.conditions ?? [])).filter((one) =>
+    status.incidents.filter((one) => {
+      if (listingOf(one) === 'pinned') return false;
+      if (one.failure || !one.condition) return concernsSite(one, name);
       // The card with the rule says the same as `private-copies`.
-      isOwn ? isOfOwnSite(one) : one.subject === name && one.code !== 'private-copies',
+      const { code, subject } = one.condition;
+      return isOwn ? isOfOwnSite(one.condition) : subject === name && code !== 'private-copies';
+    }),
+  );
+  /** What another site says of itself, if this machine manages it. */
+  const reported = $derived(
+    fleetIncidents(
+      fleet.sites.filter((one) => one.name === name && !isOwn),
+      [],
     ),
   );
   const members = $derived(
@@ -66,18 +71,20 @@
   const calls = $derived(callsWith(current, name));
 
   const history = new Resource(() => daemon.siteHistory({ site: name }));
-  const occasion = $derived(`${site?.kind ?? overall} ${Math.floor(clock.daemonMs / refreshMs)}`);
+  const occasion = $derived(
+    `${site?.kind ?? shown?.tone} ${Math.floor(clock.daemonMs / refreshMs)}`,
+  );
   $effect(() => {
     dependOn(occasion);
     if (name !== '') void history.refreshAbout(name);
   });
 
   const stateText = $derived.by(() => {
-    if (site === undefined) return stateLabel(overall);
+    if (shown === undefined) return stateLabel('unknown');
     const sinceMs =
-      site.kind === 'in-sync' ? connectedSinceMs(history.value?.spans ?? []) : undefined;
+      site?.tone === 'good' ? connectedSinceMs(history.value?.spans ?? []) : undefined;
     const forMs = clock.daemonMs - (sinceMs ?? clock.daemonMs);
-    if (forMs < 60_000) return renderText(site.text, t, clock.daemonMs);
+    if (forMs < 60_000) return renderText(shown.text, t, clock.daemonMs);
     return t('ui.site.in-sync-for', { duration: formatDuration(forMs - (forMs % 60_000), t) });
   });
   const directions = $derived([t('ui.site.to', { own }), t('ui.site.from', { own })] as const);
@@ -93,7 +100,7 @@
   {/snippet}
   {#snippet badge()}
     {#if isKnown}
-      <StateBadge chip tone={site?.tone ?? toneOf(overall)} word={stateText} />
+      <StateBadge chip tone={shown?.tone ?? 'unknown'} word={stateText} />
       {#if isOwn}<span class="tag" data-tone="busy">{t('ui.site.own')}</span>{/if}
       <GoTag site={name} />
     {/if}
@@ -119,8 +126,7 @@
     {/if}
   {/snippet}
 
-  {#if !isOwn && !isOutdated}<OwnReport {name} />{/if}
-  <Conditions conditions={problems} />
+  <IncidentList incidents={[...problems, ...reported]} />
   {#if site !== undefined && isCutOff(site)}
     {#key name}<Impact site={name} isCutOff />{/key}
   {/if}
@@ -166,7 +172,7 @@
     </div>
     <Differences cluster={name} />
   {/if}
-  {#if problems.some(having('area', 'export'))}
+  {#if current?.summary?.conditions.some(having('area', 'export')) && isOwn && !isOutdated}
     <Differences cluster={name} isOwn />
   {/if}
   {#if isOwn && current?.registry !== undefined}

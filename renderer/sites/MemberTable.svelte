@@ -1,7 +1,7 @@
 <!-- Members of the gossip pool, as serf knows them. One that has failed can be removed. -->
 <script lang="ts">
   import type { Member } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { compareNames } from '../../proto/status/site-state.ts';
+  import { compareNames, memberState } from '../../proto/status/site-state.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -15,6 +15,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
   import { stateLabel, toneOf } from '../lib/labels.ts';
+  import { status as shown } from '../lib/status.svelte.ts';
 
   interface Props {
     members: readonly Member[];
@@ -83,7 +84,10 @@
       </thead>
       <tbody>
         {#each rows as member (member.name)}
-          {@const status = daemonState.connection.state === 'connected' ? member.status : 'unknown'}
+          {@const status =
+            daemonState.connection.state === 'connected'
+              ? memberState(member, shown.sites)
+              : 'unknown'}
           {@const isAway = member.workstation === true && member.status === 'failed'}
           <tr>
             {#if hasSites}<td class="medium">{member.cluster || '–'}</td>{/if}
@@ -99,7 +103,7 @@
                 word={isAway ? t('ui.manage.offline') : stateLabel(status)}
                 calm
               />
-              {#if member.status === 'failed' && !isAway}
+              {#if status === 'failed' && !isAway}
                 <Button
                   does="forceLeave"
                   kind="danger"
@@ -116,7 +120,13 @@
                 ? '–'
                 : formatDelay(member.roundTripMs, language.locale)}
             </td>
-            <td class="ample"><Time timeMs={member.sinceMs} as="age" brief /></td>
+            <td class="ample">
+              {#if memberState(member, shown.sites) === member.status}<Time
+                  timeMs={member.sinceMs}
+                  as="age"
+                  brief
+                />{:else}–{/if}
+            </td>
             <td class="roomy">
               <details>
                 <summary>{Object.keys(member.tags).length}</summary>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { renderText } from '../../proto/status/health.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
-  import { fleet } from '../all-sites/fleet.svelte.ts';
+  import { fleet } from '../lib/status.svelte.ts';
   import Seen from '../all-sites/Seen.svelte';
   import Version from '../all-sites/Version.svelte';
   import GoTag from '../components/GoTag.svelte';
@@ -11,7 +11,7 @@
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';
-  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
@@ -21,7 +21,6 @@
 
   const { sites }: { sites: readonly SiteState[] } = $props();
   const { t } = language;
-  const isLive = $derived(daemonState.connection.state === 'connected');
   const shown = (value: number | undefined, format: typeof formatCount): string =>
     value === undefined ? '–' : format(value, language.locale);
 </script>
@@ -80,7 +79,7 @@
           />
         </td>
         <td class="roomy">
-          <Seen at={isLive && peer?.link === 'connected' ? 'now' : peer?.lastHeardMs} />
+          <Seen at={known?.seen ?? peer?.lastHeardMs} />
         </td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
         <td class="numeric roomy"><Delay of={inward} withAge /></td>

@@ -3,13 +3,12 @@
   import Plus from '@lucide/svelte/icons/plus';
   import Server from '@lucide/svelte/icons/server';
   import { isErrorCode } from '../../proto/errors.ts';
-  import { withReports } from '../../proto/status/fleet.ts';
-  import { siteStates } from '../../proto/status/site-state.ts';
   import { having } from '../../proto/status/conditions.ts';
+  import { memberState } from '../../proto/status/site-state.ts';
   import { isLimited } from '../../proto/status/limited.ts';
   import AddMachine from '../add-machine/AddMachine.svelte';
   import OpenInvitations from '../add-machine/OpenInvitations.svelte';
-  import { fleet } from '../all-sites/fleet.svelte.ts';
+  import { status } from '../lib/status.svelte.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
@@ -23,8 +22,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
-  import Conditions from '../overview/Conditions.svelte';
-  import { passingOf } from '../shell/pinned-conditions.ts';
+  import IncidentList from '../overview/IncidentList.svelte';
   import InviteDialog from './InviteDialog.svelte';
   import JoinPool from './JoinPool.svelte';
   import Lookup from './Lookup.svelte';
@@ -45,9 +43,7 @@
 
   const current = $derived(daemonState.state);
   const isOutdated = $derived(daemonState.connection.state !== 'connected');
-  const sites = $derived(
-    current === undefined ? [] : withReports(siteStates(current, isOutdated), fleet.sites),
-  );
+  const { sites } = $derived(status);
   const text = $derived(router.get('text'));
   const rows = $derived(listed(sites, text));
   const members = $derived(current?.members?.members ?? []);
@@ -58,9 +54,11 @@
       return !isOwn && !sites.some(({ name }) => name === cluster);
     }),
   );
-  /** Members that could not be decrypted, merged or understood. What concerns one site is on its page. */
+  /** Failures, and members that could not be decrypted, merged or understood. The rest is on the page of each site. */
   const problems = $derived(
-    passingOf(current?.summary?.conditions ?? []).filter(having('area', 'pool')),
+    status.incidents.filter(
+      ({ failure, condition }) => failure ?? (condition && having('area', 'pool')(condition)),
+    ),
   );
   const pool = $derived(current?.pool);
   /** A workstation synchronises with no site, so it only knows them as members. */
@@ -72,7 +70,7 @@
       pool.expelledBy === '' &&
       pool.sites.some((name) => name !== current?.identity?.cluster) &&
       (onlyManages
-        ? otherMembers.every(({ status }) => status !== 'alive')
+        ? otherMembers.every((one) => one.status !== 'alive')
         : sites.every(({ peer }) => peer?.link !== 'connected')),
   );
   const mayJoin = $derived(
@@ -112,10 +110,8 @@
         {t('ui.sites.invite-or-join')}
       {:else if !isOutdated}
         {t('ui.sites.sentence', {
-          alive: members.filter(({ status }) => status === 'alive').length,
-          silent: members.filter(
-            ({ status, workstation }) => status === 'failed' && workstation !== true,
-          ).length,
+          alive: members.filter((one) => memberState(one, sites) === 'alive').length,
+          silent: members.filter((one) => memberState(one, sites) === 'failed').length,
         })}
       {/if}
     </p>
@@ -143,7 +139,7 @@
     {@const [said, remedy] = failureText(reason, address, detail)}
     <Notice tone="bad" word={stateLabel('failed')} text={said} {remedy} />
   {/each}
-  <Conditions conditions={problems} />
+  <IncidentList incidents={problems} />
 
   {#if current !== undefined}
     {#if sites.length > 0}

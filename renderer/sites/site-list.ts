@@ -9,7 +9,7 @@ import {
   type SiteState,
 } from '../../proto/status/site-state.ts';
 import { withVersion } from '../../proto/status/registry-name.ts';
-import { fleet } from '../all-sites/fleet.svelte.ts';
+import { fleet } from '../lib/status.svelte.ts';
 import type { ExportColumn } from '../components/export-list.ts';
 import { sorted } from '../components/sorting.ts';
 import { countedHere } from '../lib/counted-here.ts';
@@ -40,9 +40,9 @@ export function headlineOf(sites: readonly SiteState[]): string {
 /** Returns the sites whose name, state, registry, route or syncers contain `text`, in the order of the link or problems first. */
 export function listed(sites: readonly SiteState[], text: string): readonly SiteState[] {
   const wanted = text.toLowerCase();
-  const words = ({ name, kind, peer, syncers, route }: SiteState): readonly string[] => [
+  const words = ({ name, word, peer, syncers, route }: SiteState): readonly string[] => [
     name,
-    t(`health.site.word.${kind}`),
+    renderText(word, t, 0),
     registryText(peer?.registryKind),
     route === undefined ? '' : renderText(route, t, 0),
     ...syncers.map((syncer) => syncer.name),

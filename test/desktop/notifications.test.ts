@@ -35,23 +35,26 @@ describeShell('notifications', () => {
     await stage.close();
   });
 
-  it('say that a site is silent, open its page, and go when it is back', async () => {
+  it('say that a site is lost, open the overview, and go when it is back', async () => {
     const shell = await startShell(stage.screen, {
       config: daemonConfig(stage.registry, 'beijing', [shanghai.gossip]),
       settings,
     });
     try {
       await stage.tray.waitFor(/: in sync with 1 site$/);
-      const silent = /^shanghai has been silent since \d\d:\d\d$/;
+      const silent =
+        /^(shanghai is unreachable from beijing|The connection between .* is down) since \d\d:\d\d$/;
       shanghai.signal('SIGSTOP');
       expect((await desktop.waitFor(silent)).body).toMatch(/^Changes are not synced/);
-      expect(await stage.tray.waitFor(/^shanghai, silent/)).toMatchObject({ hasIcon: true });
+      expect(await stage.tray.waitFor(/^shanghai, (unreachable|no connection)/)).toMatchObject({
+        hasIcon: true,
+      });
       shanghai.signal('SIGCONT');
       await desktop.waitUntilGone(silent);
       shanghai.signal('SIGSTOP');
       desktop.click(await desktop.waitFor(silent));
       const page = await shell.window();
-      expect(page.url()).toBe('app://syncer/#/site?name=shanghai');
+      expect(page.url()).toBe('app://syncer/#/overview');
     } finally {
       shanghai.signal('SIGCONT');
       await shell.close();

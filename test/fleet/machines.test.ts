@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readPool } from '../../daemon/mesh/trust/pool-file.ts';
-import { isOpen } from '../../proto/status/open-incident.ts';
+import { isOpen } from '../../proto/status/incidents.ts';
 import { countCopies, startSites, syncFindings, type Site, type Sites } from '../e2e/sites.ts';
 import { readRegistry } from '../support/checker/read-registry.ts';
 import { freePort } from '../support/free-port.ts';

@@ -36,7 +36,8 @@ it('shows trouble first, agrees with the other pages, and knows nothing without 
 
   for (const address of ['clusters', 'overview', 'site?name=xian']) {
     await visit(address);
-    await page.getByText('There: The registry does not answer').waitFor();
+    await page.getByText('The registry of xian does not answer').first().waitFor();
+    await page.getByText('The registry does not answer', { exact: true }).waitFor();
   }
   expect(complaints).toEqual([]);
 

@@ -236,7 +236,7 @@ describe.skipIf(missing !== undefined)(
       await page.unrouteAll({ behavior: 'wait' });
     });
 
-    it('shows a site that is away as unknown', async () => {
+    it('shows nothing of a site that was stopped, and says so in the switcher', async () => {
       await switchSite(page, 'lab');
       await navigate(page, 'Overview');
       await lab.stop();
@@ -244,7 +244,7 @@ describe.skipIf(missing !== undefined)(
       await page.getByRole('heading', { name: 'The state is unknown' }).waitFor();
       expect(await button(page, 'Restart …').isDisabled()).toBe(true);
       await button(page, /^Switch site/).click();
-      await page.getByRole('option', { name: /lab Unknown/ }).waitFor();
+      await page.getByRole('option', { name: /lab Stopped at/ }).waitFor();
       expect(complaints).toEqual([]);
     });
   },

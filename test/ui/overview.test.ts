@@ -30,15 +30,13 @@ it('shows a problem on its site, moves nothing when it ends, and has the same fa
   const picture = pictureOf(page);
   await picture.getByRole('link', { name: /^guangzhou .* 180 removals held in 112 ms/ }).waitFor();
   await picture
-    .getByRole('link', { name: /^singapore 3 syncers, 3 do not answer Silent for \d+ min/ })
+    .getByRole('link', { name: /^singapore 3 syncers, 3 do not answer Offline since \d\d:\d\d/ })
     .waitFor();
   expect(await picture.locator('path.line').count()).toBe(14);
   expect(await picture.locator('path.dashed').count()).toBe(1);
-  // Read at one moment: one silence has one length.
-  const lengths = (await page.locator('main').innerText()).match(
-    /(?<=ilent for )\d+\smin( \d+\ss)?/g,
-  );
-  expect(lengths).toEqual([lengths?.[0], lengths?.[0]]);
+  // One silence has one beginning.
+  const times = (await page.locator('main').innerText()).match(/(?<=ffline since )\d\d:\d\d/g);
+  expect(times).toEqual([times?.[0], times?.[0]]);
   await eventually(() => overflowing(page)).toEqual([]);
   expect(await axeFindings(page)).toEqual([]);
 

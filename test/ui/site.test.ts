@@ -13,7 +13,7 @@ it('lists problems first, and leads to the page that says what to do', async ({ 
   const own = page.getByRole('region', { name: 'This site' });
   await own.getByRole('button', { name: 'Stop for maintenance …' }).waitFor();
 
-  await page.locator('[data-filter]').fill('SILENT');
+  await page.locator('[data-filter]').fill('OFFLINE');
   await eventually(() => names.allInnerTexts()).toEqual(['guangzhou']);
   await page.getByRole('button', { name: 'Download', exact: true }).click();
   const download = page.waitForEvent('download');

@@ -1,7 +1,9 @@
 // The state of the daemon for the control API: sync, pool and health. Figures that were not
 // measured are missing.
 
+import { fleetSites } from '../../../proto/status/fleet.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
+import { statusOf, withFailure } from '../../../proto/status/status.ts';
 import type { Member as PoolMember, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { assess } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
@@ -108,6 +110,15 @@ export function gatherConditions(
     config: backend.config.status(),
     upgrade: backend.upgrades,
   });
+}
+
+/** The same for webhooks, where the remedy of each one names the failure behind it. */
+export function explainedConditions(backend: ControlBackend): readonly Condition[] {
+  const conditions = gatherConditions(backend);
+  if (conditions.every(({ severity }) => severity === 'info')) return conditions;
+  const state = viewState(backend);
+  const status = statusOf(state, fleetSites(backend.fleet?.sites.list() ?? [], state));
+  return conditions.map((one) => withFailure(one, state, status));
 }
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */

@@ -1,6 +1,6 @@
 // `syncer activity`: the audit log, newest first.
 
-import { isOpen } from '../../../proto/status/open-incident.ts';
+import { isOpen } from '../../../proto/status/incidents.ts';
 import { shownAction } from '../../../proto/text/shown-action.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { Activity, Incident } from '../../../proto/gen/syncer/control/v1/control.ts';

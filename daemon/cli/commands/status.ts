@@ -5,6 +5,8 @@ import type { ControlClient } from '../../../proto/control/client.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { factsOf } from '../../../proto/status/conditions.ts';
+import { fleetSites } from '../../../proto/status/fleet.ts';
+import { statusOf, withFailure, type Status } from '../../../proto/status/status.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
 import type { Session } from '../session.ts';
@@ -43,15 +45,25 @@ export const statusCommand: CommandSpec = {
     }
     const client = await session.connect();
     const state = await client.call('getState', { strict: true });
-    if (session.json) session.printJson(state);
-    else if (options.check === true) printSentence(session, state);
-    else printFittedState(session, state);
-    return options.check === true ? checkCode(state) : exitCodes.ok;
+    const status = await fetchStatus(session, client, state);
+    const conditions = state.summary?.conditions.map((one) => withFailure(one, state, status));
+    if (session.json) session.printJson({ ...state, summary: { ...state.summary, conditions } });
+    else if (options.check === true) printSentence(session, state, status);
+    else printFittedState(session, state, status);
+    return options.check === true ? checkCode(state, status) : exitCodes.ok;
   },
 };
 
+/** Only the machine of a manager may ask it for the reports of its sites. */
+async function fetchStatus(session: Session, client: ControlClient, state: State): Promise<Status> {
+  if (session.target !== undefined) return statusOf(state);
+  for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt))
+    return statusOf(state, fleetSites(sites, state));
+  return statusOf(state);
+}
+
 /** One code for each thing that a script can do: nothing, call a person, try again later. */
-function checkCode({ summary }: State): number {
+function checkCode({ summary }: State, { failures }: Status): number {
   const conditions = summary?.conditions ?? [];
   const needsPerson = conditions.some((one) => {
     const facts = factsOf(one);
@@ -59,7 +71,9 @@ function checkCode({ summary }: State): number {
   });
   if (needsPerson) return exitCodes.failure;
   const isUnsettled =
-    summary?.overall === 'starting' || conditions.some(({ severity }) => severity === 'warning');
+    summary?.overall === 'starting' ||
+    failures.some(({ isolated }) => isolated.length > 0) ||
+    conditions.some(({ severity }) => severity === 'warning');
   return isUnsettled ? exitCodes.temporary : exitCodes.ok;
 }
 
@@ -75,6 +89,7 @@ async function watch(session: Session): Promise<void> {
     }
   };
   let merged: State | undefined;
+  let status: Status | undefined;
   try {
     for (;;) {
       try {
@@ -85,8 +100,10 @@ async function watch(session: Session): Promise<void> {
         )) {
           const now = merged === undefined ? update : merge(merged, update);
           merged = now;
-          if (json) session.printJson(now, true);
-          else show(() => printFittedState(session, now));
+          const judged = json ? undefined : await fetchStatus(session, client, now);
+          status = judged;
+          if (judged === undefined) session.printJson(now, true);
+          else show(() => printFittedState(session, now, judged));
         }
       } catch (error) {
         if (!(error instanceof SyncerError && cuts.has(error.code))) throw error;
@@ -102,7 +119,7 @@ async function watch(session: Session): Promise<void> {
     client.close();
     screen?.close();
     // The last state stays on the terminal.
-    if (screen !== undefined && merged !== undefined) printFittedState(session, merged);
+    if (screen !== undefined && merged && status) printFittedState(session, merged, status);
   }
 }
 
@@ -122,15 +139,5 @@ async function reconnected({ io }: Session, before: ControlClient): Promise<Cont
 
 /** Each section in the update replaces the one before (control.proto, WatchState). */
 function merge(merged: State, update: State): State {
-  return {
-    nowMs: update.nowMs,
-    identity: update.identity ?? merged.identity,
-    summary: update.summary ?? merged.summary,
-    registry: update.registry ?? merged.registry,
-    figures: update.figures ?? merged.figures,
-    peers: update.peers ?? merged.peers,
-    links: update.links ?? merged.links,
-    members: update.members ?? merged.members,
-    pool: update.pool ?? merged.pool,
-  };
+  return { ...merged, ...Object.fromEntries(Object.entries(update).filter(([, part]) => part)) };
 }

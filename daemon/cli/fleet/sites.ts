@@ -7,16 +7,17 @@ import type {
   TopologyCluster,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import {
+  failuresOf,
   fleetSites,
   judgeFleet,
   syncerVersions,
   type FleetSite,
 } from '../../../proto/status/fleet.ts';
-import { groupFailures } from '../../../proto/status/fleet-failures.ts';
+import { failureIncident } from '../../../proto/status/incidents.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
 import type { CommandSpec } from '../command.ts';
 import type { Session } from '../session.ts';
-import { printCondition, siteCell } from '../status-view.ts';
+import { printCondition, printGroup, siteCell } from '../status-view.ts';
 import { markOf } from '../style.ts';
 import { removeCommand, replaceCommand } from './machines.ts';
 import { fetchManagedSites } from './targets.ts';
@@ -105,8 +106,12 @@ function printFleet(session: Session, sites: readonly FleetSite[]): void {
     (read: (report: SiteReport) => string) =>
     ({ managed }: FleetSite) =>
       (managed?.report === undefined ? '' : read(managed.report)) || '–';
-  const seen = ({ connected, seenMs }: ManagedSite): string =>
-    connected ? t('cli.fleet.now') : words.ago(seenMs, session.nowMs());
+  const seenCell = ({ seen }: FleetSite): string =>
+    seen === 'now'
+      ? t('cli.fleet.now')
+      : seen === undefined
+        ? '–'
+        : words.ago(seen, session.nowMs());
   session.table(sites, [
     {
       title: t('cli.column.cluster'),
@@ -131,13 +136,12 @@ function printFleet(session: Session, sites: readonly FleetSite[]): void {
           : version || '–',
     },
     { title: t('cli.column.role'), wide: true, cell: ({ managed }) => managed?.role ?? '–' },
-    { title: t('cli.fleet.seen'), cell: ({ managed }) => (managed ? seen(managed) : '–') },
+    { title: t('cli.fleet.seen'), cell: seenCell },
   ]);
-  const failures = groupFailures(sites).flat();
   // The verdict has already said all about a single one.
-  for (const failure of failures.filter(({ remedy }) => !detail.includes(remedy))) {
-    session.line(`\n${style.paint(session.renderText(failure.headline), 'strong')}`);
-    session.paragraph(session.renderText(failure.remedy));
+  for (const failure of failuresOf(sites).filter(({ remedy }) => !detail.includes(remedy))) {
+    session.line();
+    printGroup(session, [failureIncident(failure)], session.nowMs());
   }
   for (const { name, isOwn, problems } of sites.filter((one) => one.problems.length > 0)) {
     session.line(`\n${style.paint(harmless(name), 'strong')}`);

@@ -43,6 +43,7 @@ export function fleetOf(
   };
   const fleet: { [Part in keyof Fleet]?: Partial<Fleet[Part]> } = {
     managers: { list: () => [] },
+    unheard: { list: () => [] },
     sites: { list: () => managed, onChange: () => () => undefined },
     forwarder: {
       async *send(method, { site, request }, _person, signal) {

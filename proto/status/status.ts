@@ -1,0 +1,111 @@
+// The status of one site as people see it: its verdict, the state of each other site, and its open incidents. Every page,
+// the tray, notifications, webhooks and commands show this result, and derive none of their own.
+
+import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
+import { failureBehind, isAbout, isLoss, type Failure } from './failures.ts';
+import { failuresOf, fleetSites, judgeFailures, judgeFleet, type FleetSite } from './fleet.ts';
+import { textOf } from './health.ts';
+import { conditionIncident, failureIncident, type OpenIncident } from './incidents.ts';
+import { hasProblem, siteStates, type SiteState } from './site-state.ts';
+import { judgeStatus, type StatusVerdict } from './verdict.ts';
+import { isWorkstation } from './workstation.ts';
+
+export interface Status {
+  /** On this site, and the failures in its pool. */
+  readonly own: StatusVerdict;
+  /** The same, or that on all sites if only another one needs this manager. So it is only good if nothing needs a person. */
+  readonly verdict: StatusVerdict;
+  readonly sites: readonly SiteState[];
+  /** One for each failure, and one for each condition that no failure explains. */
+  readonly incidents: readonly OpenIncident[];
+  /** The failures among them. */
+  readonly failures: readonly Failure[];
+}
+
+/**
+ * `fleet` is what a manager knows of all sites. Without it, the causes follow from the heartbeats of the other sites.
+ * `isOutdated`: the daemon does not answer, so every state is unknown.
+ */
+export function statusOf(state: State, fleet = fleetSites([], state), isOutdated = false): Status {
+  const here = state.identity?.cluster ?? '';
+  const observed = siteStates(state, isOutdated);
+  const conditions = isOutdated ? [] : (state.summary?.conditions ?? []);
+  // The conditions of a pause and of our own registry say more, and have the buttons.
+  const failures = failuresOf(isOutdated ? [] : fleet).filter(
+    (one) => isLoss(one) || (one.kind === 'registry' && one.site !== here),
+  );
+  const unexplained = conditions.filter((one) => !failureBehind(one, here, failures));
+  const peers = new Set(observed.map(({ name }) => name));
+  const leadOf = (failure: Failure) => conditions.find((one) => isAbout(one, failure));
+  const byName = new Map(isOutdated ? [] : fleet.map((one) => [one.name, one]));
+
+  const own = judgeStatus(state, observed, judgeFailures(failures));
+  const isManager = fleet.some(({ isOwn, managed }) => !isOwn && managed !== undefined);
+  const whole = isManager && (isWorkstation(state) || byName.get(here)?.isOwn) && judgeFleet(fleet);
+  const isFineHere = isWorkstation(state)
+    ? unexplained.every(({ severity }) => severity === 'info')
+    : !hasProblem(own) && state.summary?.overall !== 'starting';
+  return {
+    own,
+    verdict: whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own,
+    sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
+    incidents: [
+      ...failures.map((one) => failureIncident(one, leadOf(one))),
+      ...unexplained.map((one) =>
+        conditionIncident(one, peers.has(one.subject) ? one.subject : ''),
+      ),
+    ],
+    failures,
+  };
+}
+
+/** Gives a site the state that the list of all sites has for it, wherever that says more than the stream from it. */
+function withCause(
+  site: SiteState,
+  listed: FleetSite | undefined,
+  here: string,
+  failures: readonly Failure[],
+): SiteState {
+  if (listed === undefined) return site;
+  const { name, peer } = site;
+  const isHeard = peer?.link === 'connected';
+  const failure = failures.find((one) => one.site === name);
+  if (failure !== undefined) {
+    // Only this site's own words have the announced end of a stop.
+    if (failure.tone === 'off') return site;
+    const kind = hasProblem(site) || !isHeard ? site.kind : 'warning';
+    return { ...site, kind, tone: failure.tone, word: failure.word, text: failure.state };
+  }
+  const line = failures.find((one) => !isHeard && one.site === here && one.others.includes(name));
+  if (line !== undefined) return { ...site, tone: line.tone, word: line.word, text: line.word };
+  const cause =
+    failures.find(({ isolated }) => isolated.includes(name)) ??
+    failures.find((one) => !isHeard && [one.site, ...one.others].includes(site.relay ?? name));
+  const { standing, tone, text } = listed;
+  if (standing === 'troubled' || standing === 'paused') {
+    if (hasProblem(site)) return site;
+    const worse = hasProblem(listed) ? tone : 'warn';
+    const kind = worse === 'paused' ? 'paused-there' : worse === 'bad' ? 'error' : 'warning';
+    const word = textOf(`health.site.word.${kind}`);
+    return { ...site, kind, tone: worse, word, text: textOf('fleet.reports', { verdict: text }) };
+  }
+  if (cause === undefined || (isHeard && hasProblem(site))) return site;
+  const word = textOf(standing === 'affected' ? 'fleet.affected-word' : 'health.site.word.unknown');
+  if (standing === 'affected' || standing === 'unknown')
+    return { ...site, cause, tone, word, text };
+  const behind = textOf('fleet.behind', { site: site.relay ?? cause.site });
+  return { ...site, cause, tone: 'unknown', word, text: behind };
+}
+
+/** Returns a condition whose remedy names the failure behind it, for readers who see no other condition beside it. */
+export function withFailure<One extends Omit<Condition, 'incident'>>(
+  condition: One,
+  state: State,
+  { failures }: Status,
+): One {
+  const here = state.identity?.cluster ?? '';
+  const failure = failureBehind({ ...condition, incident: [] }, here, failures);
+  if (failure === undefined) return condition;
+  const { headline: detail, remedy } = failure;
+  return { ...condition, remedy: textOf('fleet.reason', { detail, remedy }) };
+}

@@ -1,0 +1,219 @@
+// After each failure of a real pool, every page, the tray, the notifications and the commands tell the same: at the
+// manager, at the hub and at an edge, as far as they run.
+
+import type { Browser, Page } from 'playwright';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Site } from '../e2e/sites.ts';
+import { poll } from '../support/poll.ts';
+import { ensurePage } from '../web/page.ts';
+import { browserMissing, launchBrowser, shortVisitFlags } from './support/browser.ts';
+import { hear, run, startHubPool, type HubPool } from './support/hub-pool.ts';
+import { readWindow, readWithoutWindow } from './support/readings.ts';
+
+interface Case {
+  readonly name: string;
+  readonly fail: () => Promise<unknown>;
+  readonly mend?: () => Promise<unknown>;
+  /** What every headline says. A site without reports, and the failing one, have words of their own for it. */
+  readonly cause: RegExp;
+  /** The site at fault, and its tone wherever another site shows it. */
+  readonly blamed?: readonly [site: string, tone: string];
+  /** Whether other sites may look anything but fine or unknown. */
+  readonly isShared?: boolean;
+}
+
+const patienceMs = 60_000;
+const missing = browserMissing();
+let pool: HubPool;
+let browser: Browser;
+const pages = new Map<number, Page>();
+const stopped = new Set<Site>();
+
+async function stop(site: Site, signal: NodeJS.Signals): Promise<void> {
+  stopped.add(site);
+  await pages.get(site.daemon.pid)?.context().close();
+  await site.daemon.stop(signal);
+  if (site === pool.hub) await pool.setLineToHub('cut');
+}
+
+async function startAgain(): Promise<void> {
+  await pool.setLineToHub('whole');
+  for (const site of stopped) await site.startAgain();
+  stopped.clear();
+}
+
+async function register(site: Site, serviceName: string, count = 1): Promise<void> {
+  const id = await site.applications.service({ serviceName });
+  for (let port = 1; port <= count; port += 1) {
+    const host = `203.0.113.${pool.all.indexOf(site) + 1}`;
+    await site.applications.instance(id, {
+      endpoints: [`rest://${host}:${serviceName.length}00${port}`],
+    });
+  }
+}
+
+const cases: readonly Case[] = [
+  {
+    name: 'fallback copies, in use and withheld',
+    async fail() {
+      const rules = ['stock', 'reviews'].map((service) => ({
+        match: { service },
+        action: 'include',
+        reserve: 1,
+      }));
+      await run(pool.manager, `config set rules.import=${JSON.stringify(rules)} --yes`);
+      await register(pool.manager, 'reviews');
+      for (const service of ['reviews', 'stock']) await register(pool.otherEdge, service);
+      await expect.poll(() => run(pool.manager, 'instances')).toContain('203.0.113.4:5001');
+    },
+    cause: /in sync with (all )?3 sites|All 4 sites are in sync/i,
+  },
+  {
+    name: 'a stopped hub',
+    fail: () => stop(pool.hub, 'SIGTERM'),
+    mend: startAgain,
+    cause: /shanghai was stopped at [\d:]+, so 2 edges cannot reach each other/,
+    blamed: ['shanghai', 'bad'],
+  },
+  {
+    name: 'a killed hub',
+    fail: () => stop(pool.hub, 'SIGKILL'),
+    mend: startAgain,
+    cause: /shanghai is offline since [\d:]+, so 2 edges cannot reach each other/,
+    blamed: ['shanghai', 'silent'],
+  },
+  {
+    name: 'a killed edge',
+    fail: () => stop(pool.edge, 'SIGKILL'),
+    mend: startAgain,
+    cause: /lab-1 is offline since/,
+    blamed: ['lab-1', 'silent'],
+  },
+  {
+    name: 'a hub that its edges cannot connect to',
+    fail: () => pool.setLineToHub('cut'),
+    mend: () => pool.setLineToHub('whole'),
+    cause: /shanghai has no connection to 2 sites|connection between lab-1 and shanghai is down/,
+    blamed: ['shanghai', 'silent'],
+    isShared: true,
+  },
+  {
+    name: 'another program at the address of the hub',
+    fail: () => pool.setLineToHub('garbled'),
+    mend: () => pool.setLineToHub('whole'),
+    cause: /TLS handshake between .*shanghai.* fails|shanghai has no connection to 2 sites/,
+    blamed: ['shanghai', 'silent'],
+    isShared: true,
+  },
+  {
+    name: 'a registry that is down',
+    fail: () => pool.edge.registry.faults({ errorShare: 1, errorStatus: 503 }),
+    mend: () => pool.edge.registry.faults({ clear: true }),
+    cause: /registry (of lab-1 )?(does not answer|has a problem|cannot be read)/,
+    blamed: ['lab-1', 'bad'],
+  },
+  {
+    name: 'a pause',
+    fail: () => run(pool.edge, 'pause'),
+    mend: () => run(pool.edge, 'resume --yes'),
+    cause: /lab-1 (has|is) paused|import is paused/i,
+    blamed: ['lab-1', 'paused'],
+    isShared: true,
+  },
+  {
+    name: 'held removals',
+    async fail() {
+      await pool.edge.registry.restart({ emptyData: true, downMs: 500 });
+      await poll(
+        async () => (await run(pool.edge, 'stop-waiting --yes')).includes('has ended') || undefined,
+        patienceMs,
+        500,
+      );
+    },
+    mend: () => pool.edge.applications.reviveLost(),
+    cause: /removals? .*(wait|held)|still list instances|sites need you/,
+    blamed: ['lab-1', 'held'],
+    isShared: true,
+  },
+  {
+    name: 'the loss of all other sites',
+    fail: () =>
+      Promise.all([pool.hub, pool.edge, pool.otherEdge].map((one) => stop(one, 'SIGKILL'))),
+    cause: /shanghai refuses connections since/,
+    blamed: ['shanghai', 'silent'],
+  },
+];
+
+async function pageOf(site: Site): Promise<Page> {
+  const known = pages.get(site.daemon.pid);
+  if (known !== undefined) return known;
+  const page = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+  page.setDefaultTimeout(15_000);
+  await page.goto((await run(site, 'ui')).trim());
+  pages.set(site.daemon.pid, page);
+  return page;
+}
+
+async function expectAgreement(site: Site, { cause, blamed, isShared }: Case, page?: Page) {
+  const readings = await readWithoutWindow(site);
+  const incidents = page && (await readWindow(page, readings));
+  const at = (place: string): string => `${place} at ${site.cluster}`;
+  for (const [place, headline] of Object.entries(readings.headlines))
+    expect(headline, at(place)).toMatch(cause);
+  for (const [place, isGreen] of Object.entries(readings.isGreen))
+    expect(isGreen, `green tick of ${at(place)}`).toBe(blamed === undefined);
+  expect(Object.keys(readings.tones)).toHaveLength(3);
+  for (const [other, byPlace] of Object.entries(readings.tones)) {
+    const tones = [...new Set(Object.values(byPlace))];
+    const label = `${at(other)}: ${JSON.stringify(byPlace)}`;
+    if (other === blamed?.[0]) expect(tones, label).toEqual([blamed[1]]);
+    else if (isShared === true) expect(tones, label).toHaveLength(1);
+    else expect([['fine'], ['unknown']], label).toContainEqual(tones);
+  }
+  const count = blamed === undefined ? 0 : 1;
+  // A pause is intended, and so no news.
+  expect(readings.notices, at('notifications')).toHaveLength(blamed?.[1] === 'paused' ? 0 : count);
+  if (incidents === undefined) return;
+  expect(incidents.overview, at('incidents')).toHaveLength(count);
+  expect(incidents.activity, at('activity')).toEqual(incidents.overview);
+}
+
+/** Each site notices a failure in its own time. Rejects with the last disagreement. */
+const settled = (check: () => Promise<unknown>) =>
+  poll(async () => (await check(), true), patienceMs, 1_000);
+
+describe.skipIf(missing !== undefined)(
+  `what sites show${missing === undefined ? '' : ` (skipped: ${missing})`}`,
+  () => {
+    beforeAll(async () => {
+      ensurePage();
+      [pool, browser] = await Promise.all([startHubPool(), launchBrowser(shortVisitFlags)]);
+      await register(pool.otherEdge, 'payments');
+      await register(pool.edge, 'orders', 3);
+    }, 240_000);
+
+    afterAll(async () => {
+      await browser.close();
+      await pool.close();
+    });
+
+    it.each(cases)('agrees after $name', async (one) => {
+      await settled(async () => {
+        for (const { state, managed } of await Promise.all(pool.all.map(hear))) {
+          expect(state.summary?.conditions).toEqual([]);
+          expect(state.peers?.peers.filter(({ link }) => link === 'connected')).toHaveLength(3);
+          expect(managed.filter(({ connected }) => !connected)).toEqual([]);
+        }
+      });
+      await one.fail();
+      try {
+        const sites = [pool.manager, pool.hub, pool.edge].filter((site) => !stopped.has(site));
+        for (const site of sites) await settled(() => expectAgreement(site, one));
+        for (const site of sites)
+          await settled(async () => expectAgreement(site, one, await pageOf(site)));
+      } finally {
+        await one.mend?.();
+      }
+    });
+  },
+);
