@@ -67,10 +67,12 @@ export function printGroup(
   [first, ...others]: Group<OpenIncident>,
   nowMs: number,
 ): void {
-  const { failure, condition } = first;
+  const { failure, condition, notes = [] } = first;
   if (failure !== undefined) {
-    const said = [textOf('health.sentence.whole', { clauses: failure.headline }), condition?.text];
-    const text = said.flatMap((one) => (one ? renderText(one, session.t, nowMs) : [])).join(' ');
+    const said = [condition?.text ?? [], notes]
+      .flat()
+      .map((one) => renderText(one, session.t, nowMs));
+    const text = [renderSentence([failure.headline], session.t, nowMs), ...said].join(' ');
     session.paragraph(text, '  ', markFor(session, failure.tone));
     session.paragraph(renderText(failure.remedy, session.t, nowMs), '    ', '  → ');
   } else if (condition !== undefined) printCondition(session, condition, nowMs);

@@ -111,6 +111,10 @@ export function isAbout(condition: Condition, cause: Cause): boolean {
   return isMissed || followers.includes(code);
 }
 
+/** Whether the condition tells what has become of the copies of a lost site. */
+export const isOfCopies = ({ code }: Coded): boolean =>
+  ['unknown-copies', 'peer-marked', 'peer-quarantined'].includes(code);
+
 /** Returns the failure that explains a condition of the site `by`. */
 export function failureBehind(
   condition: Condition,
@@ -120,8 +124,8 @@ export function failureBehind(
   const { code, subject } = condition;
   const direct = failures.find((one) => isAbout(condition, one));
   if (code === 'workstation-cut-off') return failures.find(isLoss);
-  const mayBeEffect = isAbsence(condition) || code === 'unknown-copies' || code === 'link-between';
-  if (direct !== undefined || !mayBeEffect) return direct;
+  const isEffect = isAbsence(condition) || isOfCopies(condition) || code === 'link-between';
+  if (direct !== undefined || !isEffect) return direct;
   const losses = failures.filter(isLoss);
   const involving = (name: string) =>
     losses.find(({ site, others, isolated }) => [site, ...others, ...isolated].includes(name));

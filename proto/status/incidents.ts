@@ -23,6 +23,8 @@ export interface OpenIncident {
   readonly failure?: Failure;
   /** Beside a failure, it is what this site says about the failed one. */
   readonly condition?: Condition | undefined;
+  /** What a failure has done to the copies here. */
+  readonly notes?: readonly Text[] | undefined;
   /** In the list of all sites, the one that reports the condition. */
   readonly at?: FleetSite;
 }
@@ -58,10 +60,10 @@ function rankOf({ failure, condition, tone }: OpenIncident): number {
   return 1 + [isError, tone === 'held', tone === 'silent', tone === 'bad', true].indexOf(true);
 }
 
-export function failureIncident(failure: Failure, condition?: Condition): OpenIncident {
+export function failureIncident(failure: Failure): OpenIncident {
   const { kind, site, isolated, tone, word } = failure;
   const cause = isolated.length > 0 ? `${kind} ${site}` : kind;
-  return { cause, tone, word, site, failure, condition };
+  return { cause, tone, word, site, failure };
 }
 
 /** By the badge of a condition, or else by its severity. */
@@ -139,7 +141,7 @@ export function fleetIncidents(
   const reporting = new Set(sites.flatMap(({ name, managed }) => (managed?.connected ? name : [])));
   const ofFailures = failures
     .filter(({ kind, site }) => kind !== 'registry' || !reporting.has(site))
-    .map((one) => failureIncident(one));
+    .map(failureIncident);
   const ofSites = reportedConditions(sites).map(({ site: at, condition }) => {
     const { area, siteState } = factsOf(condition);
     // Each site has its own addresses, syncers and files, so only a subject that they share tells two incidents apart.

@@ -2,7 +2,7 @@
 // the tray, notifications, webhooks and commands show this result, and derive none of their own.
 
 import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
-import { failureBehind, isAbout, isLoss, type Failure } from './failures.ts';
+import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
 import { failuresOf, fleetSites, judgeFailures, judgeFleet, type FleetSite } from './fleet.ts';
 import { textOf } from './health.ts';
 import { conditionIncident, failureIncident, type OpenIncident } from './incidents.ts';
@@ -34,9 +34,18 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
   const failures = failuresOf(isOutdated ? [] : fleet).filter(
     (one) => isLoss(one) || (one.kind === 'registry' && one.site !== here),
   );
-  const unexplained = conditions.filter((one) => !failureBehind(one, here, failures));
+  const byCause = Map.groupBy(conditions, (one) => failureBehind(one, here, failures));
+  const unexplained = byCause.get(undefined) ?? [];
   const peers = new Set(observed.map(({ name }) => name));
-  const leadOf = (failure: Failure) => conditions.find((one) => isAbout(one, failure));
+  const incidentOf = (failure: Failure): OpenIncident => {
+    const condition = conditions.find((one) => isAbout(one, failure));
+    const others = byCause.get(failure)?.filter((one) => one !== condition && isOfCopies(one));
+    return {
+      ...failureIncident(failure),
+      condition,
+      notes: others?.flatMap((one) => one.text ?? []),
+    };
+  };
   const byName = new Map(isOutdated ? [] : fleet.map((one) => [one.name, one]));
 
   const own = judgeStatus(state, observed, judgeFailures(failures));
@@ -50,7 +59,7 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
     verdict: whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own,
     sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
     incidents: [
-      ...failures.map((one) => failureIncident(one, leadOf(one))),
+      ...failures.map(incidentOf),
       ...unexplained.map((one) =>
         conditionIncident(one, peers.has(one.subject) ? one.subject : ''),
       ),

@@ -203,14 +203,11 @@ function problemVerdict(
       ? { do: 'diagnose', site: '' }
       : { do: kind === 'paused' ? 'resume' : 'site', site: shown };
   const detail = [cause?.text ?? textOf('health.verdict.site-detail', { site, state: worst.text })];
-  const headline =
-    unhealthy === 1
-      ? textOf('health.verdict.site', {
-          site,
-          kind: kind.replaceAll('-', '_'),
-          ...directionOf(cause),
-        })
-      : textOf('health.sentence.partly', counts);
+  const values = { site, kind: kind.replaceAll('-', '_'), ...directionOf(cause), ...counts };
+  const headline = textOf(
+    unhealthy === 1 ? 'health.verdict.site' : 'health.sentence.partly',
+    values,
+  );
   return { tone, headline, detail, action };
 }
 

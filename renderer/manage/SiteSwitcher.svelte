@@ -8,17 +8,16 @@
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { recall, remember } from '../lib/remember.ts';
-  import { isShown, target } from '../lib/target.ts';
+  import { isShown } from '../lib/target.ts';
   import { briefVerdict } from '../shell/overall-state.ts';
   import { siteChoices, stateOf, switchTo } from './choices.ts';
   import { shownPlace, shownSite } from './names.ts';
 
   const { t } = language;
-  const verdict = $derived.by(() => {
-    const { tone, hint: word } = stateOf(shownSite());
-    const isKnown = tone !== undefined && (target !== undefined || tone !== 'unknown');
-    return isKnown ? { tone, word } : briefVerdict(t);
-  });
+  const listed = $derived(stateOf(shownSite()));
+  const verdict = $derived(
+    listed.tone ? { tone: listed.tone, word: listed.hint } : briefVerdict(t),
+  );
   let button = $state<HTMLElement>();
   let isOpen = $state(false);
   let text = $state('');

@@ -88,7 +88,7 @@
 {/snippet}
 
 {#snippet ofFailure(incident: OpenIncident, failure: Failure)}
-  {@const { site, condition } = incident}
+  {@const { site, condition, notes = [] } = incident}
   <details class="across" bind:open={unfolded[`at ${site}`]}>
     <summary>
       <span>
@@ -97,7 +97,7 @@
       </span>
       <ChevronDown size={12} />
     </summary>
-    <p class="second">{say(failure.remedy)}</p>
+    <p class="second">{[...notes, failure.remedy].map((one) => say(one)).join(' ')}</p>
     {@render further(condition ? remedyActions(condition, site) : [], site)}
   </details>
   <span class="first actions">

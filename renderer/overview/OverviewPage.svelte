@@ -17,6 +17,7 @@
   import { Resource } from '../lib/resource.svelte.ts';
   import { formatRoute } from '../lib/router.svelte.ts';
   import { fleet, status } from '../lib/status.svelte.ts';
+  import { target } from '../lib/target.ts';
   import { overallState } from '../shell/overall-state.ts';
   import PauseMenu from '../site/PauseMenu.svelte';
   import InviteDialog from '../sites/InviteDialog.svelte';
@@ -105,7 +106,7 @@
   {/snippet}
   {#snippet actions()}
     {#if verdict !== undefined}
-      {#if fleet.sites.some(({ isOwn, needsYou }) => needsYou && !isOwn)}
+      {#if !target && fleet.sites.some(({ isOwn, needsYou }) => needsYou && !isOwn)}
         <Button href="#/all-sites" size={verdict.action === undefined ? 'normal' : 'high'}>
           {t('ui.page.all-sites')}
         </Button>

@@ -109,6 +109,8 @@
     white-space: normal;
   }
   a {
+    flex: none;
+    max-width: 22ch;
     color: inherit;
   }
   /* The link covers its row. */

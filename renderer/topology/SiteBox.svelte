@@ -25,7 +25,7 @@
   <div class="foot row tight small" class:problem={hasProblem(site)}>
     <Sign tone={site.tone} />
     <span class="state toned medium truncate" title={text}>{text}</span>
-    {#if site.kind === 'in-sync' && site.syncers.length > 0}
+    {#if site.tone === 'good' && site.syncers.length > 0}
       <span class="quiet" aria-hidden="true">
         {t('ui.topology.syncers', { count: site.syncers.length })}
       </span>

@@ -35,7 +35,7 @@
       <span class="name" class:problem={hasProblem(site)}><SiteName name={site.name} /></span>
       <SyncerDots syncers={site.syncers} />
     </div>
-    {#if site.kind === 'in-sync'}
+    {#if site.tone === 'good'}
       <div class="row tight">
         <div class="small quiet truncate" title={about}>
           <span class="spoken">{text}</span>

@@ -127,7 +127,10 @@ describe.skipIf(missing !== undefined)(
       const strays: string[] = [];
       await page.route('**/api/*', (route) => {
         const { at } = route.request().postDataJSON() as { at?: { site: string } };
-        if (at?.site !== 'lab') strays.push(route.request().url());
+        const url = route.request().url();
+        // The switcher reads the manager's own state, as All sites does.
+        const isOfSwitcher = at === undefined && url.endsWith('/api/state');
+        if (at?.site !== 'lab' && !isOfSwitcher) strays.push(url);
         return route.continue();
       });
       const pages = {
