@@ -36,9 +36,6 @@ const standings = [
 ] as const;
 export type Standing = (typeof standings)[number];
 
-/** How many further failures the verdict names. */
-const maxAlso = 2;
-
 export interface FleetSite {
   readonly name: string;
   /** The manager itself, unless it is a workstation. */
@@ -171,8 +168,9 @@ export function headlineOfGroup([first, ...others]: Group<Failure>): Text {
   return textOf('fleet.many', { kind: first.kind, count: others.length + 1 });
 }
 
+/** More than two would not fit below a headline. */
 const also = (groups: readonly Group<Failure>[]): Text[] =>
-  groups.slice(0, maxAlso).map((group) => textOf('fleet.also', { text: headlineOfGroup(group) }));
+  groups.slice(0, 2).map((group) => textOf('fleet.also', { text: headlineOfGroup(group) }));
 
 /** Returns the verdict that names the worst failure, and then further ones and the `rest`, or else its remedy. */
 export function judgeFailures(
@@ -207,6 +205,7 @@ export function judgeFleet(sites: readonly FleetSite[]): StatusVerdict {
     ? [textOf('fleet.also-needs', { count: others.length, site: other.name })]
     : [];
   const failing = judgeFailures(failures, ...rest);
+  if (failing?.tone === 'silent') return failing;
   if (failing && compareTones(failing.tone, other?.tone ?? 'good') <= 0) return failing;
   const total = counted.length;
   const groups = Map.groupBy(sites, ({ standing }) =>
@@ -282,13 +281,9 @@ function sitesOfPool(
 
 const needsPerson = ({ kind }: Failure): boolean => kind !== 'paused' && kind !== 'cut-off';
 
-function rankOf({ failures }: FleetSite): number {
-  return failures[0]?.rank ?? Number.MAX_SAFE_INTEGER;
-}
+const rankOf = ({ failures }: FleetSite): number => failures[0]?.rank ?? Number.MAX_SAFE_INTEGER;
 
-function isAlarming(tone: SiteTone): boolean {
-  return compareTones(tone, 'unknown') < 0;
-}
+const isAlarming = (tone: SiteTone): boolean => compareTones(tone, 'unknown') < 0;
 
 interface SiteFacts {
   readonly name: string;

@@ -172,9 +172,11 @@ async function expectAgreement(site: Site, { cause, blamed, isShared }: Case, pa
   }
   const count = blamed === undefined ? 0 : 1;
   // A pause is intended, and so no news.
-  expect(readings.notices, at('notifications')).toHaveLength(blamed?.[1] === 'paused' ? 0 : count);
+  expect(readings.notices, at(`notifications ${readings.notices.join('; ')}`)).toHaveLength(
+    blamed?.[1] === 'paused' ? 0 : count,
+  );
   if (incidents === undefined) return;
-  expect(incidents.overview, at('incidents')).toHaveLength(count);
+  expect(incidents.overview, at(`incidents ${incidents.overview?.join('; ')}`)).toHaveLength(count);
   expect(incidents.activity, at('activity')).toEqual(incidents.overview);
 }
 

@@ -73,7 +73,9 @@ it('shows 180 sites as squares, and names those with a problem', async ({ open }
   expect(await picture.locator('.squares a').count()).toBe(176);
   await eventually(() => overflowing(page)).toEqual([]);
   expect(await axeFindings(page)).toEqual([]);
-  await picture.getByRole('link', { name: 'store-071 Registry down' }).press('Enter');
+  await picture
+    .getByRole('link', { name: 'store-071 The registry does not answer' })
+    .press('Enter');
   await eventually(() => page.url()).toContain('#/site?name=store-071');
   expect(complaints).toEqual([]);
 });

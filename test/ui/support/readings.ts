@@ -49,9 +49,9 @@ export async function readWithoutWindow(site: Site): Promise<Readings & { notice
       note(readings, entry.label.split(',')[0]!, 'tray', entry.icon.slice('sign-'.length));
   }
   if (managed.length > 0) readings.headlines.sites = (await run(site, 'sites')).split('\n')[0]!;
-  const notices = causesOf(running, state, managed).map(
-    (cause) => chooseWords(cause, known, t, state.nowMs).title,
-  );
+  // A service with nothing up is an incident of its own, here and on the pages.
+  const causes = causesOf(running, state, managed).filter(({ key }) => key !== 'service-down');
+  const notices = causes.map((cause) => chooseWords(cause, known, t, state.nowMs).title);
   return { ...readings, notices };
 }
 
@@ -72,7 +72,10 @@ export async function readWindow(
     for (const site of sites) note(readings, site, place, await toneIn(rowOf(site).locator('td')));
   };
   const readIncidents = async (place: string): Promise<void> => {
-    const rows = await main.locator('ul > li > details > summary').allInnerTexts();
+    const rows = await main
+      .locator('ul > li', { hasNotText: 'Service down' })
+      .locator('> details > summary')
+      .allInnerTexts();
     // Lengths of time go on from page to page.
     incidents[place] = rows.map((row) =>
       plain(row.split('\n')[0]!).replaceAll(/\d+ (s|min)\b/g, ''),
