@@ -109,8 +109,6 @@
     white-space: normal;
   }
   a {
-    flex: none;
-    max-width: 22ch;
     color: inherit;
   }
   /* The link covers its row. */
