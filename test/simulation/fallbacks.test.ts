@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
-import { defaultRules } from '../../daemon/model/rules.ts';
+import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { besideSite } from './fallbacks.fixture.ts';
 
 const all = ['10.0.0.0', '10.0.0.1', 'own'];
@@ -56,6 +56,22 @@ describe('a silent site', () => {
     site.network.answer = () => 'open';
     await site.pass(60);
     expect(site.offered()).toHaveLength(21);
+  });
+
+  it('keeps its direct addresses from callers after a restart, if a rule asks for calls through the pool', async () => {
+    const site = await besideSite(2, unprobed);
+    site.leave();
+    await site.pass(5);
+    await site.restart();
+    await site.pass(20);
+    expect(site.offered()).toEqual(all);
+    const routed = { match: {}, action: 'include', via: 'pool' } as const;
+    site.engine.setRules({ ...defaultRules, import: [routed] }, defaultGuardLimits);
+    await site.pass(5);
+    expect(site.offered()).toEqual(['own']);
+    site.own.status = undefined;
+    await site.pass(40);
+    expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1']);
   });
 
   it('is offered with its own status while nothing is better', async () => {

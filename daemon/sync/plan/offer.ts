@@ -33,6 +33,8 @@ export interface CopyFacts {
   readonly quarantine?: Reason | undefined;
   /** Calls through the pool do not arrive. */
   readonly obstacle?: Reason | undefined;
+  /** A rule has replaced its address, and only its site can tell the new one. */
+  readonly outdated?: Reason | undefined;
   /** That of its original. */
   readonly status: InstanceStatus;
   readonly address: AddressFacts;
@@ -68,7 +70,7 @@ export type Better = 'own-version' | 'other-version' | undefined;
 const offered: Offer = { kind: 'offered' };
 
 export function offerOf(facts: CopyFacts): Offer {
-  const { barred, reserve, quarantine, obstacle, status, unreachable: policy } = facts;
+  const { barred, reserve, quarantine, obstacle, outdated, status, unreachable: policy } = facts;
   const { failedProbes, dark, hostLocal, isSameMachine, privateAddress } = facts.address;
   if (barred !== undefined) return { kind: 'left-out', code: 'barred', reason: barred };
   if (reserve !== undefined) return { kind: 'left-out', code: 'import-rule', reason: reserve };
@@ -78,7 +80,8 @@ export function offerOf(facts: CopyFacts): Offer {
   if (dead !== undefined && policy === 'leave-out')
     return { kind: 'left-out', code: 'unreachable', reason: dead };
   const notUp = status === 'UP' ? undefined : because('not-up', { status });
-  const reason = obstacle ?? dead ?? quarantine ?? notUp ?? dark?.reason ?? privateAddress;
+  const reason =
+    obstacle ?? dead ?? quarantine ?? notUp ?? dark?.reason ?? privateAddress ?? outdated;
   if (reason === undefined) return offered;
   const isOutOfService =
     (obstacle ?? quarantine) !== undefined || (dead !== undefined && policy === 'mark');

@@ -153,7 +153,13 @@ function fallbackOf(
   const status = writer.statusFor(copy, local.service);
   const isQuarantined =
     state.peers.all.get(site)?.isQuarantined === true || isInQuarantine(state, copy, local.service);
+  const awaitsRoute =
+    isDirect &&
+    state.rules.hasVia &&
+    state.peers.all.get(site)?.heardHere === false &&
+    state.rules.importVerdict(local.service, site).via !== undefined;
   const offer = offerOf({
+    outdated: awaitsRoute ? because('awaits-route', { cluster: site }) : undefined,
     quarantine:
       isQuarantined && status !== 'UP' ? because('in-quarantine', { cluster: site }) : undefined,
     status,

@@ -63,7 +63,7 @@ export class WriteChecker {
   hasReceived(registry: string, { endpoint }: Instance): boolean {
     const key = `${registry} ${endpoint}`;
     const site = this.#model.sites.find(({ names }) => names.includes(registry));
-    const mayHaveLostData = site?.recent.forgottenPorts === true;
+    const mayHaveLostData = (site?.recent.forgottenPorts ?? site?.recent.forgottenCopies) === true;
     return this.#received.has(key) && !this.#allowed.get(key)!.isRemovable && !mayHaveLostData;
   }
 

@@ -123,6 +123,8 @@ export interface Site {
     cutOff?: boolean;
     /** Its syncer may no longer know which ports of copies it has freed. */
     forgottenPorts?: boolean;
+    /** Its registry has lost its data while no syncer ran, so only their own sites know the copies. */
+    forgottenCopies?: boolean;
     clockJump?: boolean;
     /** Instances have ended without a deregistration. */
     crash?: boolean;

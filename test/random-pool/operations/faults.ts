@@ -324,7 +324,10 @@ export const faults: Operations = {
       await wait(slowReturnMs);
       await registry.registerAgain(instances.slice(0, 1));
     },
-    apply: outage,
+    apply(target) {
+      outage(target);
+      target.site.recent.forgottenCopies = true;
+    },
   },
   repair: {
     weight: 8,
