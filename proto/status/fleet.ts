@@ -251,15 +251,8 @@ export function syncerVersions(state: State | undefined): ReadonlyMap<string, st
 
 function ownSite(state: State): ManagedSite | undefined {
   if (state.identity === undefined || isWorkstation(state)) return undefined;
-  const report = siteReport(state);
-  return {
-    name: state.identity.cluster,
-    role: 'administrator',
-    connected: true,
-    seenMs: state.nowMs,
-    trustedSyncers: [],
-    report,
-  };
+  const facts = { role: 'administrator', connected: true, trustedSyncers: [] };
+  return { name: state.identity.cluster, ...facts, seenMs: state.nowMs, report: siteReport(state) };
 }
 
 /** Members that no site follows are workstations. A name that is only in a report may be made up. */

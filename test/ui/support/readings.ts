@@ -72,13 +72,13 @@ export async function readWindow(
     for (const site of sites) note(readings, site, place, await toneIn(rowOf(site).locator('td')));
   };
   const readIncidents = async (place: string): Promise<void> => {
-    const rows = await main
-      .locator('ul > li', { hasNotText: 'Service down' })
-      .locator('> details > summary')
-      .allInnerTexts();
-    // Lengths of time go on from page to page.
-    incidents[place] = rows.map((row) =>
-      plain(row.split('\n')[0]!).replaceAll(/\d+ (s|min)\b/g, ''),
+    const rows = main.locator('ul > li:has(> details)', { hasNotText: 'Service down' });
+    // Its word, and its site or the headline of its failure.
+    const parts = (await rows.all()).map((row) =>
+      row.locator('> :first-child, > b, > .across').allInnerTexts(),
+    );
+    incidents[place] = (await Promise.all(parts)).map((texts) =>
+      texts.map((text) => text.split('\n')[0]).join(' '),
     );
   };
   const readVerdict = async (place: string): Promise<void> => {
