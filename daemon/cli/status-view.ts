@@ -41,7 +41,7 @@ import { isWorkstation } from '../../proto/status/workstation.ts';
 export function printState(session: Session, state: State, status: Status): void {
   printSentence(session, state, status);
   printFacts(session, state);
-  printPeers(session, status.sites, state.nowMs);
+  printPeers(session, state, status);
   printStreams(session, state);
   printObjectives(session, state.identity?.cluster ?? '', state.peers?.peers ?? []);
   const calls = state.peers?.calls;
@@ -179,7 +179,8 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
   session.paragraph(text, '  ', isOpen ? `${style.paint('!', 'warning')} ` : '  ');
 }
 
-function printPeers(session: Session, sites: readonly SiteState[], nowMs: number): void {
+function printPeers(session: Session, state: State, { sites }: Status): void {
+  const { nowMs } = state;
   const peers = sites.flatMap((site) =>
     site.peer ? [{ ...site.peer, site, route: site.route }] : [],
   );
