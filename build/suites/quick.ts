@@ -9,20 +9,21 @@ export const quickSets = [
   'test/interop/frameworks/quick.test.ts',
   'test/interop/manual/commands.test.ts',
   'test/ui/**/*.test.ts',
-  'test/desktop/{acceptance,first-run,lifecycle,packaged,sandbox,secrets,security,tray}.test.ts',
+  'test/desktop/{first-run,lifecycle,packaged,sandbox,secrets,security,tray}.test.ts',
   'test/!(interop|ui|desktop)/**/*.test.ts',
 ];
 
-/** The system tests that start the most processes, or take the most processor time. */
+/** The tests that start the most processes, or take the most processor time. */
 export const heavy = [
   'test/calls/move.test.ts',
   'test/cluster/{bad-input,etcd-pod,etcd-tls,rules-at-three,simulation}.test.ts',
   'test/driver-{kit/conformance,kit/faults,zoo/zoo}.test.ts',
-  'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify}.test.ts',
+  'test/e2e/{capacity,clone,doctor,figures,impact,machine-faults,moved,notify,results,wrong-registry}.test.ts',
   'test/fail-closed/settings.test.ts',
-  'test/fleet/{machines,recovery,replica-machines,upgrade-failures}.test.ts',
+  'test/fleet/{installer,machines,recovery,replica-machines,upgrade,upgrade-failures}.test.ts',
   'test/network/{first-sites,laptop,two-adapters,workstation}.test.ts',
-  'test/{package/sbom,pool/away,pool/names,pool/secure,pool/setup,replication/quiet-sites}.test.ts',
+  'test/{package/sbom,pool/away,pool/managed-settings,pool/names,pool/secure,pool/setup,replication/quiet-sites}.test.ts',
+  'test/ui/{agreement,real-daemon,samples}.test.ts',
   'test/web/{flood,start}.test.ts',
 ];
 
@@ -31,11 +32,7 @@ export const quickHistories = [
   'calls-after-withdrawal',
   'cut-off',
   'follower-matrix',
-  'hub-loses-data',
-  'longer-leases',
-  'missed-absence',
   'move-at-edge',
-  'renamed-edge',
   'withheld-from-successor',
 ];
 
