@@ -123,3 +123,11 @@ it('has one incident for one cause, and none from an old report', () => {
   );
   expect(routes).toEqual([['settings?key=registry.addresses&at=b'], ['held?at=c', 'held?at=d']]);
 });
+
+it('names the version of a site that stops answering on trial', () => {
+  const site = managedOf('a');
+  const onTrial = { ...site, report: { ...site.report!, version: '0.7.0', onTrial: true } };
+  expect(fleetSites([asAway(onTrial)]).map(({ text }) => say(text))).toEqual([
+    'Stopped answering during the trial of version 0.7.0',
+  ]);
+});

@@ -338,6 +338,14 @@ function judgeSilence({ name, isHeard, managed, own: [failure], cause }: SiteFac
     return { standing: 'affected', tone: 'off', text: textOf('fleet.affected', { site: relay }) };
   if (managed === undefined && relay === undefined)
     return { standing: 'unmanaged', tone: 'off', text: textOf('fleet.unmanaged') };
+  if (!relay && !isHeard && managed?.report?.onTrial === true) {
+    const { version } = managed.report;
+    return {
+      standing: 'unknown',
+      tone: 'unknown',
+      text: textOf('fleet.away-on-trial', { version }),
+    };
+  }
   const text = relay
     ? textOf('fleet.behind', { site: relay })
     : textOf(isHeard ? 'fleet.unreported' : 'fleet.away', {

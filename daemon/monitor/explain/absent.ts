@@ -121,7 +121,7 @@ function fromRecord({ question, decisions, sites, services }: WhyFacts): Answer 
     case 'reason.policy-over': {
       if (known === undefined || known.link === 'connected') break;
       const since = { elapsedSinceMs: silentSince(known) };
-      return answer('expired', { service, site, since }, 'show-site', site);
+      return answer('expired', { service, site, since, link: known.link }, 'show-site', site);
     }
   }
   const until = { atSecondMs: timeMs };

@@ -226,7 +226,8 @@ function answerFor(
     case 'silent':
     case 'expired': {
       const since = { elapsedSinceMs: silentSince(sites.get(site)) };
-      return answer(situation, { service, site, since }, 'show-site', site);
+      const link = sites.get(site)?.link ?? 'silent';
+      return answer(situation, { service, site, since, link }, 'show-site', site);
     }
     case 'doubtful':
       return answer('doubtful', { service, site }, 'show-activity', name);
