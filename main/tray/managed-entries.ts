@@ -3,7 +3,8 @@
 import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
 import { routeAt } from '../../proto/status/actions.ts';
-import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+import { presentReport } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { pauseMenu } from './pause-menu.ts';
 import { foldedEntries, midSentence } from './site-entries.ts';

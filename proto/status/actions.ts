@@ -4,7 +4,7 @@ import type { Condition } from '../gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../text/translate.ts';
 import type { Button, Verb } from './condition-facts.ts';
 import { factsOf } from './conditions.ts';
-import type { FleetSite } from './fleet.ts';
+import type { FleetSite } from './fleet-site.ts';
 import { textArgument } from './health.ts';
 import type { OpenIncident } from './incidents.ts';
 

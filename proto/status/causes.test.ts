@@ -13,7 +13,8 @@ import { FailingPool, type Injected, type Shape } from './failing-pool.fixture.t
 import { firstStep, routeAt } from './actions.ts';
 import { reportedConditions } from './incidents.ts';
 import { managedOf, missing } from './fleet.fixture.ts';
-import { failuresOf, fleetSites, judgeFleet, type FleetSite } from './fleet.ts';
+import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
+import type { FleetSite } from './fleet-site.ts';
 import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
 import { conditionOf, nowMs, stateOf } from './state.fixture.ts';

@@ -11,7 +11,7 @@ import type {
 } from '../gen/syncer/control/v1/control.ts';
 import { having, isAbsence } from './conditions.ts';
 import { siteTones, type SiteKind } from './site-kinds.ts';
-import { compareNames } from './site-state.ts';
+import { compareNames } from '../text/compare-names.ts';
 
 /** The worst first. */
 const causeKinds = [
@@ -137,7 +137,11 @@ class PoolFacts {
       for (const { from: site, state, sinceMs } of links?.links ?? []) {
         if (site === evidence.own || (state === 'connected' && this.hears(site))) continue;
         this.#testimonies.get(site)?.push({
-          ...{ site, by, relay: '', isHandshake: false, isPresent: true },
+          site,
+          by,
+          relay: '',
+          isHandshake: false,
+          isPresent: true,
           state: state === 'connected' ? 'in-sync' : state,
           // A heartbeat only tells when a silence was noticed. The manager knows when its own began.
           ...(this.hears(site) && { sinceMs }),

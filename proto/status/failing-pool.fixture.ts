@@ -6,7 +6,8 @@ import {
   type ManagedSite,
   type Peer,
 } from '../gen/syncer/control/v1/control.ts';
-import { fleetSites, type FleetSite } from './fleet.ts';
+import { fleetSites } from './fleet.ts';
+import type { FleetSite } from './fleet-site.ts';
 import { asAway, siteReport } from './site-report.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 

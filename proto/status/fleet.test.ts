@@ -128,6 +128,6 @@ it('names the version of a site that stops answering on trial', () => {
   const site = managedOf('a');
   const onTrial = { ...site, report: { ...site.report!, version: '0.7.0', onTrial: true } };
   expect(fleetSites([asAway(onTrial)]).map(({ text }) => say(text))).toEqual([
-    'Stopped answering during the trial of version 0.7.0',
+    'Unreachable since 16:52, on trial of version 0.7.0',
   ]);
 });

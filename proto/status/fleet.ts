@@ -12,54 +12,14 @@ import { compareVersions } from '../versions.ts';
 import { findCauses } from './causes.ts';
 import { factsOf, isAbsence } from './conditions.ts';
 import { describeCause, isAbout, type Failure } from './failures.ts';
+import { standings, type FleetSite } from './fleet-site.ts';
 import { textOf } from './health.ts';
 import { failureGroups, type Group } from './incidents.ts';
 import { compareTones, type SiteTone } from './site-kinds.ts';
 import { asAway, siteReport } from './site-report.ts';
-import { compareNames } from './site-state.ts';
+import { compareNames } from '../text/compare-names.ts';
 import { warningHeadline, type StatusVerdict } from './verdict.ts';
 import { isWorkstation } from './workstation.ts';
-
-/** In the order of lists. */
-const standings = [
-  /** It does not report, and is offline or stopped. */
-  'missed',
-  /** It reports a problem of its own. */
-  'troubled',
-  'unknown',
-  'paused',
-  /** It has no problem but the effects of a failure elsewhere. */
-  'affected',
-  'busy',
-  'well',
-  'unmanaged',
-] as const;
-export type Standing = (typeof standings)[number];
-
-export interface FleetSite {
-  readonly name: string;
-  /** The manager itself, unless it is a workstation. */
-  readonly isOwn: boolean;
-  /** `undefined` for a site that has granted nothing. */
-  readonly managed: ManagedSite | undefined;
-  readonly standing: Standing;
-  readonly needsYou: boolean;
-  /** Of its own worst problem. */
-  readonly tone: SiteTone;
-  readonly text: Text;
-  /** Those that are mended here. A manager that is cut off has no site, so each one has that failure. */
-  readonly failures: readonly Failure[];
-  /** `now` if it reports, or if its changes arrive here. */
-  readonly seen: 'now' | number | undefined;
-  /** Its present conditions, without those that have to be mended at another site. */
-  readonly problems: readonly Condition[];
-  /** Empty if it is not known. */
-  readonly version: string;
-  /** Whether another site or the manager runs a newer version. */
-  readonly isBehind: boolean;
-  /** Whether it goes back to its former version, unless a manager confirms this one. */
-  readonly isOnTrial: boolean;
-}
 
 /** While this member has one of these conditions, the silence of the others says nothing about them. */
 const unheeded = ['workstation-connecting', 'pool-expelled', 'name-refused'];
@@ -332,24 +292,20 @@ function judgeReport(report: SiteReport, { problems, own, cause }: SiteFacts): J
 }
 
 function judgeSilence({ name, isHeard, managed, own: [failure], cause }: SiteFacts): Judgement {
-  if (failure !== undefined) return { standing: 'missed', tone: failure.tone, text: failure.state };
+  const { onTrial, version = '' } = managed?.report ?? {};
+  const withTrial = (text: Text): Text =>
+    onTrial === true ? textOf('fleet.away-on-trial', { text, version }) : text;
+  if (failure !== undefined)
+    return { standing: 'missed', tone: failure.tone, text: withTrial(failure.state) };
   const relay = cause?.isolated.includes(name) === true ? cause.site : undefined;
   if (relay && isHeard)
     return { standing: 'affected', tone: 'off', text: textOf('fleet.affected', { site: relay }) };
   if (managed === undefined && relay === undefined)
     return { standing: 'unmanaged', tone: 'off', text: textOf('fleet.unmanaged') };
-  if (!relay && !isHeard && managed?.report?.onTrial === true) {
-    const { version } = managed.report;
-    return {
-      standing: 'unknown',
-      tone: 'unknown',
-      text: textOf('fleet.away-on-trial', { version }),
-    };
-  }
   const text = relay
     ? textOf('fleet.behind', { site: relay })
     : textOf(isHeard ? 'fleet.unreported' : 'fleet.away', {
         was: managed?.lastVerdict?.tone ?? 'unknown',
       });
-  return { standing: 'unknown', tone: 'unknown', text };
+  return { standing: 'unknown', tone: 'unknown', text: withTrial(text) };
 }

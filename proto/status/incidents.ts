@@ -6,10 +6,11 @@ import type { Translate } from '../text/translate.ts';
 import type { Failure } from './failures.ts';
 import type { ConditionFacts } from './condition-facts.ts';
 import { factsOf, isAbsence, severityOf } from './conditions.ts';
-import type { FleetSite } from './fleet.ts';
+import type { FleetSite } from './fleet-site.ts';
 import { textArgument, textOf } from './health.ts';
 import { siteTones, type SiteTone } from './site-kinds.ts';
-import { compareNames, type SiteState } from './site-state.ts';
+import type { SiteState } from './site-state.ts';
+import { compareNames } from '../text/compare-names.ts';
 
 export type Group<Item> = readonly [Item, ...Item[]];
 
@@ -194,7 +195,7 @@ export function groupHistory(
   const bySite = Map.groupBy(absences, ({ cluster }) => cluster);
   const causeOf = (one: Incident): Incident | undefined =>
     bySite
-      .get((one.kind === 'silent' && relays.get(one.cluster)) || '')
+      .get(one.kind === 'silent' ? (relays.get(one.cluster) ?? '') : '')
       ?.find((it) => isOpen(it) === isOpen(one) && Math.abs(it.fromMs - one.fromMs) <= sitesGapMs);
   const effects = Map.groupBy(incidents, causeOf);
   const causes = effects.get(undefined) ?? [];

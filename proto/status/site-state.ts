@@ -10,6 +10,7 @@ import type {
   State,
   Text,
 } from '../gen/syncer/control/v1/control.ts';
+import { compareNames } from '../text/compare-names.ts';
 import { having, preventsSync, factsOf } from './conditions.ts';
 import type { Failure } from './failures.ts';
 import { siteTones, type SiteKind, type SiteTone } from './site-kinds.ts';
@@ -195,15 +196,6 @@ const order = Object.keys(siteTones);
 /** Orders sites for a list. Sites in the same state keep their order. */
 export function worstFirst<Site extends Pick<SiteState, 'kind'>>(sites: readonly Site[]): Site[] {
   return sites.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
-}
-
-/** Created on first use, because that takes a twentieth of the time of `syncer status`. */
-let collator: Intl.Collator | undefined;
-
-/** `site-2` comes before `site-10`, in every language of the page. */
-export function compareNames(a: string, b: string): number {
-  collator ??= new Intl.Collator('en', { numeric: true });
-  return collator.compare(a, b) || (a < b ? -1 : 1);
 }
 
 interface Finding {

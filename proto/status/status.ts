@@ -3,7 +3,8 @@
 
 import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
 import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
-import { failuresOf, fleetSites, judgeFailures, judgeFleet, type FleetSite } from './fleet.ts';
+import { failuresOf, fleetSites, judgeFailures, judgeFleet } from './fleet.ts';
+import type { FleetSite } from './fleet-site.ts';
 import { textOf } from './health.ts';
 import { conditionIncident, failureIncident, type OpenIncident } from './incidents.ts';
 import { hasProblem, siteStates, type SiteState } from './site-state.ts';

@@ -3,8 +3,8 @@
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import type { Action } from '../../proto/actions/action.ts';
   import { typedCount } from '../../proto/rules/plan-text.ts';
-  import type { FleetSite } from '../../proto/status/fleet.ts';
-  import { compareNames } from '../../proto/status/site-state.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
+  import { compareNames } from '../../proto/text/compare-names.ts';
   import Button from '../components/Button.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Loading from '../components/Loading.svelte';

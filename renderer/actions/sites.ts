@@ -7,7 +7,7 @@ import { requests, type ControlMethod } from '../../proto/control/requests.ts';
 import { suffices } from '../../proto/control/roles.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
-import type { FleetSite } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import { daemonAt } from '../lib/host.ts';
 import { language } from '../lib/language.svelte.ts';
 import { managedSites } from '../lib/managed-sites.svelte.ts';

@@ -4,8 +4,8 @@
   import Button from '../components/Button.svelte';
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';
   import { language } from '../lib/language.svelte.ts';

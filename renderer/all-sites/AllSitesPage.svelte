@@ -3,12 +3,8 @@
   import Plus from '@lucide/svelte/icons/plus';
   import { SvelteSet } from 'svelte/reactivity';
   import { restart } from '../../proto/actions/restart.ts';
-  import {
-    failuresOf,
-    judgeFleet,
-    presentReport,
-    type FleetSite,
-  } from '../../proto/status/fleet.ts';
+  import { failuresOf, judgeFleet, presentReport } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import { renderText } from '../../proto/status/health.ts';
   import { fleetIncidents, groupIncidents, listingOf } from '../../proto/status/incidents.ts';
   import { isWorkstation } from '../../proto/status/workstation.ts';

@@ -1,6 +1,6 @@
 <!-- The topology of all sites around their hub. Each box has the worst problem of its own site. -->
 <script lang="ts">
-  import type { FleetSite } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import Card from '../components/Card.svelte';
   import { keeping } from '../lib/keep-equal.ts';
   import { language } from '../lib/language.svelte.ts';

@@ -1,13 +1,13 @@
 <!-- All sites, one per row. The ticked ones are those of the next decision. -->
 <script lang="ts">
   import type { SvelteSet } from 'svelte/reactivity';
-  import type { FleetSite } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import { fleetIncidents, groupIncidents } from '../../proto/status/incidents.ts';
   import Button from '../components/Button.svelte';
   import KindMark from '../components/KindMark.svelte';
   import Sign from '../components/Sign.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { registryLabel } from '../lib/labels.ts';

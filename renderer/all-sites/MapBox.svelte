@@ -1,6 +1,7 @@
 <!-- One site in the topology of all sites. -->
 <script lang="ts">
-  import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+  import { presentReport } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import Sign from '../components/Sign.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { language } from '../lib/language.svelte.ts';

@@ -6,7 +6,7 @@
   import { runAtSites } from '../../proto/actions/run.ts';
   import { fingerprint } from '../../proto/rules/pairing.ts';
   import { directions, readRules, type Direction } from '../../proto/rules/rules-text.ts';
-  import type { FleetSite } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import { oneOfMany } from '../actions/sites.ts';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';

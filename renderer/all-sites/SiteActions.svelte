@@ -6,7 +6,8 @@
   import { pause, resume } from '../../proto/actions/pause.ts';
   import { restart } from '../../proto/actions/restart.ts';
   import { pauseChoices } from '../../proto/control/pause-choices.ts';
-  import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+  import { presentReport } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import Button from '../components/Button.svelte';
   import Menu from '../components/Menu.svelte';
   import type { MenuItem } from '../components/menu.ts';

@@ -8,7 +8,7 @@ import { dismissUpgrade } from '../../proto/actions/upgrade.ts';
 import { textArgument } from '../../proto/status/health.ts';
 import { heldOrigins, type OpenIncident } from '../../proto/status/incidents.ts';
 import { isAbsence } from '../../proto/status/conditions.ts';
-import type { FleetSite } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import type { Condition } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { MenuItem } from '../components/menu.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';

@@ -1,8 +1,9 @@
 // The topology as the sites report it: a hub in the middle, and each line by what its two ends say of each other.
 
-import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+import { presentReport } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import { siteTones, type SiteKind } from '../../proto/status/site-kinds.ts';
-import { compareNames } from '../../proto/status/site-state.ts';
+import { compareNames } from '../../proto/text/compare-names.ts';
 import type { LineLook } from '../topology/line-look.ts';
 import type { LayoutSite } from '../topology/placement.ts';
 

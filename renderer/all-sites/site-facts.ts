@@ -1,7 +1,8 @@
 // What the table and the map show of a site. Without a report, it is what this machine sees of it.
 
 import { routeAt } from '../../proto/status/actions.ts';
-import { presentReport, type FleetSite } from '../../proto/status/fleet.ts';
+import { presentReport } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import { syncersOf, type Syncer } from '../../proto/status/site-state.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { status } from '../lib/status.svelte.ts';

@@ -8,7 +8,7 @@ import {
   type ExportColumn,
 } from '../../proto/text/csv.ts';
 import { loadPart } from '../lib/load-part.ts';
-import type { RowPage } from './data-table.ts';
+import type { RowPage } from './table/data-table.ts';
 
 export type ExportFormat = 'csv' | 'json';
 

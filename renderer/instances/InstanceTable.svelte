@@ -2,8 +2,8 @@
 <script lang="ts">
   import type { ComponentProps } from 'svelte';
   import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
-  import type { Column } from '../components/data-table.ts';
-  import DataTable from '../components/DataTable.svelte';
+  import type { Column } from '../components/table/data-table.ts';
+  import DataTable from '../components/table/DataTable.svelte';
   import Name from '../components/Name.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';

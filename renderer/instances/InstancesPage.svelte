@@ -8,14 +8,14 @@
   } from '../../proto/gen/syncer/control/v1/control.ts';
   import Button from '../components/Button.svelte';
   import Choice from '../components/Choice.svelte';
-  import type { RowPage } from '../components/data-table.ts';
+  import type { RowPage } from '../components/table/data-table.ts';
   import EmptyList from '../components/EmptyList.svelte';
   import { loadAllRows, type Progress } from '../components/export-list.ts';
   import ExportMenu from '../components/ExportMenu.svelte';
   import FilterBox from '../components/FilterBox.svelte';
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
-  import { sorted, sortingOf } from '../components/sorting.ts';
+  import { sorted, sortingOf } from '../components/table/sorting.ts';
   import { getHost } from '../lib/context.ts';
   import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';

@@ -3,7 +3,7 @@
 import type { InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import type { ExportColumn } from '../components/export-list.ts';
-import type { SortKeys } from '../components/sorting.ts';
+import type { SortKeys } from '../components/table/sorting.ts';
 import { reasonText } from '../lib/labels.ts';
 
 const dateOf = (timeMs: number | undefined): Date | undefined =>

@@ -1,6 +1,7 @@
 // The status of the site that is shown, and the list of all sites, for every page.
 
-import { fleetSites, type FleetSite } from '../../proto/status/fleet.ts';
+import { fleetSites } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import { statusOf, type Status } from '../../proto/status/status.ts';
 import { manager } from '../manage/names.ts';
 import { daemonState } from './daemon-state.svelte.ts';

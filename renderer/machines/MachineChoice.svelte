@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { membersOf } from '../../proto/actions/fleet.ts';
-  import { compareNames } from '../../proto/status/site-state.ts';
+  import { compareNames } from '../../proto/text/compare-names.ts';
   import Choice from '../components/Choice.svelte';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';

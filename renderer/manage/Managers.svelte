@@ -8,8 +8,8 @@
   import Card from '../components/Card.svelte';
   import Choice from '../components/Choice.svelte';
   import Failed from '../components/Failed.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import Time from '../components/Time.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';

@@ -10,7 +10,7 @@
   import { language } from '../lib/language.svelte.ts';
   import { router } from '../lib/router.svelte.ts';
   import { moveColumns } from '../../proto/text/move-columns.ts';
-  import { sorted } from '../components/sorting.ts';
+  import { sorted } from '../components/table/sorting.ts';
   import type { End } from './heading.ts';
   import { endsOf, sortKeys } from './view.ts';
 

@@ -15,8 +15,8 @@
   import Card from '../components/Card.svelte';
   import FilterBox from '../components/FilterBox.svelte';
   import Segmented from '../components/Segmented.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted, sortingOf } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted, sortingOf } from '../components/table/sorting.ts';
   import { language } from '../lib/language.svelte.ts';
   import { formatRoute, router } from '../lib/router.svelte.ts';
   import { serviceRoute } from '../service/service-route.ts';

@@ -3,7 +3,7 @@
 
 import type { MoveReport } from '../../proto/gen/syncer/control/v1/move.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
-import { sortingOf } from '../components/sorting.ts';
+import { sortingOf } from '../components/table/sorting.ts';
 import { Resource } from '../lib/resource.svelte.ts';
 import { router } from '../lib/router.svelte.ts';
 import { acceptedPlaces } from './accepted.ts';

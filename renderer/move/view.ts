@@ -6,7 +6,7 @@ import type {
   MoveReport,
   MoveService,
 } from '../../proto/gen/syncer/control/v1/move.ts';
-import type { SortKeys } from '../components/sorting.ts';
+import type { SortKeys } from '../components/table/sorting.ts';
 import type { Tone } from '../components/tone.ts';
 
 export const tones = { ok: 'good', warn: 'warn', unknown: 'unknown' } as const satisfies Record<

@@ -4,7 +4,8 @@
   import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
   import { chooseAction, remedyActions, type Action } from '../../proto/status/actions.ts';
   import type { Failure } from '../../proto/status/failures.ts';
-  import { headlineOfGroup, type FleetSite } from '../../proto/status/fleet.ts';
+  import { headlineOfGroup } from '../../proto/status/fleet.ts';
+  import type { FleetSite } from '../../proto/status/fleet-site.ts';
   import {
     renderSentence,
     renderText,

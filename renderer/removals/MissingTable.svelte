@@ -1,8 +1,8 @@
 <!-- What the registry here has lost, by service. -->
 <script lang="ts">
   import type { MissingService } from '../../proto/gen/syncer/control/v1/held.ts';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import { formatCount } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';

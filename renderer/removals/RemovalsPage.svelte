@@ -28,7 +28,7 @@
   import Notice from '../components/Notice.svelte';
   import Page from '../components/Page.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
-  import { sorted, sortingOf } from '../components/sorting.ts';
+  import { sorted, sortingOf } from '../components/table/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
   import { getHost } from '../lib/context.ts';

@@ -11,7 +11,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import CopyTable from './CopyTable.svelte';
-  import SortButton from '../components/SortButton.svelte';
+  import SortButton from '../components/table/SortButton.svelte';
   import { keyOf, type Decisions } from './decision.ts';
 
   interface Props {

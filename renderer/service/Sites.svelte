@@ -3,7 +3,7 @@
   import type { SiteNames } from '../../proto/gen/syncer/control/v1/service.ts';
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import { renderText } from '../../proto/status/health.ts';
-  import { compareNames } from '../../proto/status/site-state.ts';
+  import { compareNames } from '../../proto/text/compare-names.ts';
   import type { MessageKey } from '../../proto/text/translate.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';

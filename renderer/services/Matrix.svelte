@@ -4,9 +4,9 @@
   import type { MatrixRow } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
   import Name from '../components/Name.svelte';
-  import type { Range } from '../components/row-pages.svelte.ts';
-  import SortButton from '../components/SortButton.svelte';
-  import { toggleSorting } from '../components/sorting.ts';
+  import type { Range } from '../components/table/row-pages.svelte.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { toggleSorting } from '../components/table/sorting.ts';
   import { dependOn } from '../lib/depend-on.ts';
   import { formatCount } from '../lib/format.ts';
   import { keeping } from '../lib/keep-equal.ts';

@@ -15,10 +15,10 @@
   import FilterBox from '../components/FilterBox.svelte';
   import Loading from '../components/Loading.svelte';
   import Page from '../components/Page.svelte';
-  import { RowPages, type Range } from '../components/row-pages.svelte.ts';
+  import { RowPages, type Range } from '../components/table/row-pages.svelte.ts';
   import Segmented from '../components/Segmented.svelte';
   import SiteChoice from '../components/SiteChoice.svelte';
-  import { sortingOf } from '../components/sorting.ts';
+  import { sortingOf } from '../components/table/sorting.ts';
   import { getHost } from '../lib/context.ts';
   import { isRegistryRead, unreadText } from '../lib/counted-here.ts';
   import { clock, daemonState } from '../lib/daemon-state.svelte.ts';

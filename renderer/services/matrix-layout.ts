@@ -1,7 +1,7 @@
 // Where the rows, groups and columns of the matrix are, which of them are in view, and how keys move between cells.
 
 import type { HealthCount } from '../../proto/gen/syncer/control/v1/service_matrix.ts';
-import type { Range } from '../components/row-pages.svelte.ts';
+import type { Range } from '../components/table/row-pages.svelte.ts';
 
 export const rowHeight = 33;
 export const groupHeight = 26;

@@ -6,8 +6,8 @@
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
   import Failed from '../components/Failed.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import Outcome from '../components/Outcome.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';

@@ -3,8 +3,8 @@
   import CallsButton from '../calls/CallsButton.svelte';
   import Card from '../components/Card.svelte';
   import Failed from '../components/Failed.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted, sortingOf } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted, sortingOf } from '../components/table/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';

@@ -1,12 +1,13 @@
 <!-- Members of the gossip pool, as serf knows them. One that has failed can be removed. -->
 <script lang="ts">
   import type { Member } from '../../proto/gen/syncer/control/v1/control.ts';
-  import { compareNames, memberState } from '../../proto/status/site-state.ts';
+  import { memberState } from '../../proto/status/site-state.ts';
+  import { compareNames } from '../../proto/text/compare-names.ts';
   import Button from '../components/Button.svelte';
   import Card from '../components/Card.svelte';
   import Dialog from '../components/Dialog.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import Time from '../components/Time.svelte';
   import { getHost } from '../lib/context.ts';

@@ -7,7 +7,7 @@
   import Version from '../all-sites/Version.svelte';
   import GoTag from '../components/GoTag.svelte';
   import KindMark from '../components/KindMark.svelte';
-  import SortButton from '../components/SortButton.svelte';
+  import SortButton from '../components/table/SortButton.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';

@@ -11,7 +11,7 @@ import {
 import { withVersion } from '../../proto/status/registry-name.ts';
 import { fleet } from '../lib/status.svelte.ts';
 import type { ExportColumn } from '../components/export-list.ts';
-import { sorted } from '../components/sorting.ts';
+import { sorted } from '../components/table/sorting.ts';
 import { countedHere } from '../lib/counted-here.ts';
 import { daemonState } from '../lib/daemon-state.svelte.ts';
 import { registryLabel } from '../lib/labels.ts';

@@ -10,8 +10,8 @@
     type Syncer,
   } from '../../proto/status/site-state.ts';
   import GoTag from '../components/GoTag.svelte';
-  import SortButton from '../components/SortButton.svelte';
-  import { sorted } from '../components/sorting.ts';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import StateBadge from '../components/StateBadge.svelte';
   import SyncerDots from '../components/SyncerDots.svelte';
   import { countedHere } from '../lib/counted-here.ts';

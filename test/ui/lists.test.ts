@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
-import { compareNames } from '../../proto/status/site-state.ts';
+import { compareNames } from '../../proto/text/compare-names.ts';
 import { eventually, it } from './support/open-page.ts';
 
 const heading = (page: Page | Locator, name: string) =>

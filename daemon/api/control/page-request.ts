@@ -1,7 +1,7 @@
 // Sorts a list by the requested column, and returns one page of it.
 
 import { wrongArgument } from '../../../proto/errors.ts';
-import { compareNames } from '../../../proto/status/site-state.ts';
+import { compareNames } from '../../../proto/text/compare-names.ts';
 import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
 
 export interface PageRequest {

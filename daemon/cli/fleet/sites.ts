@@ -6,13 +6,8 @@ import type {
   Topology,
   TopologyCluster,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
-import {
-  failuresOf,
-  fleetSites,
-  judgeFleet,
-  syncerVersions,
-  type FleetSite,
-} from '../../../proto/status/fleet.ts';
+import { failuresOf, fleetSites, judgeFleet, syncerVersions } from '../../../proto/status/fleet.ts';
+import type { FleetSite } from '../../../proto/status/fleet-site.ts';
 import { failureIncident } from '../../../proto/status/incidents.ts';
 import { harmless } from '../../../proto/text/harmless.ts';
 import type { CommandSpec } from '../command.ts';

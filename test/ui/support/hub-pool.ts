@@ -69,7 +69,11 @@ export async function startHubPool(): Promise<HubPool> {
     await poll(() => run(site, 'managers allow beijing --role admin --yes'), 60_000, 500);
   }
   return {
-    ...{ manager, hub, edge, otherEdge, all: sites.all },
+    manager,
+    hub,
+    edge,
+    otherEdge,
+    all: sites.all,
     setLineToHub: line.set,
     async close() {
       await line.set('cut');

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { compactCells } from '../../../../proto/control/compact-matrix.ts';
-import { compareNames } from '../../../../proto/status/site-state.ts';
+import { compareNames } from '../../../../proto/text/compare-names.ts';
 import { wrongArgument } from '../../../../proto/errors.ts';
 import type {
   HealthCount,

@@ -1,7 +1,7 @@
 // Copies several selected rows of a table as lines with tabs between the cells.
 
-import { language } from '../lib/language.svelte.ts';
-import { toasts } from '../lib/toasts.svelte.ts';
+import { language } from '../../lib/language.svelte.ts';
+import { toasts } from '../../lib/toasts.svelte.ts';
 
 /** Handles the event of the table. Rows out of view cannot be selected, so a note says how many of `total` were copied. */
 export function copyRows(event: ClipboardEvent, total: number | undefined): void {

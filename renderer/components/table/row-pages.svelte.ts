@@ -1,6 +1,6 @@
 // Loads the rows of a long list page by page, as they come into view.
 
-import { keepEqual } from '../lib/keep-equal.ts';
+import { keepEqual } from '../../lib/keep-equal.ts';
 import type { RowPage } from './data-table.ts';
 
 /** Rows from `from` to before `end`. */

@@ -3,7 +3,7 @@
   so that 150,000 rows cost no more than fifty. The daemon sorts and filters.
 -->
 <script lang="ts" generics="Row">
-  import { dependOn } from '../lib/depend-on.ts';
+  import { dependOn } from '../../lib/depend-on.ts';
   import { onDestroy, untrack } from 'svelte';
   import type { Snippet } from 'svelte';
   import { copyRows } from './copy-rows.ts';
@@ -16,8 +16,8 @@
     type RowPage,
     type Slot,
   } from './data-table.ts';
-  import Failed from './Failed.svelte';
-  import Loading from './Loading.svelte';
+  import Failed from '../Failed.svelte';
+  import Loading from '../Loading.svelte';
   import { RowPages, type Range } from './row-pages.svelte.ts';
   import TableHead from './TableHead.svelte';
 

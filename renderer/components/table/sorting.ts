@@ -1,8 +1,8 @@
 // The order of a list. It is in the link, as `sort=name` or `sort=-name`. A second list on a page has a key of its own.
 
-import { compareNames } from '../../proto/status/site-state.ts';
-import type { CsvValue } from '../../proto/text/csv.ts';
-import { router } from '../lib/router.svelte.ts';
+import { compareNames } from '../../../proto/text/compare-names.ts';
+import type { CsvValue } from '../../../proto/text/csv.ts';
+import { router } from '../../lib/router.svelte.ts';
 
 export interface Sorting {
   /** Empty for the list's own order, which usually has problems first. */
