@@ -26,6 +26,7 @@ given.fleet = {
     revoke: () => order('revoke'),
   },
   sites: { list: () => [], onChange: () => () => undefined },
+  unheard: { list: () => [] },
 };
 
 beforeEach(() => {
