@@ -253,7 +253,9 @@ describe('what goes wrong', () => {
     [['instances', '--limit', 'many'], exitCodes.usage, '--limit cannot be many'],
     [['status', '--output', 'x'], exitCodes.usage, 'table, wide'],
     [['explain'], exitCodes.usage, 'syncer explain needs <subject>'],
-    [['held', 'approve'], exitCodes.usage, '--site'],
+    [['held', 'approve'], exitCodes.usage, 'syncer held approve needs <ids...> | --site'],
+    [['held', 'keep'], exitCodes.usage, 'syncer held keep needs <ids...> | --site'],
+    [['held', 'keep', '--site', 'x', '--all'], exitCodes.usage, '--site cannot be x'],
     [
       ['--join=a:1', '--node', 'a', 'daemon', 'x'],
       exitCodes.usage,

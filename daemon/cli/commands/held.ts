@@ -133,7 +133,7 @@ function decision(method: 'approve' | 'keep'): ActionOf {
     if (isPlanned && ids.length > 0)
       throw wrongArgument('[ids...]', ids.join(' '), '--site | --all');
     const given = isPlanned ? { ...options, service: undefined } : options;
-    const selection = await selectionFrom(session, ids, given);
+    const selection = await selectionFrom(session, `syncer held ${method}`, ids, given);
     const withKept = options.kept === true;
     const meant = method === 'approve' && !isPlanned ? await heldOf(session, selection) : [];
     const removed = meant.filter(({ decision }) => withKept || decision !== 'keep');
@@ -180,13 +180,19 @@ async function heldOf(session: Session, selection: Selection) {
  */
 async function selectionFrom(
   session: Session,
+  command: string,
   ids: readonly string[],
   options: OptionValues,
 ): Promise<Selection> {
   const site = textOption(options, 'site');
   const given = [ids.length > 0, site !== undefined, options.all === true].filter(Boolean);
-  if (given.length !== 1) {
-    throw wrongArgument('[ids...]', ids.join(' '), '[ids...] | --site | --all');
+  if (given.length === 0) {
+    const argument = '<ids...> | --site <name> | --all';
+    throw new SyncerError('request.missing-argument', { command, argument });
+  }
+  if (given.length > 1) {
+    const [argument, value] = site === undefined ? ['[ids...]', ids.join(' ')] : ['--site', site];
+    throw wrongArgument(argument, value, '[ids...] | --site | --all');
   }
   const service = textOption(options, 'service');
   if (service !== undefined && site === undefined) {
