@@ -55,7 +55,7 @@ export interface Presence {
   readonly limited: ReadonlySet<string>;
   /** The other sites at which removals wait. */
   readonly holding?: ReadonlySet<string>;
-  /** The other sites that may have lost instances: their registry has lost data, or removals of their copies wait here. */
+  /** The other sites that may have lost instances: their registry has lost data, or removals of their copies are held here, also by a decision to keep. */
   readonly doubted?: ReadonlySet<string>;
   /** By site, the networks that only exist there, as far as is known. */
   readonly privateNetworks?: ReadonlyMap<string, readonly string[]>;

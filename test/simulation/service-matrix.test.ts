@@ -215,6 +215,22 @@ it('follows neither a paused import here nor one there', async () => {
   ]);
 });
 
+it('does not show an export rule as done where a pause keeps the copies', async () => {
+  const { run, settle, lines, engines } = await startSites();
+  run('a', 'users');
+  await settle();
+  engines.b.pause('a');
+  const rule = { match: {}, action: 'exclude' } as const;
+  engines.a.setRules({ ...defaultRules, export: [rule] }, defaultGuardLimits);
+  await settle();
+  expect(lines()).toEqual(['users well: home 1/1, ?, left-out']);
+  // `why` there names the pause for such rows.
+  expect([...engines.b.instances({})]).toMatchObject([{ state: 'pending', probe: {} }]);
+  engines.b.resume('a');
+  await settle();
+  expect(lines()).toEqual(['users well: home 1/1, left-out, left-out']);
+});
+
 it('uses the totals of an older syncer only if they leave no doubt', async () => {
   const rule = { match: { service: 'other' }, action: 'exclude' } as const;
   const { run, settle, lines } = await startSites({ c: { import: [rule] } });

@@ -124,6 +124,17 @@ it('names held removals beside a working instance, and leads to them', async () 
   expect(await ask()).toMatchObject({ health: 'well', code: 'here', sources: ['1 copies'] });
 });
 
+it('names the loss first also after a person has kept the copies', async () => {
+  const { ask, snapshot, engine, clock } = await site(10);
+  snapshot(engine, 1, 'e2');
+  await clock.advanceAsync(5_000);
+  await Promise.all([engine.keep({ all: true }, undefined), clock.advanceAsync(1_000)]);
+  expect(await ask()).toMatchObject({
+    health: 'doubtful',
+    sentence: expect.stringMatching(/^b no longer lists 9 instances/),
+  });
+});
+
 it('names the loss of another registry beside a working instance here', async () => {
   const { ask, engine, clock, runHere } = await site(3);
   await runHere('rest://10.1.0.1:80');
@@ -149,6 +160,22 @@ it('does not say that a copy is about to be removed while a pause keeps it', asy
   engine.setRules({ ...defaultRules, import: [rule] }, defaultGuardLimits);
   await clock.advanceAsync(2_000);
   expect((await ask()).sentence).toMatch(/paused.+consumers here still get shop\/orders/);
+});
+
+it('names a pause beside a working instance, if callers still get its copies', async () => {
+  const { ask, engine, clock, runHere, snapshot } = await site(2);
+  await runHere('rest://10.1.0.1:80');
+  engine.pause('b');
+  snapshot(engine, 3, 'e2');
+  await clock.advanceAsync(2_000);
+  expect((await ask()).sentence).not.toContain('paused');
+  const rule = { match: {}, action: 'exclude' } as const;
+  engine.setRules({ ...defaultRules, import: [rule] }, defaultGuardLimits);
+  await clock.advanceAsync(2_000);
+  expect(await ask()).toMatchObject({
+    code: 'here',
+    sentence: expect.stringMatching(/here and UP.+paused.+consumers here still get shop\/orders/),
+  });
 });
 
 it.each([

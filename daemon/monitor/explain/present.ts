@@ -49,6 +49,7 @@ type Situation = (typeof situations)[number];
 const alwaysNamed = ['barred', 'unreachable', 'own-address'] as const;
 /** The situations of copies that callers get, although their site does not confirm them. */
 const doubts = ['held', 'unconfirmed', 'doubtful', 'silent'] as const;
+const besideHere = [...doubts, 'paused'] as const;
 
 export function answerFromInstances(facts: WhyFacts): Answer | undefined {
   const services = Map.groupBy(facts.instances, ({ key }) => key.name);
@@ -68,9 +69,8 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   const situation = (isDoubtful ? doubts.find((each) => by.has(each)) : undefined) ?? likeliest;
   const main = answerFor(facts, situation, by.get(situation) ?? [], sites);
   // Whoever asks for a name may mean the service that has not got it, or wonder why only some calls fail.
-  const besides = [...alwaysNamed, ...(situation === 'here' ? doubts : [])].flatMap((each) => {
-    const rows =
-      by.get(each)?.filter(({ state }) => state !== 'native' || each === 'unreachable') ?? [];
+  const besides = [...alwaysNamed, ...(situation === 'here' ? besideHere : [])].flatMap((each) => {
+    const rows = by.get(each)?.filter((row) => isNamedBeside(each, row)) ?? [];
     return each === situation || rows.length === 0
       ? []
       : answerFor(facts, each, rows, sites).sentence;
@@ -81,6 +81,12 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   if (first === undefined) return found;
   const values = { answer: found.sentence, count: withheld.length, ...aboutWithheld(first) };
   return { ...found, sentence: textOf('why.and-withheld', values) };
+}
+
+function isNamedBeside(situation: Situation, { state, probe, instance }: InstanceRow): boolean {
+  // No call goes to a copy that a pause has kept from being written. Only written ones have a probe.
+  if (situation === 'paused') return probe !== undefined && instance.status === 'UP';
+  return state !== 'native' || situation === 'unreachable';
 }
 
 function aboutWithheld(row: InstanceRow) {

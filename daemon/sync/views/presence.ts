@@ -83,8 +83,9 @@ export function computePresence(
   const holding = new Set(
     namesOf(peers.filter(({ health }) => Object.keys(health.held ?? {}).length > 0)),
   );
+  const held = sources.held.list().filter(({ decision }) => decision !== 'approved');
   const doubted = new Set([
-    ...Array.from(sources.held.waiting.keys(), (site) => state.peers.presentNameOf(site)),
+    ...held.map(({ cluster }) => state.peers.presentNameOf(cluster)),
     ...namesOf(peers.filter(({ health }) => isLoss(decodeHealthReason(health.reason).code ?? ''))),
   ]);
   const sites = { peers: namesOf(peers), current, limited, holding, doubted };

@@ -25,6 +25,8 @@ export class ServiceCells {
   readonly #unoffered = new Map<readonly string[], ReadonlySet<string>>();
   /** Importing site → the digest of a row's id → the copies whose removal it holds. */
   readonly #held = new Map<string, ReadonlyMap<number, readonly HeldOfService[]>>();
+  /** The sites that have paused the import from here. */
+  readonly #paused = new Set<string>();
   /** The results of `#mayHaveOthers`. */
   readonly #uncertain = new Map<string, boolean>();
 
@@ -34,6 +36,7 @@ export class ServiceCells {
   ) {
     this.#presence = presence;
     for (const { cluster, state, report } of streams) {
+      if (report?.paused === true) this.#paused.add(cluster);
       if (state !== 'connected' || report === undefined || !presence.current.has(cluster)) continue;
       const gaps = gapsOf(report, presence.site);
       this.#gaps.set(cluster, gaps);
@@ -146,12 +149,16 @@ export class ServiceCells {
     const { site, registered } = origin;
     const isOurs = site === here;
     const instances = isOurs ? registered - origin.leftOut : registered;
+    const gaps = this.#gaps.get(importer)?.get(site);
     if (isOurs && (instances === 0 || this.#notOfferedTo(origin).has(importer))) {
-      return withoutCopies(origin, 'left-out');
+      // A pause keeps the copies that were written before the rule.
+      const mayRemain =
+        this.#paused.has(importer) &&
+        (gaps === undefined || digestsOf(origin).some((each) => gaps.incomplete.includes(each)));
+      return withoutCopies(origin, mayRemain ? 'unknown' : 'left-out');
     }
     // An import rule here says nothing about two other sites.
     const about = { site, rule: isOurs ? origin.rule : '' };
-    const gaps = this.#gaps.get(importer)?.get(site);
     if (gaps === undefined || !current.has(site) || limited.has(site)) {
       return withoutCopies(about, 'unknown');
     }
