@@ -115,6 +115,8 @@ class PoolFacts {
   readonly #members: ReadonlyMap<string, Members['members']>;
   readonly #relays = new Map<string, readonly string[]>();
   readonly #states: ReadonlyMap<string, Sighting | undefined>;
+  /** By edge. */
+  readonly #lostRelays: ReadonlyMap<string, string>;
 
   constructor(evidence: Evidence) {
     this.evidence = evidence;
@@ -150,6 +152,7 @@ class PoolFacts {
     }
     this.#members = Map.groupBy(evidence.members?.members ?? [], ({ cluster }) => cluster);
     this.#states = new Map(evidence.names.map((name) => [name, this.#judge(name)]));
+    this.#lostRelays = this.#findLostRelays();
   }
 
   reports(site: string): boolean {
@@ -196,10 +199,27 @@ class PoolFacts {
       this.#testimonies.has(relay),
     );
     if (relays.length > 0) return relays;
+    const lost = this.#lostRelays.get(site);
+    if (report === undefined && lost !== undefined) return [lost];
     if (report === undefined)
       return own !== undefined && peers.get(site)?.dialsOut === true ? [own] : [];
     // No entry names a relay in a pool of two, or after a start without a connection.
     return names.filter((name) => managed.get(name)?.report?.dialsOut !== true);
+  }
+
+  /** Heartbeats name no relay. If edges miss each other while one site that they could dial is down, it is that one. */
+  #findLostRelays(): ReadonlyMap<string, string> {
+    const { names, peers } = this.evidence;
+    const isEdge = (site: string): boolean => peers.get(site)?.dialsOut === true;
+    const isDown = (site: string): boolean =>
+      this.stateOf(site) === 'stopped' || this.stateOf(site) === 'missing';
+    const [relay, ...others] = names.filter((site) => isDown(site) && !isEdge(site));
+    if (relay === undefined || others.length > 0) return new Map();
+    const edges = new Set(names.filter((site) => isEdge(site) && this.hears(site)));
+    const apart = [...edges]
+      .flatMap((site) => this.about(site))
+      .filter((one) => edges.has(one.by) && sightingOf(one) === 'missing');
+    return new Map(apart.flatMap(({ site, by }) => [site, by]).map((edge) => [edge, relay]));
   }
 
   #judge(site: string): Sighting | undefined {
