@@ -5,6 +5,7 @@ import { createTranslator } from '../text/translate.ts';
 import {
   ManagedSite,
   Members,
+  Peer,
   SiteReport,
   type DeepPartial,
 } from '../gen/syncer/control/v1/control.ts';
@@ -13,11 +14,11 @@ import { FailingPool, type Injected, type Shape } from './failing-pool.fixture.t
 import { firstStep, routeAt } from './actions.ts';
 import { reportedConditions } from './incidents.ts';
 import { managedOf, missing } from './fleet.fixture.ts';
-import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
+import { failureIsolating, failuresOf, fleetSites, judgeFleet } from './fleet.ts';
 import type { FleetSite } from './fleet-site.ts';
 import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
-import { conditionOf, nowMs, stateOf } from './state.fixture.ts';
+import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
 const say = (text: Text): string => renderText(text, t, nowMs);
@@ -189,6 +190,47 @@ it('blames no healthy site in a random pool, and finds each failure that can be 
     }
   };
   fc.assert(fc.property(shapes, faults, check), { seed: 105, numRuns: 1_500 });
+});
+
+describe('a site without reports, which the edges of another one dial', () => {
+  function headlines(down: Record<string, string>, between: string): readonly string[] {
+    const edge = (name: string, other: string) => {
+      const states = Object.entries({ ...down, [other]: between });
+      const { links } = Peer.fromPartial({
+        links: { links: states.map(([from, state]) => ({ from, state, sinceMs: nowMs })) },
+      });
+      return peerOf(name, { dialsOut: true, links });
+    };
+    const others = ['hub', 'wuhan'].map((name) =>
+      peerOf(name, { link: down[name] ?? 'connected', sinceMs: nowMs }),
+    );
+    const state = stateOf({ peers: [...others, edge('lab-1', 'lab-2'), edge('lab-2', 'lab-1')] });
+    return failuresOf(fleetSites([], state)).map(({ headline }) =>
+      say(headline).replace(/ (at|since) [^,]*/, ''),
+    );
+  }
+
+  it.each([
+    [{ hub: 'left' }, 'silent', 'hub was stopped, so 2 edges cannot reach each other'],
+    [{ hub: 'silent' }, 'silent', 'hub is offline, so 2 edges cannot reach each other'],
+    [{ wuhan: 'left' }, 'connected', 'wuhan was stopped'],
+    [{}, 'silent', 'The connection between lab-1 and lab-2 is down'],
+  ])('finds one cause for %o and %s edges', (down, between, headline) => {
+    expect(headlines(down, between)).toEqual([headline]);
+  });
+
+  it('does not guess which of two sites is the relay', () => {
+    expect(headlines({ hub: 'left', wuhan: 'left' }, 'silent').join()).not.toContain('edges');
+  });
+});
+
+it.each([
+  ['stopped hub', 'lab-1', 'hub'],
+  ['stopped hub', 'hub', undefined],
+  ['dead lab-1', 'lab-1', undefined],
+  ['workstation', 'lab-1', undefined],
+])('after "%s", the relay that isolates %s is %s', (faults, site, relay) => {
+  expect(failureIsolating(poolWith(faults), site)?.site).toBe(relay);
 });
 
 describe('a hub that was killed', () => {

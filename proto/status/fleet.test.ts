@@ -5,9 +5,9 @@ import { remedyOf, routeAt } from './actions.ts';
 import { fleetIncidents, groupIncidents } from './incidents.ts';
 import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
 import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
-import { renderText } from './health.ts';
+import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
-import { statusOf } from './status.ts';
+import { sentenceOf, statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
@@ -130,4 +130,16 @@ it('names the version of a site that stops answering on trial', () => {
   expect(fleetSites([asAway(onTrial)]).map(({ text }) => say(text))).toEqual([
     'Unreachable since 16:52, on trial of version 0.7.0',
   ]);
+});
+
+it.each([
+  [holding, 'In sync with 1 of 2 sites', 1],
+  [{}, 'In sync with 2 sites', 0],
+])('counts the reports of managed sites in the sentence and the incidents', (lab, said, open) => {
+  const here = stateOf({ peers: [peerOf('hub'), peerOf('lab')] });
+  const sentence = [textOf('health.sentence.in-sync', { count: 2 })];
+  const state = { ...here, summary: { ...here.summary!, sentence } };
+  const status = statusOf(state, fleetSites([managedOf('lab', lab)], state));
+  expect(sentenceOf(state, status).map(say)).toEqual([said]);
+  expect(status).toMatchObject({ incidents: [], openElsewhere: open });
 });

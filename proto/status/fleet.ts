@@ -123,6 +123,11 @@ export function failuresOf(sites: readonly FleetSite[]): readonly Failure[] {
   return [...byRank.values()].sort((a, b) => a.rank - b.rank);
 }
 
+/** Returns the failure at another site, its relay, that keeps the site from the pool. */
+export function failureIsolating(sites: readonly FleetSite[], name: string): Failure | undefined {
+  return failuresOf(sites).find(({ site, isolated }) => site !== '' && isolated.includes(name));
+}
+
 export function headlineOfGroup([first, ...others]: Group<Failure>): Text {
   if (others.length === 0) return first.headline;
   return textOf('fleet.many', { kind: first.kind, count: others.length + 1 });

@@ -1,13 +1,19 @@
 // The status of one site as people see it: its verdict, the state of each other site, and its open incidents. Every page,
 // the tray, notifications, webhooks and commands show this result, and derive none of their own.
 
-import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
+import type { Condition, State, Text } from '../gen/syncer/control/v1/control.ts';
 import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
 import { failuresOf, fleetSites, judgeFailures, judgeFleet } from './fleet.ts';
 import type { FleetSite } from './fleet-site.ts';
 import { textOf } from './health.ts';
-import { conditionIncident, failureIncident, type OpenIncident } from './incidents.ts';
-import { hasProblem, siteStates, type SiteState } from './site-state.ts';
+import {
+  conditionIncident,
+  failureIncident,
+  fleetIncidents,
+  groupIncidents,
+  type OpenIncident,
+} from './incidents.ts';
+import { hasProblem, isCounted, siteStates, type SiteState } from './site-state.ts';
 import { judgeStatus, type StatusVerdict } from './verdict.ts';
 import { isWorkstation } from './workstation.ts';
 
@@ -21,6 +27,8 @@ export interface Status {
   readonly incidents: readonly OpenIncident[];
   /** The failures among them. */
   readonly failures: readonly Failure[];
+  /** How many incidents the list of all sites has, if the verdict is that on all sites. Otherwise 0. */
+  readonly openElsewhere: number;
 }
 
 /**
@@ -55,9 +63,10 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
   const isFineHere = isWorkstation(state)
     ? unexplained.every(({ severity }) => severity === 'info')
     : !hasProblem(own) && state.summary?.overall !== 'starting';
+  const verdict = whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own;
   return {
     own,
-    verdict: whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own,
+    verdict,
     sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
     incidents: [
       ...failures.map(incidentOf),
@@ -66,7 +75,20 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
       ),
     ],
     failures,
+    openElsewhere:
+      verdict === own ? 0 : groupIncidents(fleetIncidents(fleet, failuresOf(fleet))).length,
   };
+}
+
+/** Returns the daemon's sentence with the overview's count of the sites in sync. The daemon's own leaves out their reports. */
+export function sentenceOf({ summary }: State, { sites }: Status): readonly Text[] {
+  const counted = sites.filter(isCounted);
+  const good = counted.filter(({ kind }) => kind === 'in-sync').length;
+  return (summary?.sentence ?? []).map((clause) =>
+    /^health\.sentence\.(?:in-sync|partly)$/.test(clause.key) && counted.some(hasProblem)
+      ? textOf('health.sentence.partly', { good, total: counted.length })
+      : clause,
+  );
 }
 
 /** Gives a site the state that the list of all sites has for it, wherever that says more than the stream from it. */

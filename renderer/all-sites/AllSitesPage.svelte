@@ -146,7 +146,11 @@
         <div class="row">
           <h2 id="incidents">{t('ui.overview.incidents')}</h2>
           <span class="quiet">
-            {t('ui.overview.incident-counts', { open: groupIncidents(incidents).length, past: 0 })}
+            {t('ui.overview.incident-counts', {
+              open: groupIncidents(incidents).length,
+              elsewhere: 0,
+              past: 0,
+            })}
           </span>
         </div>
         <IncidentList {incidents} offers={(incident) => offersFor(incident, propose)} />

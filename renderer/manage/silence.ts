@@ -2,9 +2,12 @@
 
 import type { Target } from '../../proto/control/transport.ts';
 import type { RemoteError } from '../../proto/ipc/verbs.ts';
+import { failureIsolating } from '../../proto/status/fleet.ts';
+import { renderText, textOf } from '../../proto/status/health.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { describeFailure, type Failure } from '../lib/failure.ts';
 import { managedSites } from '../lib/managed-sites.svelte.ts';
+import { fleet } from '../lib/status.svelte.ts';
 
 export function describeSilence(error: RemoteError | undefined, at: Target, t: Translate): Failure {
   const site = at.node ?? at.site;
@@ -21,7 +24,7 @@ export function describeSilence(error: RemoteError | undefined, at: Target, t: T
     case 'manage.interrupted':
       return reports && at.node === undefined
         ? { text: t('ui.manage.no-state', { site }), remedy: t('ui.manage.no-state-remedy') }
-        : { text: t('ui.manage.away', { site }), remedy: t('ui.manage.away-remedy') };
+        : { text: t('ui.manage.away', { site }), remedy: awayRemedy(at.site, t) };
     case 'manage.timeout':
       return { ...describeFailure(error, t), remedy: t('ui.manage.timeout-remedy') };
     case 'unreachable':
@@ -34,4 +37,12 @@ export function describeSilence(error: RemoteError | undefined, at: Target, t: T
     default:
       return describeFailure(error, t);
   }
+}
+
+/** Nothing is wrong with the machine of a site whose relay has failed. */
+function awayRemedy(site: string, t: Translate): string {
+  const failure = failureIsolating(fleet.all, site);
+  if (failure === undefined) return t('ui.manage.away-remedy');
+  const { headline: detail, remedy } = failure;
+  return renderText(textOf('fleet.reason', { detail, remedy }), t, Date.now());
 }

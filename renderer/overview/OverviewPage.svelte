@@ -73,6 +73,7 @@
           ? t('ui.overview.unknown')
           : t('ui.overview.incident-counts', {
               open: groupIncidents(open).length,
+              elsewhere: status.current?.openElsewhere ?? 0,
               past: pastCount ?? 0,
             })}
       </span>
