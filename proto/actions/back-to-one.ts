@@ -2,6 +2,7 @@
 
 import { listOf } from '../control/held-facts.ts';
 import { SyncerError } from '../errors.ts';
+import { isPassing, persist } from '../program/send.ts';
 import { defineAction, type Site } from './action.ts';
 import { problemLines } from './settings-effects.ts';
 import { isRemoved, nodesOf, syncersOf } from './syncers.ts';
@@ -67,13 +68,19 @@ export const backToOne = (stays: string) =>
       if (!isBack || (await daemon.cluster({})).mode !== 'single')
         return { problems, left: leaving };
       site.onProgress?.((t) => t('action.back-to-one.dismissing', { leaving: listOf(leaving, t) }));
+      let arrived: readonly string[] = [];
       const haveArrived = async () => {
         const { machines } = await daemon.replicaSetup({});
-        const arrived = machines.filter(({ state }) => state === 'arrived');
+        arrived = machines.flatMap(({ node, state }) => (state === 'arrived' ? node : []));
         return arrived.length >= leaving.length - away || undefined;
       };
       await waitForDaemon(site, haveArrived, arrivalTimeoutMs);
-      const { dismissed, areExpelled } = await daemon.cancelReplicas({ forGood: true });
+      const dismiss = () => daemon.cancelReplicas({ forGood: true });
+      // A manager's link may lead through a leaving machine, and end before the answer. A second request finds them gone.
+      const { dismissed, areExpelled } = await dismiss().catch(async (error: unknown) => {
+        if (!isPassing(error)) throw error;
+        return { ...(await persist(site, dismiss)), dismissed: arrived };
+      });
       return {
         problems,
         isSingle: true,

@@ -16,8 +16,10 @@ export function partsOf({
   const ofReach = keys.filter(affectsReach);
   // A person who changes keys or certificates goes from machine to machine, and they cannot connect until that is done.
   const mayCutOff = isLocal && !ofReach.every((key) => pathKey.test(key));
+  // A site that goes back to one syncer loses the others on purpose, and an undo would leave it waiting for them.
+  const ofPath = keys.includes('mode') ? (['manager'] as const) : (['pool', 'manager'] as const);
   return [
     ...(keys.some((key) => key.startsWith('registry.')) ? (['registry'] as const) : []),
-    ...(ofReach.length > 0 && !mayCutOff ? (['pool', 'manager'] as const) : []),
+    ...(ofReach.length > 0 && !mayCutOff ? ofPath : []),
   ];
 }
