@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { editedText } from '../../daemon/config/live/edit.ts';
+import { readJson } from '../../daemon/store/data-dir/json.ts';
 import { controlAddress } from '../../proto/control/address.ts';
 import { connectControl, type ControlClient } from '../../proto/control/client.ts';
 import { startSharedClock, type TestClock } from '../support/clock/shared-clock.ts';
@@ -157,6 +158,10 @@ it(
       site: '',
       registry: '',
     });
+    // Until it has passed its trial, the next change that fails would take this one back too.
+    await expect
+      .poll(() => readJson(lab.dataDir, 'trial.json')?.texts, { timeout: limitMs })
+      .toBeUndefined();
   },
   3 * limitMs,
 );
