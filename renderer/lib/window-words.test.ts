@@ -11,10 +11,13 @@ function flatten(node: Catalogue | string | undefined, path: string): [string, s
   return Object.entries(node ?? {}).flatMap(([name, inner]) => flatten(inner, `${path}.${name}`));
 }
 
-it('replaces only existing messages, with their parameters, and names no command or flag', () => {
-  const own = flatten((englishCatalogue.ui as Catalogue).instead, 'errors');
-  const names = (text = '') =>
-    Array.from(text.matchAll(/(?<!other )\{(\w+)[,}]/g), ([, name]) => name);
+const names = (text = '') =>
+  Array.from(text.matchAll(/(?<!other )\{(\w+)[,}]/g), ([, name]) => name);
+const { health, doctor, fleet, ...ofErrors } = (englishCatalogue.ui as Catalogue)
+  .instead as Catalogue;
+
+it('replaces only existing errors, with their parameters, and names no command or flag', () => {
+  const own = flatten(ofErrors, 'errors');
   expect(own.length).toBeGreaterThan(0);
   for (const [key, text] of own) {
     const originals = ['text', 'remedy'].map((part) =>
@@ -24,6 +27,18 @@ it('replaces only existing messages, with their parameters, and names no command
     expect(originals.flatMap(names), key).toEqual(expect.arrayContaining(names(text)));
     expect(text).not.toMatch(/“syncer |--[a-z]/);
   }
+});
+
+it('names buttons and pages in the remedies of incidents and checks', () => {
+  for (const [area, texts] of Object.entries({ health, doctor, fleet })) {
+    for (const [key, text] of flatten(texts, area)) {
+      const original = lookUp(englishCatalogue, key);
+      expect(original, key).toBeDefined();
+      expect(names(original), key).toEqual(expect.arrayContaining(names(text)));
+    }
+  }
+  expect(english('health.remedy.peer-paused', { subject: 'lab' })).toBe('“Resume” ends the pause.');
+  expect(english('doctor.remedy.registry-lost')).toContain('choose “Stop waiting”');
 });
 
 it('says what a typed value may be, in the language of the window', () => {
