@@ -1,6 +1,6 @@
 <!-- Asks for confirmation before an action that is hard to undo. Its buttons are verbs. -->
 <script lang="ts">
-  import { untrack, type Snippet } from 'svelte';
+  import type { Snippet } from 'svelte';
   import { language } from '../lib/language.svelte.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
   import Button from './Button.svelte';
@@ -58,12 +58,6 @@
     return () => focusAgain(before);
   });
 
-  let noteId = $state(Infinity);
-  $effect(() => {
-    const entered = (noteId = untrack(() => toasts.enter()));
-    return () => toasts.leave(entered);
-  });
-
   function confirm(): void {
     toasts.dismissFailure();
     onconfirm?.();
@@ -107,7 +101,7 @@
       {title}
     </h2>
     <div class="content">{@render children()}</div>
-    <Toasts dialog={noteId} />
+    <Toasts inDialog />
     {#if typed !== ''}
       <TypedConfirmation
         expected={typed}

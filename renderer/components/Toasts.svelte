@@ -1,20 +1,27 @@
 <!-- Short notes about completed actions, below the page or a dialog's content, so that they cover nothing. Screen readers read them. -->
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
+  import { untrack } from 'svelte';
   import { language } from '../lib/language.svelte.ts';
   import { stateLabel } from '../lib/labels.ts';
   import { toasts } from '../lib/toasts.svelte.ts';
   import Button from './Button.svelte';
   import StateBadge from './StateBadge.svelte';
 
-  /** The id of the dialog that it is in. */
-  const { dialog }: { dialog?: number } = $props();
+  const { inDialog = false }: { inDialog?: boolean } = $props();
   const { t } = language;
   const words = { good: 'ok', warn: 'pending', bad: 'failed' } as const;
+
+  let dialog = $state(Infinity);
+  $effect(() => {
+    if (!inDialog) return;
+    const entered = (dialog = untrack(() => toasts.enter()));
+    return () => toasts.leave(entered);
+  });
 </script>
 
-<div class="toasts" class:inset={dialog !== undefined} role="status" aria-live="polite">
-  {#each toasts.shownIn(dialog) as toast (toast.id)}
+<div class="toasts" class:inset={inDialog} role="status" aria-live="polite">
+  {#each toasts.shownIn(inDialog ? dialog : 0) as toast (toast.id)}
     <div class="toast">
       <StateBadge tone={toast.tone} word={stateLabel(words[toast.tone])} compact />
       <div class="words">

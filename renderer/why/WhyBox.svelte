@@ -8,6 +8,7 @@
     WhyAnswer as Answer,
   } from '../../proto/gen/syncer/control/v1/control.ts';
   import Failed from '../components/Failed.svelte';
+  import Toasts from '../components/Toasts.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
   import { dependOn } from '../lib/depend-on.ts';
@@ -215,6 +216,7 @@
         {/if}
       </div>
     {/if}
+    <div class="notes"><Toasts inDialog /></div>
   {/if}
 </dialog>
 
@@ -248,6 +250,11 @@
   }
   .results {
     padding: var(--space-2);
+  }
+  .notes {
+    position: sticky;
+    bottom: 0;
+    padding-inline: var(--space-6);
   }
   .answer {
     display: flex;

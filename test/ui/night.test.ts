@@ -18,6 +18,22 @@ it('keeps an answer true while it is read', async ({ open }) => {
   await again;
 });
 
+it('shows the note about an action in the search, which hides the page', async ({ open }) => {
+  const { page } = await open('calm', 'overview');
+  await page.route('**/api/why', async (route) => {
+    const response = await route.fetch();
+    const action = { verb: 'ask-there', target: 'lab', command: 'syncer why nothing' };
+    await route.fulfill({ response, json: { ...(await response.json()), action } });
+  });
+  await page.context().grantPermissions(['clipboard-write']);
+  await page.keyboard.press('Control+k');
+  await page.keyboard.insertText('nothing');
+  await page.getByRole('option', { name: 'Why can’t I reach “nothing”?' }).click();
+  const box = page.getByRole('dialog');
+  await box.getByRole('button', { name: 'ask-there' }).click();
+  await box.getByText('Copied: syncer why nothing. Run it at lab.').waitFor();
+});
+
 it('shows a new token with nothing to cancel', async ({ open }) => {
   const { page } = await open('calm', 'settings?section=people');
   await page.getByRole('textbox', { name: 'Name' }).fill('grafana');
