@@ -86,6 +86,8 @@ export interface Action<Plan, Result> {
   reach?(plan: NoInfer<Plan>): Reach;
   /** It removes an obstacle itself, so only its report names those that remain. */
   readonly endsObstacle?: boolean;
+  /** Its plan changes without anybody's doing, so a dialog that stays open repeats it. */
+  readonly isVolatile?: boolean;
   /** Resolves when it has taken effect. */
   apply(site: Site, plan: NoInfer<Plan>): Promise<Result>;
   report(result: Result, t: Translate): Report;

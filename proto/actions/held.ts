@@ -38,7 +38,7 @@ interface Decision {
 export const decideHeld = ({ method, of, forMs }: Decision) =>
   defineAction({
     method,
-    ...('selections' in of && { unplanned: [of] }),
+    ...('selections' in of ? { unplanned: [of] } : { isVolatile: true }),
     heading: (t) => ({
       isDangerous: method === 'approve',
       ...('selections' in of

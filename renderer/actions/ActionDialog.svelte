@@ -70,6 +70,16 @@
     if (props.isIncomplete !== true && next !== confirmed) untrack(() => void next.plan());
   });
 
+  /** The pause between two plans of a volatile action. Each asks every site. */
+  const refreshMs = 2_000;
+  let refreshes = $state(0);
+  $effect(() => {
+    dependOn(refreshes);
+    if (sites === undefined || props.action.isVolatile !== true || run.phase !== 'planned') return;
+    const timer = setTimeout(() => void run.refresh().then(() => (refreshes += 1)), refreshMs);
+    return () => clearTimeout(timer);
+  });
+
   const heading = $derived(props.action.heading(t));
   const status = $derived(run.rows[0]?.status);
   const summaries = $derived(run.plans.map(({ summary }) => summary));

@@ -56,16 +56,33 @@ export class Run<Plan, Result> {
 
   async plan(): Promise<void> {
     await runAtSites(this.rows, async (row) => {
-      try {
-        if (row.site.obstacle !== undefined) throw row.site.obstacle;
-        const planned = (row.status = await planAt(this.#action, row.site, this.#t));
-        // Among many, a failed check is easily overlooked.
-        row.isChosen = row.site.rank === undefined || planned.summary.kind !== 'risky';
-      } catch (error) {
-        row.status = { state: 'failed', error };
-      }
+      const status = (row.status = await this.#planAt(row.site));
+      // Among many, a failed check is easily overlooked.
+      const isRisky = status.state === 'planned' && status.summary.kind === 'risky';
+      row.isChosen = row.site.rank === undefined || !isRisky;
     });
     this.phase = 'planned';
+  }
+
+  /** Replaces the plans that wait for a confirmation. A site that only now has something to do is not chosen. */
+  async refresh(): Promise<void> {
+    await runAtSites(this.rows, async (row) => {
+      const shown = row.status;
+      if (shown.state !== 'planned' && shown.state !== 'failed') return;
+      const present = await this.#planAt(row.site);
+      if (this.phase !== 'planned' || row.status !== shown) return;
+      if (shown.state === 'failed' || !isFeasible(shown)) row.isChosen = false;
+      row.status = present;
+    });
+  }
+
+  async #planAt(site: Candidate): Promise<Status<Plan, Result>> {
+    if (site.obstacle !== undefined) return { state: 'failed', error: site.obstacle };
+    try {
+      return await planAt(this.#action, site, this.#t);
+    } catch (error) {
+      return { state: 'failed', error };
+    }
   }
 
   /** Returns to `planned` if a plan has grown, or is outdated. */

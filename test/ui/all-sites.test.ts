@@ -88,6 +88,23 @@ it('decides held removals and a setting for many sites, with a result for each',
   expect(complaints).toEqual([]);
 });
 
+it('follows the removals of many sites while their dialog is open', async ({ open }) => {
+  const { page, url } = await open('sites-14', 'held', asManager);
+  await page.getByRole('button', { name: 'Decide at 4 sites' }).click();
+  await page.getByRole('menuitem', { name: 'Remove' }).click();
+  await page.getByRole('checkbox', { name: 'chengdu' }).uncheck();
+  await page.getByLabel('Type 360 to confirm').fill('360');
+
+  const other = await page.context().newPage();
+  await other.goto(`${url}/#/held?at=shanghai`);
+  await other.getByRole('button', { name: 'Keep' }).first().click();
+  await other.getByRole('menuitem').first().click();
+
+  await page.getByLabel('Type 180 to confirm').waitFor();
+  expect(await page.getByRole('button', { name: 'Remove at 1 site' }).isDisabled()).toBe(true);
+  expect(await page.getByRole('checkbox', { name: 'chengdu' }).isChecked()).toBe(false);
+});
+
 it('adds a rule at many sites, and removes it again', async ({ open }) => {
   const { page, complaints } = await open('sites-14', 'all-sites', asManager);
   for (const site of ['chengdu', 'shanghai']) await rowOf(page, site).getByRole('checkbox').check();
