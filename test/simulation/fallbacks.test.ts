@@ -400,8 +400,9 @@ describe('an address that needs no probe', () => {
 describe('a status', () => {
   it.each([
     ['servicecenter', ['10.0.0.0', 'own']],
+    ['consul', ['10.0.0.0', 'own']],
     ['eureka', ['10.0.0.0', '10.0.0.1 OUTOFSERVICE', 'own']],
-  ])('keeps callers away, except at a ServiceCenter: %s', async (kind, expected) => {
+  ])('keeps callers away, except at a ServiceCenter or Consul: %s', async (kind, expected) => {
     const site = await besideSite(2, { kind });
     site.change(1, { status: 'OUTOFSERVICE' });
     await site.pass(2);

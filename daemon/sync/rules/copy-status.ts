@@ -9,9 +9,12 @@ export function outOfServiceAt(kind: string): InstanceStatus {
   return kind === serviceCenterKind ? 'DOWN' : 'OUTOFSERVICE';
 }
 
-/** Whether the frameworks at this kind of registry pass over an instance that is not up. */
+/**
+ * Whether the frameworks at this kind of registry pass over an instance that is not up. At a Consul, Spring Cloud also calls
+ * instances with a critical check, unless `query-passing` is set.
+ */
 export function heedsStatus(kind: string): boolean {
-  return kind !== serviceCenterKind;
+  return kind !== serviceCenterKind && kind !== 'consul';
 }
 
 /** Returns the status for the copy of an instance. `from` and `to` are kinds of registries. */

@@ -1,5 +1,5 @@
 // Checks whether sites are in sync: every other registry must have exactly one copy of each native instance, with
-// every field, and nothing else. At a ServiceCenter, one that is not up has none while its service has one that is.
+// every field, and nothing else. At a ServiceCenter or Consul, one that is not up has none while its service has one that is.
 
 import {
   sortedJson,
@@ -45,11 +45,11 @@ export function compareSites(sites: readonly Site[]): readonly Finding[] {
     const isServiceCenter = [...site.content.services.values()].some(
       ({ content }) => content !== undefined,
     );
+    const withholds = isServiceCenter || site.content.isConsul === true;
     for (const origin of sites) {
       if (origin.cluster === site.cluster) continue;
       for (const native of nativesOf(origin.content)) {
-        if (isServiceCenter && native.status !== 'UP' && served.has(keyOf(origin, native)))
-          continue;
+        if (withholds && native.status !== 'UP' && served.has(keyOf(origin, native))) continue;
         const id = originId(origin.cluster, native);
         const copy = copies.get(id);
         copies.delete(id);

@@ -48,7 +48,7 @@ export async function readConsul(url: string, prefix = ''): Promise<RegistryCont
       instances.push(instanceOf(raw, meta, service.serviceId));
     }
   }
-  return { services, instances };
+  return { services, instances, isConsul: true };
 }
 
 function instanceOf(

@@ -36,6 +36,7 @@ export interface FoundService {
 export interface RegistryContent {
   readonly services: ReadonlyMap<string, FoundService>;
   readonly instances: readonly FoundInstance[];
+  readonly isConsul?: boolean;
 }
 
 type Json = Record<string, any>;
