@@ -32,8 +32,9 @@ export const kubernetes = {
     namespace: {
       type: 'text',
       about: {
-        en: 'Where services from other sites are created; {app} stands for their application. That of the syncer unless given',
-        'zh-CN': '其他站点的服务创建在此处；{app} 代表其应用。未给出时与同步器相同',
+        en: 'Where services from other sites are created; {app} stands for their application. Unless given: “imported”, or without isolate that of the syncer',
+        'zh-CN':
+          '其他站点的服务创建在此处；{app} 代表其应用。未给出时为 imported；关闭 isolate 时与同步器相同',
       },
     },
     isolate: {
