@@ -6,6 +6,7 @@ import { createTranslator } from '../../../proto/text/translate.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { CheckContext, OtherSites, OtherSite } from './check.ts';
 import { runChecks, type SharedRuns } from './run-checks.ts';
+import { probeSite } from './site-probe.ts';
 
 const server = createServer((socket) => socket.destroy());
 const closed = '127.0.0.1:1';
@@ -67,6 +68,14 @@ it.each<[RegExp, Partial<OtherSites>]>([
   ],
 ])('reports %s', async (expected, others) => {
   expect((await run(others))['peer:b']).toMatch(expected);
+});
+
+it('advises starting a site that was stopped, whatever answers at its address', async () => {
+  const { remedy } = await probeSite(
+    { ...site('b'), hasLeft: true },
+    { rpc: async () => ({ kind: 'refused', detail: 'the connection was interrupted' }) },
+  );
+  expect(remedy?.key).toBe('health.remedy.peer-stopped');
 });
 
 it('gives one reason for both ports once', async () => {

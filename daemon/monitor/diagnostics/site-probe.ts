@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { textOf, type TextValue } from '../../../proto/status/health.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
+import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { SyncerAddress } from '../../mesh/directory/addresses.ts';
 import type { ClockOffset } from '../../mesh/replication/probe.ts';
 import { splitAddress } from '../../config/addresses.ts';
@@ -61,7 +62,8 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
     return { answers, status: 'ok', text: okText(site, found, probes), remedy: undefined };
   }
   const texts = problemTexts(failures);
-  if (site.hasLeft === true && !answers) texts.unshift(textOf('doctor.text.peer-left'));
+  const isStopped = site.hasLeft === true && !answers;
+  if (isStopped) texts.unshift(textOf('doctor.text.peer-left'));
   if (stream !== undefined && !found.some((one) => one.answers)) {
     texts.push(textOf('doctor.text.peer-indirect'));
   }
@@ -69,7 +71,10 @@ export async function probeSite(site: OtherSite, probes: SiteProbes): Promise<Si
     answers,
     status: failing.has(worst.kind) && stream === undefined ? 'fail' : 'warn',
     text: joined(texts),
-    remedy: textOf(remedies[worst.kind], { cluster }),
+    // Whatever answers in place of a stopped syncer, such as a proxy, says nothing about its certificates.
+    remedy: isStopped
+      ? textOf('health.remedy.peer-stopped', { subject: shellWord(cluster) })
+      : textOf(remedies[worst.kind], { cluster }),
   };
 }
 
