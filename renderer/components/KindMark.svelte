@@ -10,6 +10,7 @@
   const { kind, own = false, size = 32 }: Props = $props();
   const marks = new Map([
     ['', '?'],
+    ['none', '–'],
     ['servicecenter', 'SC'],
     ['zookeeper', 'ZK'],
     ['kubernetes', 'K8'],

@@ -39,9 +39,9 @@ export function describeSilence(error: RemoteError | undefined, at: Target, t: T
   }
 }
 
-/** Nothing is wrong with the machine of a site whose relay has failed. */
+/** Nothing is wrong with the machine of a site that was stopped, or whose relay has failed. */
 function awayRemedy(site: string, t: Translate): string {
-  const failure = failureIsolating(fleet.all, site);
+  const failure = failureIsolating(fleet.all, site) ?? fleet.get(site)?.failures[0];
   if (failure === undefined) return t('ui.manage.away-remedy');
   const { headline: detail, remedy } = failure;
   return renderText(textOf('fleet.reason', { detail, remedy }), t, Date.now());

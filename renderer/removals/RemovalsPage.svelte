@@ -94,7 +94,10 @@
     if (review === undefined || !isConnected) return t('ui.page.held');
     if (missing !== undefined) return t('ui.held.missing.title');
     if (kept > 0) return t('ui.held.kept-title', { count: kept });
-    return cluster === '' ? t('ui.held.none-here') : t('ui.held.none-of', { cluster });
+    if (cluster !== '') return t('ui.held.none-of', { cluster });
+    return t(
+      waitingOnlyElsewhere(review).length > 0 ? 'ui.held.only-elsewhere' : 'ui.held.none-here',
+    );
   });
 
   $effect(() => {

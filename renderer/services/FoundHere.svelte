@@ -13,11 +13,22 @@
 {#if tone === 'good' || tone === 'off'}
   <span class="truncate small second num" title={text}>{text}</span>
 {:else}
-  <StateBadge {tone} word={text} chip />
+  <span class="problem" title={text}><StateBadge {tone} word={text} chip /></span>
 {/if}
 
 <style>
-  span {
+  .num {
     padding-inline-start: 6px;
+  }
+  .problem {
+    display: inline-flex;
+    min-width: 0;
+    padding-inline-end: var(--space-1);
+  }
+  /* A column of the matrix is narrow. */
+  .problem :global(span) {
+    min-width: 0;
+    overflow: clip;
+    text-overflow: ellipsis;
   }
 </style>

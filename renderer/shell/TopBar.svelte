@@ -80,6 +80,13 @@
     max-width: 272px;
     overflow: hidden;
     background: var(--surface);
+    container-type: inline-size;
+  }
+  /* A letter or two would say nothing. */
+  @container (width < 150px) {
+    kbd {
+      display: none;
+    }
   }
   a {
     color: inherit;

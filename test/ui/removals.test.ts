@@ -58,7 +58,7 @@ it('gives the facts first, and removes held copies only after their number is ty
   await page.getByRole('heading', { name: 'Remove 1 kept copy from this registry?' }).waitFor();
   for (const field of await page.getByLabel('Type 1 to confirm').all()) await field.fill('1');
   await page.getByRole('button', { name: 'Remove 1 copy' }).click();
-  await page.getByRole('heading', { name: 'Nothing to decide' }).waitFor();
+  await page.getByRole('heading', { name: 'Nothing to decide at this site' }).waitFor();
   expect(complaints).toEqual([]);
 });
 

@@ -36,6 +36,7 @@ describe.skipIf(missing !== undefined)(`the sample sites${skipNote(missing)}`, (
       await page.getByRole('heading', { level: 1, name: /guangzhou/ }).waitFor();
 
       await openHub();
+      await page.getByText(/Reason: guangzhou was stopped at/).waitFor();
       await button(page, 'Start guangzhou again').click();
       await eventually(place).toBe('#/all-sites');
       await button(page, 'Stop the hub').waitFor();
