@@ -71,7 +71,7 @@ export class Run<Plan, Result> {
       if (shown.state !== 'planned' && shown.state !== 'failed') return;
       const present = await this.#planAt(row.site);
       if (this.phase !== 'planned' || row.status !== shown) return;
-      if (shown.state === 'failed' || !isFeasible(shown)) row.isChosen = false;
+      if (shown.state !== 'planned' || !isFeasible(shown)) row.isChosen = false;
       row.status = present;
     });
   }
