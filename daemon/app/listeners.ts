@@ -4,7 +4,7 @@ import type { ControlAddress } from '../../proto/control/address.ts';
 import type { Config } from '../config/schema.ts';
 import type { ControlBackend } from '../api/control/ports.ts';
 import { callFacts } from '../api/control/calls/state.ts';
-import { gatherConditions } from '../api/control/state-view.ts';
+import { explainedConditions } from '../api/control/state-view.ts';
 import { because } from '../model/reason.ts';
 import { serveMetrics } from '../monitor/observability/metrics-server.ts';
 import type { Logger } from '../support/logger.ts';
@@ -60,7 +60,7 @@ export async function servePrometheus(
       members: () => pool?.members().filter((one) => one.info?.isWorkstation !== true) ?? [],
       routes: () => backend.sites.routes(),
       calls: () => callFacts(backend),
-      conditions: () => gatherConditions(backend),
+      conditions: () => explainedConditions(backend),
     }),
     readiness() {
       // Peers get a whole export only once the registry has been read completely.

@@ -27,7 +27,7 @@ import {
 } from '../../proto/status/incidents.ts';
 import { readLoadValues } from '../../proto/status/read-load.ts';
 import { ownRouteText, type SiteState } from '../../proto/status/site-state.ts';
-import { sentenceOf, type Status } from '../../proto/status/status.ts';
+import type { Status } from '../../proto/status/status.ts';
 import { plainReason } from '../../proto/text/system-reason.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
 import type { SiteTone } from '../../proto/status/site-kinds.ts';
@@ -103,12 +103,12 @@ export function printFacts(
   );
 }
 
-/** Prints the sentence that sums it up. It knows nothing of causes and of other sites' reports, so these come first. */
+/** Prints the sentence that sums it up. It names no cause and no managed site's problem, so these come first. */
 export function printSentence(session: Session, state: State, status: Status): void {
   if (state.summary === undefined) return;
   const { verdict } = status;
   const first = verdict.headline.key.startsWith('fleet.') ? [[verdict.headline]] : [];
-  const text = [...first, sentenceOf(state, status)].map((one) =>
+  const text = [...first, state.summary.sentence].map((one) =>
     renderSentence(one, session.t, state.nowMs),
   );
   session.paragraph(text.join(' '), '  ', markFor(session, verdict.tone));

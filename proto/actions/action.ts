@@ -5,7 +5,7 @@ import { listOf } from '../control/held-facts.ts';
 import type { ControlMethod } from '../control/requests.ts';
 import type { DaemonClient, DaemonHandlers } from '../ipc/contract.ts';
 import type { Translate } from '../text/translate.ts';
-import type { Reach } from './obstacles.ts';
+import type { Obstacle, Reach } from './obstacles.ts';
 import type { Waiting } from './wait.ts';
 
 /** The requests that have one answer. The page's client and the handlers of the other programs both have them. */
@@ -43,8 +43,9 @@ export interface Summary {
   readonly notes?: readonly string[];
   /** What is lost, and what becomes visible. */
   readonly warnings?: readonly string[];
-  /** What a pause, an absent site or a registry holds back. `run.ts` adds it. */
+  /** What a pause, an absent site or a registry holds back. `run.ts` adds it, in sentences and for scripts. */
   readonly heldBack?: readonly string[];
+  readonly obstacles?: readonly Obstacle[];
   /** The number of copies that it removes. */
   readonly removes?: number;
   /**
@@ -62,6 +63,7 @@ export interface Report {
   readonly isIncomplete?: boolean;
   /** As in the plan. These sentences are also the last of `lines`. */
   readonly heldBack?: readonly string[];
+  readonly obstacles?: readonly Obstacle[];
 }
 
 /** Amounts by subject, such as the copies that each service loses. */
@@ -83,7 +85,7 @@ export interface Action<Plan, Result> {
   /** For an action whose request cannot be limited to its plan. If these have grown, the plan is shown again. */
   effects?(plan: NoInfer<Plan>): Effects;
   /** The copies that it changes, for an action whose `apply` does not wait for them. */
-  reach?(plan: NoInfer<Plan>): Reach;
+  reach?(plan: NoInfer<Plan>, result?: NoInfer<Result>): Reach;
   /** It removes an obstacle itself, so only its report names those that remain. */
   readonly endsObstacle?: boolean;
   /** Its plan changes without anybody's doing, so a dialog that stays open repeats it. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Registry, type Peer } from '../gen/syncer/control/v1/control.ts';
 import { RuleEffects } from '../gen/syncer/control/v1/rules.ts';
-import { peerOf, stateOf } from '../status/state.fixture.ts';
+import { conditionOf, peerOf, stateOf } from '../status/state.fixture.ts';
 import { createTranslator } from '../text/translate.ts';
 import type { Action, Daemon, Site } from './action.ts';
 import { decideHeld } from './held.ts';
@@ -67,4 +67,17 @@ it('says after a pause that its site is still absent', async () => {
     undefined,
     'Held back: the copies at and from wuhan stay as they are until that site is connected again.',
   ]);
+});
+
+it('says that a retired site is absent, which no list has any more', () => {
+  const members = [{ cluster: 'xian', status: 'alive' }];
+  expect(obstaclesTo({ from: ['wuhan', 'xian'] }, stateOf({ members }))).toEqual([
+    { side: 'here', cause: 'absent', sites: ['wuhan'] },
+  ]);
+});
+
+it('does not take a withdrawal for an obstacle to its own end', () => {
+  const state = stateOf({ peers: [peerOf('wuhan')], conditions: [conditionOf('withdrawn')] });
+  state.figures!.withdrawn = true;
+  expect(obstaclesTo({ from: 'all' }, state)).toEqual([]);
 });

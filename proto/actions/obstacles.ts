@@ -56,6 +56,14 @@ export function obstaclesTo({ to, of, from }: Reach, state: State | undefined): 
   const known = new Set([...sites.map(({ name }) => name), ...(state.pool?.expelled ?? [])]);
   for (const name of new Set(to === 'all' ? [] : to))
     if (!known.has(name)) found.push({ side: 'there', cause: 'absent', name });
+  // Nor is a retired one, whether it runs or not.
+  for (const name of new Set(from === 'all' ? [] : from)) {
+    const runs = state.members?.members.some(
+      (one) => one.cluster === name && one.status === 'alive',
+    );
+    const cause = writingCause({ peer: undefined }, state) ?? (runs ? undefined : 'absent');
+    if (!known.has(name) && cause !== undefined) found.push({ side: 'here', cause, name });
+  }
   const groups = new Map<string, Obstacle>();
   for (const { side, cause, name } of found) {
     const key = `${side} ${cause}`;
@@ -66,9 +74,11 @@ export function obstaclesTo({ to, of, from }: Reach, state: State | undefined): 
 
 /** Returns one sentence for each obstacle. It fits a plan and a result. */
 export function obstacleLines(reach: Reach, state: State | undefined, t: Translate): string[] {
-  return obstaclesTo(reach, state).map(({ side, cause, sites }) =>
-    t('action.held-back', { side, cause, sites: listOf(sites, t), count: sites.length }),
-  );
+  return obstaclesTo(reach, state).map((one) => obstacleLine(one, t));
+}
+
+export function obstacleLine({ side, cause, sites }: Obstacle, t: Translate): string {
+  return t('action.held-back', { side, cause, sites: listOf(sites, t), count: sites.length });
 }
 
 /** Returns the effects that nothing holds back. Those here are not counted by origin, so any obstacle leaves them out. */
@@ -92,18 +102,22 @@ function outwardCause(site: SiteState, state: State): Cause | undefined {
   return outward.flows || state.registry?.state !== 'answering' ? undefined : 'other';
 }
 
-function writingCause({ peer }: SiteState, { figures, registry }: State): Cause | undefined {
+function writingCause(
+  { peer }: Pick<SiteState, 'peer'>,
+  { figures, registry }: State,
+): Cause | undefined {
   if (peer?.paused === true || figures?.pausedAll === true) return 'paused';
   return isAway(registry?.reason) ? 'registry' : undefined;
 }
 
-function inwardCause({ peer, inward }: SiteState, { registry }: State): Cause | undefined {
+function inwardCause({ peer, inward }: SiteState, { figures, registry }: State): Cause | undefined {
   if (peer === undefined) return undefined;
   if (peer.link !== 'connected') return 'absent';
   if (hasPausedExport(peer)) return 'paused_there';
   if (peer.originHealth !== 'healthy') return 'registry_there';
   if (registry?.state !== 'answering') return 'registry';
-  return inward.flows ? undefined : 'other';
+  // Only the end of a withdrawal asks for copies during one.
+  return inward.flows || figures?.withdrawn === true ? undefined : 'other';
 }
 
 function includes(sites: Sites | undefined, name: string): boolean {

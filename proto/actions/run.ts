@@ -12,7 +12,7 @@ import {
   type Site,
   type Summary,
 } from './action.ts';
-import { obstacleLines } from './obstacles.ts';
+import { obstacleLine, obstaclesTo, type Reach } from './obstacles.ts';
 
 export interface Planned<Plan> {
   readonly state: 'planned';
@@ -48,20 +48,17 @@ export async function planAt<Plan, Result>(
   const plan = await action.plan(site);
   const planned = { state: 'planned', plan, summary: action.describe(plan, t) } as const;
   if (!isFeasible(planned) || action.endsObstacle === true) return planned;
-  const heldBack = await heldBackAt(action, site, plan, t);
-  return { ...planned, summary: { ...planned.summary, heldBack } };
+  const held = await heldBackAt(site, action.reach?.(plan), t);
+  return { ...planned, summary: { ...planned.summary, ...held } };
 }
 
-async function heldBackAt<Plan, Result>(
-  action: Action<Plan, Result>,
-  { daemon }: Site,
-  plan: Plan,
-  t: Translate,
-): Promise<readonly string[]> {
-  const reach = action.reach?.(plan) ?? {};
-  if (Object.values(reach).flat().length === 0) return [];
+async function heldBackAt({ daemon }: Site, reach: Reach | undefined = {}, t: Translate) {
   // Settings can be changed without a daemon, and an order that was carried out must not look as if it had failed.
-  return obstacleLines(reach, await daemon.state({}).catch(() => undefined), t);
+  const obstacles =
+    Object.values(reach).flat().length === 0
+      ? []
+      : obstaclesTo(reach, await daemon.state({}).catch(() => undefined));
+  return { obstacles, heldBack: obstacles.map((one) => obstacleLine(one, t)) };
 }
 
 export function isFeasible({ summary: { kind } }: Planned<unknown>): boolean {
@@ -89,9 +86,9 @@ export async function applyAt<Plan, Result>(
 ): Promise<Applied<Result>> {
   const result = await action.apply(site, plan);
   const report = action.report(result, t);
-  const heldBack = report.isIncomplete === true ? [] : await heldBackAt(action, site, plan, t);
-  const lines = [...report.lines, ...heldBack];
-  return { state: 'applied', result, report: { ...report, lines, heldBack } };
+  const held = await heldBackAt(site, report.isIncomplete ? {} : action.reach?.(plan, result), t);
+  const lines = [...report.lines, ...held.heldBack];
+  return { state: 'applied', result, report: { ...report, lines, ...held } };
 }
 
 /** Like `applyAt`, but returns a new plan if the site's settings are no longer those of `plan`. */

@@ -24,7 +24,7 @@ export const stopWaiting = () =>
       lines: [missing ? renderText(missingText(missing), t, 0) : t('ui.held.missing.unknown')],
     }),
     effects: ({ missing }) => missing?.services.map((row) => [row.name, row.missing]) ?? [],
-    reach: () => ({ to: 'all' }),
     apply: ({ daemon }) => daemon.stopWaiting({}),
+    reach: (_plan, result) => (result?.ended === false ? {} : { to: 'all' }),
     report: ({ ended }, t) => ({ lines: [t(ended ? 'cli.say.wait-ended' : 'cli.say.no-wait')] }),
   });

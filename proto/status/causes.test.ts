@@ -219,8 +219,11 @@ describe('a site without reports, which the edges of another one dial', () => {
     expect(headlines(down, between)).toEqual([headline]);
   });
 
-  it('does not guess which of two sites is the relay', () => {
-    expect(headlines({ hub: 'left', wuhan: 'left' }, 'silent').join()).not.toContain('edges');
+  it('does not guess which of two sites is the relay, nor blame the link between the edges', () => {
+    expect(headlines({ hub: 'left', wuhan: 'left' }, 'silent')).toEqual([
+      'hub was stopped',
+      'wuhan was stopped',
+    ]);
   });
 });
 

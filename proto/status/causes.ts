@@ -115,8 +115,8 @@ class PoolFacts {
   readonly #members: ReadonlyMap<string, Members['members']>;
   readonly #relays = new Map<string, readonly string[]>();
   readonly #states: ReadonlyMap<string, Sighting | undefined>;
-  /** By edge. */
-  readonly #lostRelays: ReadonlyMap<string, string>;
+  /** For edges that miss each other: the sites that they could dial, and that are down. */
+  readonly lostRelays: ReadonlyMap<string, readonly string[]>;
 
   constructor(evidence: Evidence) {
     this.evidence = evidence;
@@ -152,7 +152,7 @@ class PoolFacts {
     }
     this.#members = Map.groupBy(evidence.members?.members ?? [], ({ cluster }) => cluster);
     this.#states = new Map(evidence.names.map((name) => [name, this.#judge(name)]));
-    this.#lostRelays = this.#findLostRelays();
+    this.lostRelays = this.#findLostRelays();
   }
 
   reports(site: string): boolean {
@@ -199,27 +199,27 @@ class PoolFacts {
       this.#testimonies.has(relay),
     );
     if (relays.length > 0) return relays;
-    const lost = this.#lostRelays.get(site);
-    if (report === undefined && lost !== undefined) return [lost];
+    const lost = this.lostRelays.get(site);
+    if (report === undefined && lost?.length === 1) return lost;
     if (report === undefined)
       return own !== undefined && peers.get(site)?.dialsOut === true ? [own] : [];
     // No entry names a relay in a pool of two, or after a start without a connection.
     return names.filter((name) => managed.get(name)?.report?.dialsOut !== true);
   }
 
-  /** Heartbeats name no relay. If edges miss each other while one site that they could dial is down, it is that one. */
-  #findLostRelays(): ReadonlyMap<string, string> {
+  /** Heartbeats name no relay. If edges miss each other while sites that they could dial are down, it is among those. */
+  #findLostRelays(): ReadonlyMap<string, readonly string[]> {
     const { names, peers } = this.evidence;
     const isEdge = (site: string): boolean => peers.get(site)?.dialsOut === true;
     const isDown = (site: string): boolean =>
       this.stateOf(site) === 'stopped' || this.stateOf(site) === 'missing';
-    const [relay, ...others] = names.filter((site) => isDown(site) && !isEdge(site));
-    if (relay === undefined || others.length > 0) return new Map();
+    const down = names.filter((site) => isDown(site) && !isEdge(site));
+    if (down.length === 0) return new Map();
     const edges = new Set(names.filter((site) => isEdge(site) && this.hears(site)));
     const apart = [...edges]
       .flatMap((site) => this.about(site))
       .filter((one) => edges.has(one.by) && sightingOf(one) === 'missing');
-    return new Map(apart.flatMap(({ site, by }) => [site, by]).map((edge) => [edge, relay]));
+    return new Map(apart.flatMap(({ site, by }) => [site, by]).map((edge) => [edge, down]));
   }
 
   #judge(site: string): Sighting | undefined {
@@ -362,7 +362,9 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
     (by === own && managed.get(site)?.requestFailure !== undefined) ||
     (detached.has(site) && !relaysFor(by, site)) ||
     (detached.has(by) && !relaysFor(site, by)) ||
-    (relay !== '' && pool.stateOf(relay) !== 'running');
+    (relay === ''
+      ? [site, by].every((edge) => pool.lostRelays.has(edge))
+      : pool.stateOf(relay) !== 'running');
 
   let broken = [...missedBy.values()].flat().filter((one) => !isEffect(one));
   const causes: Cause[] = [];

@@ -20,16 +20,15 @@ interface Columns {
   readonly actions: readonly [main?: Button | undefined, ...others: Button[]];
 }
 
-/** What a condition does to the overall state. */
+/** What a condition does to the synchronisation. */
 type Effect =
   /** Nothing new is written to the registry here, so no site is in sync. */
   | 'stops'
   /** The registry may be incomplete. No site is in sync, but changes still flow. */
   | 'doubts'
-  | 'degrades'
-  /** Removals wait for a person: `holding`. */
+  /** Removals wait for a person. */
   | 'holds'
-  /** `catching-up`. */
+  /** Changes arrive late, which ends by itself. */
   | 'delays';
 
 type Clause<Key = MessageKey> = Key extends `health.clause.${infer Name}` ? Name : never;

@@ -28,20 +28,20 @@ export const conditionTable = {
   // Another site, as this syncer hears it. An error here is no fault of this site.
   ...area('peer', { notice: 'peers' }, {
     //                       severity   effect      siteState           incident   clause actions
-    'peer-too-large':       ['error',   'degrades', 'refused',          _,         'own', ['site']],
-    'peer-name-refused':    ['error',   'degrades', 'error',            _,         'own', ['diagnose'], { headline: 'name', step: 'pool' }],
-    'peer-silent':          ['warning', 'degrades', 'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
-    'peer-connecting':      ['warning', 'degrades', 'unreachable',      _,         'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
-    'peer-unheard':         ['warning', 'degrades', 'unheard',          _,         'own', ['diagnose', 'sites', 'expel'], { badge: 'site', cause: 'outage', step: 'pool' }],
-    'peer-stale':           ['warning', 'degrades', 'unknown',          _,         'own', ['diagnose'], { badge: 'site', cause: 'outage' }],
-    'peer-stopped':         ['warning', 'degrades', 'stopped',          'absence', 'own', ['site', 'retire'], { badge: 'site', needsPerson: true }],
-    'peer-overdue':         ['warning', 'degrades', 'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage' }],
-    'peer-origin-unknown':  ['warning', 'degrades', 'registry-unknown', _,         'own', ['site']],
-    'peer-foreign-version': ['warning', 'degrades', 'foreign',          _,         _,     ['diagnose']],
-    'peer-too-old':         ['warning', 'degrades', 'foreign',          _,         _,     ['sites']],
-    'peer-not-admitting':   ['warning', 'degrades', 'unreachable',      _,         'own', ['site'], { step: 'pool' }],
-    'peer-key-changed':     ['warning', 'degrades', 'warning',          _,         'own', ['accept-key']],
-    'peer-name-unproven':   ['warning', 'degrades', 'warning',          _,         'own', ['rules']],
+    'peer-too-large':       ['error',   _,          'refused',          _,         'own', ['site']],
+    'peer-name-refused':    ['error',   _,          'error',            _,         'own', ['diagnose'], { headline: 'name', step: 'pool' }],
+    'peer-silent':          ['warning', _,          'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
+    'peer-connecting':      ['warning', _,          'unreachable',      _,         'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage', step: 'pool' }],
+    'peer-unheard':         ['warning', _,          'unheard',          _,         'own', ['diagnose', 'sites', 'expel'], { badge: 'site', cause: 'outage', step: 'pool' }],
+    'peer-stale':           ['warning', _,          'unknown',          _,         'own', ['diagnose'], { badge: 'site', cause: 'outage' }],
+    'peer-stopped':         ['warning', _,          'stopped',          'absence', 'own', ['site', 'retire'], { badge: 'site', needsPerson: true }],
+    'peer-overdue':         ['warning', _,          'silent',           'absence', 'own', ['diagnose', 'retire'], { badge: 'site', cause: 'outage' }],
+    'peer-origin-unknown':  ['warning', _,          'registry-unknown', _,         'own', ['site']],
+    'peer-foreign-version': ['warning', _,          'foreign',          _,         _,     ['diagnose']],
+    'peer-too-old':         ['warning', _,          'foreign',          _,         _,     ['sites']],
+    'peer-not-admitting':   ['warning', _,          'unreachable',      _,         'own', ['site'], { step: 'pool' }],
+    'peer-key-changed':     ['warning', _,          'warning',          _,         'own', ['accept-key']],
+    'peer-name-unproven':   ['warning', _,          'warning',          _,         'own', ['rules']],
     'peer-left':            ['info',    _,          'left',             'absence', _,     [_, 'retire'], { badge: 'site' }],
     'peer-expelled':        ['info',    _,          'expelled',         _,         _,     [_, 'retire'], { badge: 'site' }],
     'peer-away':            ['info',    _,          'away',             'away',    'own', [], { badge: 'site' }],
@@ -53,12 +53,13 @@ export const conditionTable = {
   // The exchange with other sites, and what they report of it.
   ...area('exchange', {}, {
     //                 severity   effect      siteState        incident clause actions
-    'unknown-copies': ['warning', 'degrades', 'unreachable',   _,       'own', ['diagnose', 'retire']],
-    'refused-there':  ['warning', 'degrades', 'refused-there', _,       'own', ['site']],
-    'export-unread':  ['warning', 'degrades', 'one-way',       _,       'own', ['diagnose']],
-    'clocks-apart':   ['warning', 'degrades', 'unreachable',   _,       'own', ['diagnose']],
-    'clock-skew':     ['warning', 'degrades', _,               _,       'own', ['diagnose'], { notice: 'peers' }],
-    'held-there':     ['warning', 'degrades', _,               _,       'own', ['review'], { badge: 'held', needsPerson: true }],
+    'unknown-copies': ['warning', _,          'unreachable',   _,       'own', ['diagnose', 'retire']],
+    'refused-there':  ['warning', _,          'refused-there', _,       'own', ['site']],
+    'export-unread':  ['warning', _,          'one-way',       _,       'own', ['diagnose']],
+    'clocks-apart':   ['warning', _,          'unreachable',   _,       'own', ['diagnose']],
+    'clock-skew':     ['warning', _,          _,               _,       'own', ['diagnose'], { notice: 'peers' }],
+    'held-there':     ['warning', _,          _,               _,       'own', ['review'], { badge: 'held', needsPerson: true }],
+    'pool-failure':   ['warning', _,          _,               _,       _,     ['site']],
     'backlog-there':  ['warning', 'delays',   'catching-up',   _,       'own', ['site']],
     'paused-there':   ['info',    _,          'paused-there',  _,       'own', [], { badge: 'site' }],
     'link-between':   ['info',    _,          _,               _,       _,     ['site'], { badge: 'link-broken' }],
@@ -68,35 +69,35 @@ export const conditionTable = {
   // Sites that run the Go syncer.
   ...area('go', {}, {
     //                  severity   effect      siteState  incident clause actions
-    'go-too-large':    ['error',   'degrades', 'one-way', _,       'own', ['diagnose']],
-    'go-ambiguous':    ['error',   'degrades', 'one-way', _,       'own', ['diagnose']],
-    'go-near-limit':   ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'go-not-pulling':  ['warning', 'degrades', 'one-way', _,       'own', ['diagnose']],
-    'go-same-name':    ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'go-similar-name': ['warning', 'degrades', _,         _,       _,     ['diagnose']],
+    'go-too-large':    ['error',   _,          'one-way', _,       'own', ['diagnose']],
+    'go-ambiguous':    ['error',   _,          'one-way', _,       'own', ['diagnose']],
+    'go-near-limit':   ['warning', _,          _,         _,       _,     ['diagnose']],
+    'go-not-pulling':  ['warning', _,          'one-way', _,       'own', ['diagnose']],
+    'go-same-name':    ['warning', _,          _,         _,       _,     ['diagnose']],
+    'go-similar-name': ['warning', _,          _,         _,       _,     ['diagnose']],
     'go-syncer':       ['info',    _,          _,         _,       _,     []],
   }),
 
   // Services with nothing up.
   ...area('outage', { badge: 'nothing-up', cause: 'service-down' }, {
     //                     severity   effect      siteState incident clause actions
-    'service-down':       ['warning', 'degrades', _,        _,       'own', ['service', 'dismiss'], { needsPerson: true }],
-    'more-services-down': ['warning', 'degrades', _,        _,       _,     ['services', 'dismiss-all'], { needsPerson: true }],
+    'service-down':       ['warning', _,          _,        _,       'own', ['service', 'dismiss'], { needsPerson: true }],
+    'more-services-down': ['warning', _,          _,        _,       _,     ['services', 'dismiss-all'], { needsPerson: true }],
   }),
 
   // Reading and writing a registry that answers.
   ...area('sync', {}, {
     //                      severity   effect      siteState  incident  clause actions
-    'leases-late':         ['error',   'degrades', _,         _,        'own', ['diagnose'], { headline: 'leases' }],
+    'leases-late':         ['error',   _,          _,         _,        'own', ['diagnose'], { headline: 'leases' }],
     'held-removals':       ['warning', 'holds',    'held',    'held',   'own', ['review'], { badge: 'held', notice: 'held' }],
     'queue-backlog':       ['warning', 'delays',   _,         _,        'own', ['diagnose'], { endsByItself: true }],
-    'services-unreadable': ['warning', 'degrades', _,         _,        'own', ['diagnose']],
-    'copies-contested':    ['warning', 'degrades', _,         _,        'own', ['diagnose']],
-    'writes-refused':      ['warning', 'degrades', 'differs', _,        'own', ['site']],
-    'renewals-failing':    ['warning', 'degrades', _,         _,        'own', ['diagnose']],
-    'own-copies':          ['warning', 'degrades', _,         _,        _,     ['diagnose']],
+    'services-unreadable': ['warning', _,          _,         _,        'own', ['diagnose']],
+    'copies-contested':    ['warning', _,          _,         _,        'own', ['diagnose']],
+    'writes-refused':      ['warning', _,          'differs', _,        'own', ['site']],
+    'renewals-failing':    ['warning', _,          _,         _,        'own', ['diagnose']],
+    'own-copies':          ['warning', _,          _,         _,        _,     ['diagnose']],
     'state-unconfirmed':   ['error',   'stops',    _,         'paused', 'own', ['accept'], { headline: 'unconfirmed' }],
-    'upgrade-review':      ['warning', 'degrades', _,         _,        _,     ['resume'], { needsPerson: true }],
+    'upgrade-review':      ['warning', _,          _,         _,        _,     ['resume'], { needsPerson: true }],
     'paused-all':          ['info',    _,          'paused',  'paused', _,     ['resume'], { badge: 'site', listing: 'pinned' }],
     'withdrawn':           ['info',    'stops',    _,         'closed', _,     ['reopen'], { listing: 'pinned' }],
     'other-tool':          ['info',    _,          _,         _,        _,     [_, 'own-site', 'services']],
@@ -108,12 +109,12 @@ export const conditionTable = {
   // Services that consumers cannot call as at their origin.
   ...area('copies', {}, {
     //                     severity   effect      siteState        incident clause actions
-    'services-barred':    ['warning', 'degrades', _,               _,       'own', ['add-rule', 'own-site']],
-    'services-merged':    ['warning', 'degrades', _,               _,       'own', ['add-rule', 'own-site']],
-    'impaired-copies':    ['warning', 'degrades', 'differs',       _,       'own', ['site']],
-    'impaired-there':     ['warning', 'degrades', 'differs-there', _,       'own', ['site']],
-    'invisible-copies':   ['warning', 'degrades', _,               _,       'own', ['add-rule', 'exclude'], { needsPerson: true }],
-    'unexported-there':   ['warning', 'degrades', 'differs',       _,       'own', ['site']],
+    'services-barred':    ['warning', _,          _,               _,       'own', ['add-rule', 'own-site']],
+    'services-merged':    ['warning', _,          _,               _,       'own', ['add-rule', 'own-site']],
+    'impaired-copies':    ['warning', _,          'differs',       _,       'own', ['site']],
+    'impaired-there':     ['warning', _,          'differs-there', _,       'own', ['site']],
+    'invisible-copies':   ['warning', _,          _,               _,       'own', ['add-rule', 'exclude'], { needsPerson: true }],
+    'unexported-there':   ['warning', _,          'differs',       _,       'own', ['site']],
     'service-conflicts':  ['info',    _,          _,               _,       _,     [_, 'services']],
     'unreachable-copies': ['info',    _,          _,               _,       'own', ['site']],
     'private-copies':     ['info',    _,          _,               _,       _,     ['site']],
@@ -124,58 +125,58 @@ export const conditionTable = {
   // Services of this site that no other site gets.
   ...area('export', {}, {
     //                       severity   effect      siteState        incident clause actions
-    'unexported-services':  ['warning', 'degrades', 'differs-there', _,       'own', ['own-site']],
+    'unexported-services':  ['warning', _,          'differs-there', _,       'own', ['own-site']],
     'inside-only-services': ['info',    _,          _,               _,       _,     ['own-site', 'services'], { listing: 'usual' }],
   }),
 
   // Calls through the pool.
   ...area('calls', { notice: 'peers' }, {
     //                    severity   effect      siteState        incident clause   actions
-    'calls-address-gone': ['error',  'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
-    'calls-unavailable': ['warning', 'degrades', _,               _,       'calls', ['sites']],
-    'calls-unsupported': ['warning', 'degrades', 'differs',       _,       'calls', ['site']],
-    'calls-waiting':     ['warning', 'degrades', 'differs',       _,       'calls', ['site']],
-    'calls-down':        ['warning', 'degrades', 'differs',       _,       'calls', ['site']],
-    'calls-failing':     ['warning', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
-    'calls-blocked':     ['warning', 'degrades', 'differs',       _,       'calls', ['site', 'services']],
-    'calls-no-ports':    ['warning', 'degrades', 'differs',       _,       'calls', [{ key: 'calls.ports' }]],
+    'calls-address-gone': ['error',  _,          _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
+    'calls-unavailable': ['warning', _,          _,               _,       'calls', ['sites']],
+    'calls-unsupported': ['warning', _,          'differs',       _,       'calls', ['site']],
+    'calls-waiting':     ['warning', _,          'differs',       _,       'calls', ['site']],
+    'calls-down':        ['warning', _,          'differs',       _,       'calls', ['site']],
+    'calls-failing':     ['warning', _,          'differs',       _,       'calls', ['site', 'services']],
+    'calls-blocked':     ['warning', _,          'differs',       _,       'calls', ['site', 'services']],
+    'calls-no-ports':    ['warning', _,          'differs',       _,       'calls', [{ key: 'calls.ports' }]],
     'calls-few-ports':   ['warning', _,          _,               _,       'calls', [{ key: 'calls.ports' }]],
-    'calls-unbound':     ['warning', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
-    'calls-loopback':    ['warning', 'degrades', _,               _,       'calls', [{ key: 'calls.advertise' }]],
-    'calls-unlisted':    ['warning', 'degrades', 'differs-there', _,       'calls', ['allow-calls']],
+    'calls-unbound':     ['warning', _,          _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
+    'calls-loopback':    ['warning', _,          _,               _,       'calls', [{ key: 'calls.advertise' }]],
+    'calls-unlisted':    ['warning', _,          'differs-there', _,       'calls', ['allow-calls']],
     'calls-requested':   ['info',    _,          _,               _,       _,       ['allow-calls'], { badge: 'requested' }],
   }),
 
   // Joining the pool. The texts are those of the errors `join.*`.
   ...area('join', { headline: 'join', notice: 'peers', step: 'pool', isOfMachine: true }, {
     //                     severity effect      siteState incident clause  actions
-    'join-unreachable':   ['error', 'degrades', _,        _,       'join', ['diagnose', 'sites']],
-    'join-timeout':       ['error', 'degrades', _,        _,       'join', ['diagnose', 'sites']],
-    'join-rpc-port':      ['error', 'degrades', _,        _,       'join', ['diagnose']],
-    'join-http-port':     ['error', 'degrades', _,        _,       'join', ['diagnose']],
-    'join-key':           ['error', 'degrades', _,        _,       'join', ['diagnose', 'sites']],
-    'join-refused-merge': ['error', 'degrades', _,        _,       'join', ['diagnose']],
-    'join-bad-answer':    ['error', 'degrades', _,        _,       'join', ['diagnose']],
+    'join-unreachable':   ['error', _,          _,        _,       'join', ['diagnose', 'sites']],
+    'join-timeout':       ['error', _,          _,        _,       'join', ['diagnose', 'sites']],
+    'join-rpc-port':      ['error', _,          _,        _,       'join', ['diagnose']],
+    'join-http-port':     ['error', _,          _,        _,       'join', ['diagnose']],
+    'join-key':           ['error', _,          _,        _,       'join', ['diagnose', 'sites']],
+    'join-refused-merge': ['error', _,          _,        _,       'join', ['diagnose']],
+    'join-bad-answer':    ['error', _,          _,        _,       'join', ['diagnose']],
   }),
 
   // Members and names in the pool.
   ...area('pool', { notice: 'peers', step: 'pool' }, {
     //                      severity   effect      siteState  incident clause actions
-    'pool-expelled':       ['error',   'degrades', _,         _,       'own', ['sites'], { headline: 'expelled' }],
-    'pool-waiting':        ['error',   'degrades', _,         _,       'own', ['sites'], { headline: 'invitation' }],
-    'name-refused':        ['error',   'degrades', _,         _,       'own', ['diagnose', 'sites'], { headline: 'name' }],
-    'name-taken':          ['error',   'degrades', _,         _,       'own', ['diagnose', 'accept'], { headline: 'name' }],
-    'name-shared':         ['error',   'degrades', _,         _,       'own', ['diagnose'], { headline: 'name' }],
-    'same-registry':       ['error',   'degrades', 'error',   _,       'own', ['diagnose'], { notice: 'registry', step: 'registry' }],
-    'pool-name-conflict':  ['error',   'degrades', _,         _,       'own', ['diagnose'], { headline: 'name' }],
-    'pool-engine-crash':   ['error',   'degrades', _,         _,       'own', ['diagnose']],
-    'peers-same-registry': ['warning', 'degrades', 'warning', _,       _,     ['diagnose'], { notice: 'registry', step: 'copy' }],
-    'pool-key-mismatch':   ['warning', 'degrades', _,         _,       _,     ['diagnose', { section: 'security' }]],
-    'pool-refused-merge':  ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'pool-flood':          ['warning', 'degrades', _,         _,       _,     ['diagnose']],
-    'member-waits':        ['warning', 'degrades', _,         _,       'own', ['accept-key'], { needsPerson: true }],
+    'pool-expelled':       ['error',   _,          _,         _,       'own', ['sites'], { headline: 'expelled' }],
+    'pool-waiting':        ['error',   _,          _,         _,       'own', ['sites'], { headline: 'invitation' }],
+    'name-refused':        ['error',   _,          _,         _,       'own', ['diagnose', 'sites'], { headline: 'name' }],
+    'name-taken':          ['error',   _,          _,         _,       'own', ['diagnose', 'accept'], { headline: 'name' }],
+    'name-shared':         ['error',   _,          _,         _,       'own', ['diagnose'], { headline: 'name' }],
+    'same-registry':       ['error',   _,          'error',   _,       'own', ['diagnose'], { notice: 'registry', step: 'registry' }],
+    'pool-name-conflict':  ['error',   _,          _,         _,       'own', ['diagnose'], { headline: 'name' }],
+    'pool-engine-crash':   ['error',   _,          _,         _,       'own', ['diagnose']],
+    'peers-same-registry': ['warning', _,          'warning', _,       _,     ['diagnose'], { notice: 'registry', step: 'copy' }],
+    'pool-key-mismatch':   ['warning', _,          _,         _,       _,     ['diagnose', { section: 'security' }]],
+    'pool-refused-merge':  ['warning', _,          _,         _,       _,     ['diagnose']],
+    'pool-flood':          ['warning', _,          _,         _,       _,     ['diagnose']],
+    'member-waits':        ['warning', _,          _,         _,       'own', ['accept-key'], { needsPerson: true }],
     'member-cloned':       ['warning', _,          _,         _,       _,     ['sites']],
-    'takeover-waits':      ['warning', 'degrades', _,         _,       _,     ['diagnose']],
+    'takeover-waits':      ['warning', _,          _,         _,       _,     ['diagnose']],
     'no-recovery-file':    ['info',    _,          _,         _,       _,     [_, 'recovery']],
     'pool-local':          ['info',    _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
     'pool-garbage':        ['info',    _,          _,         _,       _,     []],
@@ -184,7 +185,7 @@ export const conditionTable = {
   // This member has no registry.
   ...area('workstation', { notice: 'peers', step: 'pool' }, {
     //                          severity   effect      siteState incident clause actions
-    'workstation-cut-off':     ['warning', 'degrades', _,        _,       'own', ['diagnose'], { headline: 'cut_off' }],
+    'workstation-cut-off':     ['warning', _,          _,        _,       'own', ['diagnose'], { headline: 'cut_off' }],
     'workstation-connecting':  ['info',    _,          _,        _,       'own', [], { listing: 'usual' }],
     'workstation-connected':   ['info',    _,          _,        _,       'own', [_, 'sites'], { listing: 'usual' }],
   }),
@@ -194,9 +195,9 @@ export const conditionTable = {
     //                   severity   effect      siteState incident clause actions
     'no-leader':        ['error',   'stops',    _,        _,       'own', ['syncers'], { headline: 'no_leader' }],
     'etcd-away':        ['error',   'stops',    _,        _,       'own', ['syncers'], { headline: 'etcd', step: 'replica' }],
-    'replica-failed':   ['warning', 'degrades', _,        _,       'own', ['syncers'], { notice: 'peers' }],
-    'etcd-member-down': ['warning', 'degrades', _,        _,       'own', ['syncers'], { needsPerson: true }],
-    'leader-unstable':  ['warning', 'degrades', _,        _,       'own', ['syncers'], { headline: 'leader_unstable', needsPerson: true }],
+    'replica-failed':   ['warning', _,          _,        _,       'own', ['syncers'], { notice: 'peers' }],
+    'etcd-member-down': ['warning', _,          _,        _,       'own', ['syncers'], { needsPerson: true }],
+    'leader-unstable':  ['warning', _,          _,        _,       'own', ['syncers'], { headline: 'leader_unstable', needsPerson: true }],
     'waits-for-single': ['info',    'stops',    _,        _,       'own', ['syncers']],
     'follower-view':    ['info',    _,          _,        _,       'own', ['syncers'], { headline: 'leader_silent' }],
     'etcd-tls-waits':   ['info',    _,          _,        _,       _,     [_, 'sites', 'syncers']],
@@ -205,23 +206,23 @@ export const conditionTable = {
   // The data directory and the certificates.
   ...area('machine', { isOfMachine: true }, {
     //                     severity   effect      siteState incident clause actions
-    'store-trouble':      ['error',   'degrades', _,        _,       'own', ['diagnose'], { headline: 'store' }],
-    'certificate-ended':  ['error',   'degrades', _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
-    'certificate-early':  ['error',   'degrades', _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
-    'state-lost':         ['warning', 'degrades', _,        _,       'own', ['diagnose']],
-    'access-suspended':   ['warning', 'degrades', _,        _,       'own', ['accept', { section: 'people' }]],
+    'store-trouble':      ['error',   _,          _,        _,       'own', ['diagnose'], { headline: 'store' }],
+    'certificate-ended':  ['error',   _,          _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
+    'certificate-early':  ['error',   _,          _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
+    'state-lost':         ['warning', _,          _,        _,       'own', ['diagnose']],
+    'access-suspended':   ['warning', _,          _,        _,       'own', ['accept', { section: 'people' }]],
     'mapping-not-in-etcd': ['warning', _,         _,        _,       _,     [{ key: 'cluster.etcd' }]],
-    'certificate-ending': ['warning', 'degrades', _,        _,       'own', ['diagnose']],
+    'certificate-ending': ['warning', _,          _,        _,       'own', ['diagnose']],
     'state-restored':     ['info',    _,          _,        _,       _,     [_, { section: 'people' }, 'sites']],
   }),
 
   // A move to another registry.
   ...area('move', {}, {
     //                          severity   effect      siteState  incident clause actions
-    'second-daemon-down':      ['error',   'degrades', _,         _,       'own', ['move']],
-    'successor-not-granted':   ['warning', 'degrades', 'warning', _,       'own', ['rules']],
-    'successor-without-rules': ['warning', 'degrades', 'warning', _,       'own', ['rules']],
-    'second-daemon-trouble':   ['warning', 'degrades', _,         _,       'own', ['move']],
+    'second-daemon-down':      ['error',   _,          _,         _,       'own', ['move']],
+    'successor-not-granted':   ['warning', _,          'warning', _,       'own', ['rules']],
+    'successor-without-rules': ['warning', _,          'warning', _,       'own', ['rules']],
+    'second-daemon-trouble':   ['warning', _,          _,         _,       'own', ['move']],
     'successor-cannot-call':   ['info',    _,          _,         _,       _,     ['rules']],
   }),
 
@@ -251,7 +252,7 @@ export const conditionTable = {
   // The rules that the replicas of this site share.
   ...area('rules', {}, {
     //                       severity   effect      siteState incident clause actions
-    'config-too-new':       ['error',   'degrades', _,        _,       'own', ['settings']],
+    'config-too-new':       ['error',   _,          _,        _,       'own', ['settings']],
     'config-doubted':       ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
     'config-unshared':      ['warning', _,          _,        _,       _,     ['settings', 'syncers'], { listing: 'pinned' }],
     'config-withheld':      ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],

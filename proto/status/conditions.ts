@@ -26,7 +26,7 @@ function bySeverity(condition: Coded): ConditionFacts {
   return {
     area: undefined,
     severity,
-    effect: isNote ? undefined : 'degrades',
+    effect: undefined,
     siteState: isNote || condition.subject === '' ? undefined : severity,
     incident: undefined,
     clause: undefined,

@@ -129,5 +129,8 @@ export function failureBehind(
   const losses = failures.filter(isLoss);
   const involving = (name: string) =>
     losses.find(({ site, others, isolated }) => [site, ...others, ...isolated].includes(name));
-  return involving(subject) ?? involving(by);
+  // Of several lost relays, none is known to be that of an edge.
+  const felt =
+    code === 'link-between' ? losses.find(({ affected }) => affected.length > 0) : undefined;
+  return involving(subject) ?? involving(by) ?? felt;
 }

@@ -7,7 +7,7 @@ import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
 import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
 import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
-import { sentenceOf, statusOf } from './status.ts';
+import { statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
@@ -133,13 +133,10 @@ it('names the version of a site that stops answering on trial', () => {
 });
 
 it.each([
-  [holding, 'In sync with 1 of 2 sites', 1],
-  [{}, 'In sync with 2 sites', 0],
-])('counts the reports of managed sites in the sentence and the incidents', (lab, said, open) => {
-  const here = stateOf({ peers: [peerOf('hub'), peerOf('lab')] });
-  const sentence = [textOf('health.sentence.in-sync', { count: 2 })];
-  const state = { ...here, summary: { ...here.summary!, sentence } };
+  [holding, 'holding', 1],
+  [{}, 'in-sync', 0],
+])('counts the reports of managed sites in the word and the incidents', (lab, overall, open) => {
+  const state = stateOf({ peers: [peerOf('hub'), peerOf('lab')] });
   const status = statusOf(state, fleetSites([managedOf('lab', lab)], state));
-  expect(sentenceOf(state, status).map(say)).toEqual([said]);
-  expect(status).toMatchObject({ incidents: [], openElsewhere: open });
+  expect(status).toMatchObject({ overall, incidents: [], openElsewhere: open });
 });

@@ -64,6 +64,7 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'incident.paused': { direction: 'import' },
   'incident.changes': { rewritten: 0, replaced: 0, withheld: 0, offered: 0 },
   'incident.restart': { node: 'none' },
+  'why.text.unreachable': { own: 'false' },
   'why.chain.works': { isDialled: 'false' },
 };
 

@@ -46,7 +46,10 @@ export function stateOf({
     nowMs,
     identity: { cluster: 'beijing', node: 'beijing-1' },
     summary: { overall: fault === undefined ? 'in-sync' : 'unknown', conditions: [...conditions] },
-    registry: { state: fault === undefined ? 'answering' : 'unknown' },
+    registry: {
+      state: fault === undefined ? 'answering' : 'unknown',
+      reason: fault?.code.slice('registry-'.length) ?? '',
+    },
     figures: {
       pausedAll: conditions.some(({ code }) => code === 'paused-all'),
       foreignInstances: peers.reduce((sum, { copies }) => sum + copies, 0),

@@ -1,11 +1,11 @@
 // The status of one site as people see it: its verdict, the state of each other site, and its open incidents. Every page,
 // the tray, notifications, webhooks and commands show this result, and derive none of their own.
 
-import type { Condition, State, Text } from '../gen/syncer/control/v1/control.ts';
+import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
 import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
 import { failuresOf, fleetSites, judgeFailures, judgeFleet } from './fleet.ts';
 import type { FleetSite } from './fleet-site.ts';
-import { textOf } from './health.ts';
+import { textOf, type Overall } from './health.ts';
 import {
   conditionIncident,
   failureIncident,
@@ -13,8 +13,9 @@ import {
   groupIncidents,
   type OpenIncident,
 } from './incidents.ts';
-import { hasProblem, isCounted, siteStates, type SiteState } from './site-state.ts';
-import { judgeStatus, type StatusVerdict } from './verdict.ts';
+import type { SiteTone } from './site-kinds.ts';
+import { hasProblem, siteStates, type SiteState } from './site-state.ts';
+import { isStarting, judgeStatus, type StatusVerdict } from './verdict.ts';
 import { isWorkstation } from './workstation.ts';
 
 export interface Status {
@@ -22,6 +23,8 @@ export interface Status {
   readonly own: StatusVerdict;
   /** The same, or that on all sites if only another one needs this manager. So it is only good if nothing needs a person. */
   readonly verdict: StatusVerdict;
+  /** The verdict in one word, for scripts. */
+  readonly overall: Overall;
   readonly sites: readonly SiteState[];
   /** One for each failure, and one for each condition that no failure explains. */
   readonly incidents: readonly OpenIncident[];
@@ -62,11 +65,12 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
   const whole = isManager && (isWorkstation(state) || byName.get(here)?.isOwn) && judgeFleet(fleet);
   const isFineHere = isWorkstation(state)
     ? unexplained.every(({ severity }) => severity === 'info')
-    : !hasProblem(own) && state.summary?.overall !== 'starting';
+    : !hasProblem(own) && !isStarting(state);
   const verdict = whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own;
   return {
     own,
     verdict,
+    overall: overallOf(state, verdict, observed),
     sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
     incidents: [
       ...failures.map(incidentOf),
@@ -80,16 +84,23 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
   };
 }
 
-/** Returns the daemon's sentence with the overview's count of the sites in sync. The daemon's own leaves out their reports. */
-export function sentenceOf({ summary }: State, { sites }: Status): readonly Text[] {
-  const counted = sites.filter(isCounted);
-  const good = counted.filter(({ kind }) => kind === 'in-sync').length;
-  return (summary?.sentence ?? []).map((clause) =>
-    /^health\.sentence\.(?:in-sync|partly)$/.test(clause.key) && counted.some(hasProblem)
-      ? textOf('health.sentence.partly', { good, total: counted.length })
-      : clause,
+function overallOf(state: State, { tone }: StatusVerdict, sites: readonly SiteState[]): Overall {
+  const isConnecting = state.summary?.conditions.some(
+    ({ code }) => code === 'workstation-connecting',
   );
+  if (isStarting(state) || isConnecting === true) return 'starting';
+  if (state.registry?.state === 'unknown') return 'unknown';
+  const isAlone = isWorkstation(state) || sites.every((site) => site.tone === 'off');
+  if (isAlone && (tone === 'off' || tone === 'good')) return 'alone';
+  return overallByTone[tone] ?? 'degraded';
 }
+
+const overallByTone: Partial<Record<SiteTone, Overall>> = {
+  good: 'in-sync',
+  busy: 'catching-up',
+  held: 'holding',
+  paused: 'paused',
+};
 
 /** Gives a site the state that the list of all sites has for it, wherever that says more than the stream from it. */
 function withCause(

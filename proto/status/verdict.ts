@@ -41,6 +41,10 @@ export function judgeStatus(
   return { tone: 'bad', headline, detail: [...named, ...others], action };
 }
 
+export function isStarting({ summary, registry }: State): boolean {
+  return summary === undefined || registry?.reason === 'starting';
+}
+
 /** First what stops this site, then what waits for a person, then what mends itself. */
 function syncVerdict(
   state: State,
@@ -50,7 +54,7 @@ function syncVerdict(
   const conditions = state.summary?.conditions ?? [];
   if (isWorkstation(state)) return workstationVerdict(conditions);
   const find = (code: string) => conditions.find((one) => one.code === code);
-  if (state.summary === undefined || state.summary.overall === 'starting') {
+  if (isStarting(state)) {
     const detail = [textOf('health.verdict.starting-detail')];
     return { tone: 'busy', headline: textOf('health.verdict.starting'), detail };
   }
@@ -144,15 +148,14 @@ function sitesVerdict(
     const headline = warningHeadline(one);
     if (headline !== undefined) return about(one, 'warn', headline);
   }
-  const [warning] = warnings;
-  if (good.length < expected.length) {
-    const detail = [warning?.text ?? textOf('health.verdict.partly-detail', counts)];
-    const headline = textOf('health.verdict.catching-up');
-    return { tone: 'busy', headline, detail };
-  }
+  const warning = warnings.find((one) => factsOf(one).effect !== 'delays');
   if (warning !== undefined) {
     const key = good.length < sites.length ? 'health.sentence.partly' : 'health.verdict.warning';
     return about(warning, 'warn', textOf(key, counts));
+  }
+  if (good.length < expected.length || warnings.length > 0) {
+    const detail = [warnings[0]?.text ?? textOf('health.verdict.partly-detail', counts)];
+    return { tone: 'busy', headline: textOf('health.verdict.catching-up'), detail };
   }
   if (good.length < sites.length)
     return { tone: 'off', headline: textOf('health.sentence.partly', counts), detail: [] };

@@ -4,26 +4,20 @@
   import ChevronsUpDown from '@lucide/svelte/icons/chevrons-up-down';
   import Monitor from '@lucide/svelte/icons/monitor';
   import { Command } from 'bits-ui';
-  import { hasProblem } from '../../proto/status/site-state.ts';
   import Popover from '../components/Popover.svelte';
   import Sign from '../components/Sign.svelte';
   import { language } from '../lib/language.svelte.ts';
   import { recall, remember } from '../lib/remember.ts';
-  import { status } from '../lib/status.svelte.ts';
-  import { isShown, target } from '../lib/target.ts';
+  import { isShown } from '../lib/target.ts';
   import { briefVerdict } from '../shell/overall-state.ts';
   import { siteChoices, stateOf, switchTo } from './choices.ts';
   import { shownPlace, shownSite } from './names.ts';
 
   const { t } = language;
   const listed = $derived(stateOf(shownSite()));
-  const verdict = $derived.by(() => {
-    const whole = target === undefined ? status.current?.verdict : undefined;
-    // A green tick would say that nothing needs a person.
-    if (listed.tone === 'good' && whole !== undefined && hasProblem(whole))
-      return { tone: whole.tone, word: t('ui.manage.elsewhere') };
-    return listed.tone ? { tone: listed.tone, word: listed.hint } : briefVerdict(t);
-  });
+  const verdict = $derived(
+    listed.tone ? { tone: listed.tone, word: listed.hint } : briefVerdict(t),
+  );
   let button = $state<HTMLElement>();
   let isOpen = $state(false);
   let text = $state('');

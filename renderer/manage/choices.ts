@@ -2,13 +2,14 @@
 
 import type { Target } from '../../proto/control/transport.ts';
 import type { ManagedSite } from '../../proto/gen/syncer/control/v1/control.ts';
+import { hasProblem } from '../../proto/status/site-state.ts';
 import type { Tone } from '../components/tone.ts';
 import { stateLabel } from '../lib/labels.ts';
 import { language } from '../lib/language.svelte.ts';
 import { managedSites } from '../lib/managed-sites.svelte.ts';
 import { formatRouteAt, pages, router } from '../lib/router.svelte.ts';
-import { fleet } from '../lib/status.svelte.ts';
-import { isShown } from '../lib/target.ts';
+import { fleet, status } from '../lib/status.svelte.ts';
+import { isShown, target } from '../lib/target.ts';
 import { stateText } from '../topology/site-words.ts';
 import { isManaging, ownSite } from './names.ts';
 
@@ -29,17 +30,22 @@ export function siteChoices(): readonly SiteChoice[] {
 /** As in the list of all sites, which lacks a workstation. */
 export function stateOf(name: string): Pick<SiteChoice, 'hint' | 'tone'> {
   const site = fleet.get(name);
-  return site === undefined ? { hint: '' } : { hint: stateText(site), tone: site.tone };
+  if (site === undefined) return { hint: '' };
+  const whole = site.isOwn && target === undefined ? status.current?.verdict : undefined;
+  // A green tick would say that nothing needs a person.
+  if (site.tone === 'good' && whole !== undefined && hasProblem(whole))
+    return { hint: language.t('ui.manage.elsewhere'), tone: whole.tone };
+  return { hint: stateText(site), tone: site.tone };
 }
 
 function choicesAt({ name: site, connected, report }: ManagedSite): readonly SiteChoice[] {
   const { syncers = [] } = report ?? {};
   const whole = { at: { site }, name: site, ...stateOf(site) };
   if (!connected || syncers.length < 2) return [whole];
-  const machines = syncers.map(({ node, status, leader }) => ({
+  const machines = syncers.map(({ node, status: state, leader }) => ({
     at: { site, node },
     name: `${site} / ${node}`,
-    hint: leader === true ? language.t('ui.topology.legend.leader') : stateLabel(status),
+    hint: leader === true ? language.t('ui.topology.legend.leader') : stateLabel(state),
   }));
   return [whole, ...machines];
 }

@@ -120,6 +120,35 @@ describe.each([
   );
 });
 
+it('names a pause in the plan and the result of each action, also in JSON', async () => {
+  const here = [{ side: 'here', cause: 'paused', sites: ['beijing'] }];
+  const expectHeld = async (site: Site, line: string, obstacles: readonly unknown[]) => {
+    const words = line.split(' ');
+    expect.soft(await said(site, ...words, '--dry-run'), line).toContain('Held back');
+    for (const flag of [['--dry-run'], line.startsWith('quarantine') ? [] : ['--yes']]) {
+      const { out, error } = await askSyncer(site.dataDir, [...words, ...flag, '--json']);
+      expect.soft(JSON.parse(out || error), `${line} ${flag.join()}`).toMatchObject({ obstacles });
+    }
+  };
+  await said(shanghai, 'config', 'set', `rules.import=${rename}`, '--yes');
+  await expect.poll(copies, patiently).toEqual(four.map(() => 'pay'));
+  await said(shanghai, 'pause', 'beijing');
+  await expectHeld(shanghai, 'config rollback', here);
+  expect(JSON.parse(await said(shanghai, 'plan', '--json'))).toMatchObject({ obstacles: here });
+  expect(await said(shanghai, 'plan')).toContain('until the pause here ends');
+  const reopened = await said(shanghai, 'retire', 'beijing', '--undo', '--json');
+  expect(JSON.parse(reopened)).toMatchObject({ obstacles: here });
+  // Without a wait, nothing changes that could be held back.
+  await until(beijing, 'paused');
+  expect.soft(await said(beijing, 'stop-waiting', '--yes', '--json')).not.toContain('obstacles');
+  await stop(beijing);
+  await expectHeld(shanghai, 'quarantine beijing', here);
+  await said(shanghai, 'quarantine', 'beijing', '--undo');
+  await beijing.startAgain();
+  await said(shanghai, 'resume');
+  await expect.poll(copies, patiently).toEqual(four);
+}, 200_000);
+
 it('shows the stops of a site in its own history', async () => {
   await stop(shanghai);
   await sites.clock.pass(20_000);

@@ -231,6 +231,21 @@ it('does not show an export rule as done where a pause keeps the copies', async 
   expect(lines()).toEqual(['users well: home 1/1, left-out, left-out']);
 });
 
+it.each(['is disconnected', 'has a failing registry'])(
+  'does not show an export rule as done at a site that %s',
+  async (fault) => {
+    const { run, settle, lines, engines, registries } = await startSites();
+    run('a', 'users');
+    await settle();
+    if (fault === 'is disconnected') links.get('ab')!.cut = true;
+    else registries.b.manner = 'failing';
+    const rule = { match: {}, action: 'exclude' } as const;
+    engines.a.setRules({ ...defaultRules, export: [rule] }, defaultGuardLimits);
+    await settle();
+    expect(lines()).toEqual(['users well: home 1/1, ?, left-out']);
+  },
+);
+
 it('uses the totals of an older syncer only if they leave no doubt', async () => {
   const rule = { match: { service: 'other' }, action: 'exclude' } as const;
   const { run, settle, lines } = await startSites({ c: { import: [rule] } });

@@ -110,6 +110,16 @@ it.each([
   expect(await why(backend, 'orders')).toMatchObject({ code, probe: { result } });
 });
 
+it('says why a service counts as well although its instance here refuses connections', async () => {
+  const { ask, network, runHere } = await site(0);
+  await runHere('rest://10.1.0.1:80');
+  network.answer = () => 'refused';
+  expect(await ask()).toMatchObject({
+    health: 'well',
+    sentence: expect.stringMatching(/counts as UP, because the registry lists it so, .* refuses/),
+  });
+});
+
 it('names held removals beside a working instance, and leads to them', async () => {
   const { ask, snapshot, engine, clock } = await site(10);
   snapshot(engine, 1, 'e2');

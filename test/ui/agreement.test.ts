@@ -4,11 +4,12 @@
 import type { Browser, Page } from 'playwright';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Site } from '../e2e/sites.ts';
+import { askSyncer } from '../support/run-syncer.ts';
 import { poll } from '../support/poll.ts';
 import { ensurePage } from '../web/page.ts';
 import { browserMissing, launchBrowser, shortVisitFlags } from './support/browser.ts';
 import { hear, run, startHubPool, type HubPool } from './support/hub-pool.ts';
-import { readWindow, readWithoutWindow } from './support/readings.ts';
+import { readForScripts, readWebhook, readWindow, readWithoutWindow } from './support/readings.ts';
 
 interface Case {
   readonly name: string;
@@ -20,6 +21,10 @@ interface Case {
   readonly blamed?: readonly [site: string, tone: string];
   /** Whether other sites may look anything but fine or unknown. */
   readonly isShared?: boolean;
+  /** No other site can know of it, or runs. */
+  readonly isOnlyAtManager?: boolean;
+  /** What else is true meanwhile. */
+  readonly also?: () => Promise<unknown>;
 }
 
 const patienceMs = 60_000;
@@ -52,6 +57,14 @@ async function register(site: Site, serviceName: string, count = 1): Promise<voi
   }
 }
 
+/** To the manager, that is the same as a network that drops its packets. */
+const signalOthers = (signal: NodeJS.Signals) => async () => {
+  for (const site of pool.all.slice(1)) site.daemon.signal(signal);
+};
+
+const said = async ({ dataDir }: Site, line: string): Promise<string> =>
+  (await askSyncer(dataDir, line.split(' '))).out.replaceAll(/\s+/g, ' ');
+
 const cases: readonly Case[] = [
   {
     name: 'fallback copies, in use and withheld',
@@ -74,6 +87,12 @@ const cases: readonly Case[] = [
     mend: startAgain,
     cause: /shanghai was stopped at [\d:]+, so 2 edges cannot reach each other/,
     blamed: ['shanghai', 'bad'],
+    async also() {
+      for (const site of [pool.manager, pool.edge])
+        expect(await said(site, 'query payments')).toContain('shanghai was stopped at');
+      const advice = await said(pool.edge, 'doctor peers relays');
+      expect(advice).not.toContain('TLS');
+    },
   },
   {
     name: 'a killed hub',
@@ -136,6 +155,27 @@ const cases: readonly Case[] = [
     isShared: true,
   },
   {
+    name: 'requests that do not reach the hub',
+    async fail() {
+      await pool.setLineToHub('full');
+      // A request uses the connection of an earlier one for half a minute.
+      const ask = () => askSyncer(pool.manager.dataDir, ['status', '--at', 'shanghai']);
+      await poll(async () => (await ask()).code !== 0 || undefined, patienceMs, 35_000);
+    },
+    mend: () => pool.setLineToHub('whole'),
+    cause: /shanghai sends its reports, but requests do not reach it/,
+    blamed: ['shanghai', 'bad'],
+    isOnlyAtManager: true,
+  },
+  {
+    name: 'a manager that is cut off',
+    fail: signalOthers('SIGSTOP'),
+    mend: signalOthers('SIGCONT'),
+    cause: /beijing is cut off from all sites/,
+    blamed: ['', 'silent'],
+    isOnlyAtManager: true,
+  },
+  {
     name: 'the loss of all other sites',
     fail: () =>
       Promise.all([pool.hub, pool.edge, pool.otherEdge].map((one) => stop(one, 'SIGKILL'))),
@@ -143,6 +183,36 @@ const cases: readonly Case[] = [
     blamed: ['shanghai', 'silent'],
   },
 ];
+
+const casesOfTwo: readonly Case[] = [
+  {
+    name: 'the silence of the only other site',
+    fail: signalOthers('SIGSTOP'),
+    mend: signalOthers('SIGCONT'),
+    cause: /shanghai is unreachable from beijing/,
+    blamed: ['shanghai', 'silent'],
+    isOnlyAtManager: true,
+  },
+];
+
+/** By the tone of the site at fault. */
+const overalls: Record<string, string> = { none: 'in-sync', paused: 'paused', held: 'holding' };
+
+async function expectScriptsToAgree(site: Site, { blamed }: Case) {
+  const tone = blamed?.[1] ?? 'none';
+  const { code, overall, sentence } = await readForScripts(site);
+  const label = `${site.cluster}: ${overall}, ${sentence}`;
+  // Only a site without its registry knows nothing.
+  expect(overall === 'unknown' && site.cluster === blamed?.[0] ? 'degraded' : overall, label).toBe(
+    overalls[tone] ?? 'degraded',
+  );
+  if (tone !== 'none' && blamed?.[0] !== site.cluster)
+    expect(sentence, label).not.toMatch(/^In sync with \d+ sites?\b/);
+  const needsPerson = tone !== 'none' && tone !== 'paused';
+  expect(code !== 0, `status --check at ${label}`).toBe(needsPerson);
+  const isWarned = /^syncer_condition.*severity="(?!info)/m.test(await pool.metricsOf(site));
+  expect(isWarned, `metrics at ${label}`).toBe(needsPerson);
+}
 
 async function pageOf(site: Site): Promise<Page> {
   const known = pages.get(site.daemon.pid);
@@ -162,7 +232,7 @@ async function expectAgreement(site: Site, { cause, blamed, isShared }: Case, pa
     expect(headline, at(place)).toMatch(cause);
   for (const [place, isGreen] of Object.entries(readings.isGreen))
     expect(isGreen, `green tick of ${at(place)}`).toBe(blamed === undefined);
-  expect(Object.keys(readings.tones)).toHaveLength(3);
+  expect(Object.keys(readings.tones)).toHaveLength(pool.all.length - 1);
   for (const [other, byPlace] of Object.entries(readings.tones)) {
     const tones = [...new Set(Object.values(byPlace))];
     const label = `${at(other)}: ${JSON.stringify(byPlace)}`;
@@ -184,14 +254,20 @@ async function expectAgreement(site: Site, { cause, blamed, isShared }: Case, pa
 const settled = (check: () => Promise<unknown>) =>
   poll(async () => (await check(), true), patienceMs, 1_000);
 
-describe.skipIf(missing !== undefined)(
-  `what sites show${missing === undefined ? '' : ` (skipped: ${missing})`}`,
-  () => {
+describe.skipIf(missing !== undefined).each([
+  { size: 4 as const, failures: cases },
+  { size: 2 as const, failures: casesOfTwo },
+])(
+  `what $size sites show${missing === undefined ? '' : ` (skipped: ${missing})`}`,
+  ({ size, failures }) => {
     beforeAll(async () => {
+      stopped.clear();
       ensurePage();
-      [pool, browser] = await Promise.all([startHubPool(), launchBrowser(shortVisitFlags)]);
-      await register(pool.otherEdge, 'payments');
-      await register(pool.edge, 'orders', 3);
+      [pool, browser] = await Promise.all([startHubPool(size), launchBrowser(shortVisitFlags)]);
+      await register(pool.all.at(-1)!, 'payments');
+      if (size === 4) await register(pool.edge, 'orders', 3);
+      for (const site of pool.all)
+        await settled(async () => expect(await run(site, 'services')).toContain('payments'));
     }, 240_000);
 
     afterAll(async () => {
@@ -199,20 +275,28 @@ describe.skipIf(missing !== undefined)(
       await pool.close();
     });
 
-    it.each(cases)('agrees after $name', async (one) => {
+    it.each(failures)('agrees after $name', async (one) => {
       await settled(async () => {
         for (const { state, managed } of await Promise.all(pool.all.map(hear))) {
           expect(state.summary?.conditions).toEqual([]);
-          expect(state.peers?.peers.filter(({ link }) => link === 'connected')).toHaveLength(3);
+          expect(state.peers?.peers.filter(({ link }) => link === 'connected')).toHaveLength(
+            size - 1,
+          );
           expect(managed.filter(({ connected }) => !connected)).toEqual([]);
         }
       });
-      await one.fail();
       try {
-        const sites = [pool.manager, pool.hub, pool.edge].filter((site) => !stopped.has(site));
+        await one.fail();
+        const sites = pool.all
+          .slice(0, one.isOnlyAtManager ? 1 : 3)
+          .filter((site) => !stopped.has(site));
         for (const site of sites) await settled(() => expectAgreement(site, one));
         for (const site of sites)
           await settled(async () => expectAgreement(site, one, await pageOf(site)));
+        for (const site of sites) await settled(() => expectScriptsToAgree(site, one));
+        if (one.also) await settled(one.also);
+        if (one.blamed !== undefined && one.blamed[1] !== 'paused')
+          expect(await readWebhook(pool.manager, patienceMs), 'webhook').toMatch(one.cause);
       } finally {
         await one.mend?.();
       }

@@ -8,7 +8,7 @@ import { worstFirst } from '../../monitor/health/assess.ts';
 import { condition } from '../../monitor/health/condition.ts';
 import { siteCalls } from './calls/state.ts';
 import type { ControlBackend } from './ports.ts';
-import { viewState } from './state-view.ts';
+import { statusAt, viewState } from './state-view.ts';
 
 /** By then a frozen leader has usually been replaced. */
 const leaderTimeoutMs = 3_000;
@@ -27,10 +27,12 @@ async function withLeader(backend: ControlBackend): Promise<State> {
   const own = viewState(backend);
   const leader = replicaCalls?.otherLeader();
   if (replicaCalls === undefined || leader === undefined) return own;
-  return replicaCalls.call(leader, 'getState', { strict: true }, leaderTimeoutMs).then(
+  const state = await replicaCalls.call(leader, 'getState', { strict: true }, leaderTimeoutMs).then(
     (leading) => mergeStates(own, leading),
     () => withoutLeader(own, leader),
   );
+  const { overall } = statusAt(backend, state);
+  return { ...state, summary: state.summary && { ...state.summary, overall } };
 }
 
 function withoutLeader(own: State, subject: string): State {
@@ -43,7 +45,6 @@ function withoutLeader(own: State, subject: string): State {
   });
   // Nobody here knows whether that leader still writes.
   const warned = {
-    overall: own.registry?.state === 'answering' ? 'degraded' : summary.overall,
     sentence: summary.sentence.concat(clause ?? []),
     conditions: [...summary.conditions, { ...note, severity: 'warning', incident: [] }].sort(
       worstFirst,
@@ -77,11 +78,10 @@ function mergeSummaries(own: State, leading: State): Summary | undefined {
     ...ours.map((one) => (factsOf(one).area === 'peer' ? withNode(one, own) : one)),
   ].sort(worstFirst);
   const isWorse =
-    own.registry?.state !== 'answering' ||
-    (own.summary.overall === 'degraded' && ours.some(({ severity }) => severity !== 'info'));
-  const { overall, sentence } = isWorse ? own.summary : leading.summary;
+    own.registry?.state !== 'answering' || ours.some(({ severity }) => severity !== 'info');
+  const { sentence } = isWorse ? own.summary : leading.summary;
   const { live, ready } = own.summary;
-  return { ...leading.summary, overall, sentence, conditions, live, ready };
+  return { ...leading.summary, sentence, conditions, live, ready };
 }
 
 function withNode(found: Condition, { identity }: State): Condition {

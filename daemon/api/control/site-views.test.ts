@@ -18,7 +18,7 @@ import { compareSites } from './difference-list.ts';
 import { runQuery } from './query.ts';
 import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixture.ts';
 import { createSiteViews } from './site-views.ts';
-import { viewState } from './state-view.ts';
+import { explainedConditions, viewState } from './state-view.ts';
 import { why } from './why.ts';
 import { withHeardPeers } from './heard-peers.ts';
 
@@ -136,13 +136,14 @@ describe('a site in the member list that is not heard', () => {
     expect(conditions('peer-unheard')).toHaveLength(1);
   });
 
-  it.each<[string, Situation]>([
-    ['was closed here', { retired: ['lab'] }],
-    ['has left the pool', { members: [poolMember('lab-1', 'lab', { status: 'left' })] }],
-  ])('is no alarm if it %s', (_, situation) => {
+  it.each<[string, Situation, string]>([
+    ['was closed here', { retired: ['lab'] }, 'in-sync'],
+    ['was stopped', { members: [poolMember('lab-1', 'lab', { status: 'left' })] }, 'degraded'],
+  ])('is no alarm if it %s', (_, situation, overall) => {
     const { backend, clock } = start({ expected, ...situation });
     clock.advance(60_000);
-    expect(viewState(backend).summary?.overall).toBe('in-sync');
+    expect(viewState(backend).summary?.overall).toBe(overall);
+    expect(explainedConditions(backend).filter(({ severity }) => severity !== 'info')).toEqual([]);
   });
 });
 

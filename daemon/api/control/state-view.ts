@@ -1,17 +1,19 @@
 // The state of the daemon for the control API: sync, pool and health. Figures that were not
 // measured are missing.
 
+import { factsOf } from '../../../proto/status/conditions.ts';
+import { failureBehind } from '../../../proto/status/failures.ts';
 import { fleetSites } from '../../../proto/status/fleet.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
-import { statusOf, withFailure } from '../../../proto/status/status.ts';
+import { statusOf, withFailure, type Status } from '../../../proto/status/status.ts';
 import type { Member as PoolMember, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { assess } from '../../monitor/health/assess.ts';
 import { incidentOf } from '../../monitor/health/incident-of.ts';
 import type { LeadView } from '../../monitor/health/cluster-conditions.ts';
-import type { Condition } from '../../monitor/health/condition.ts';
+import { condition, type Condition } from '../../monitor/health/condition.ts';
 import type { HealthInput } from '../../monitor/health/input.ts';
 import { isRefused } from '../../monitor/health/peer-conditions.ts';
-import { isCatchingUp, assessOverall, probes, sentence } from '../../monitor/health/summary.ts';
+import { isCatchingUp, probes, sentence } from '../../monitor/health/summary.ts';
 import type { LagFigures } from '../../model/import-report.ts';
 import type { ReportedImport } from '../../model/records.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
@@ -41,7 +43,9 @@ export function viewState(backend: ControlBackend): State {
   const replicas = backend.replicas?.view();
   const calls = callFacts(backend);
   const { mapping } = backend.storage.state();
-  return {
+  const conditions = gatherConditions(backend, { sync, nowMs, routes, calls });
+  const summary = viewSummary(backend, sync, conditions);
+  const state = {
     nowMs,
     identity: {
       cluster: backend.identity.cluster,
@@ -56,12 +60,7 @@ export function viewState(backend: ControlBackend): State {
       startsAtBoot: backend.identity.startsAtBoot,
       mappingEtcd: mapping && { addresses: [...mapping.addresses], current: mapping.isInEtcd },
     },
-    summary: viewSummary(
-      backend,
-      sync,
-      nowMs,
-      gatherConditions(backend, { sync, nowMs, routes, calls }),
-    ),
+    summary,
     registry: viewRegistry(sync),
     figures: viewFigures(backend, sync),
     peers: { peers: viewPeers(backend, sync, routes), calls: calls && viewCalls(calls) },
@@ -70,10 +69,18 @@ export function viewState(backend: ControlBackend): State {
     pool: backend.poolAdmin.view(),
     demo: backend.demo?.view(),
   };
+  const status = statusAt(backend, state);
+  const words = { overall: status.overall, sentence: sentence(status, sync, conditions, nowMs) };
+  return { ...state, summary: { ...summary, ...words } };
+}
+
+/** Returns the status as this daemon's window shows it, with the reports of the sites that it manages. */
+export function statusAt({ fleet }: ControlBackend, state: State): Status {
+  return statusOf(state, fleetSites(fleet?.sites.list() ?? [], state));
 }
 
 /** Returns all problems, the worst first. */
-export function gatherConditions(
+function gatherConditions(
   backend: ControlBackend,
   {
     sync = backend.sites.status(),
@@ -112,13 +119,31 @@ export function gatherConditions(
   });
 }
 
-/** The same for webhooks, where the remedy of each one names the failure behind it. */
+/**
+ * The same for webhooks and metrics, which show no verdict. So each remedy names the failure behind it, and a grave failure
+ * of which nothing warns here gets a condition.
+ */
 export function explainedConditions(backend: ControlBackend): readonly Condition[] {
   const conditions = gatherConditions(backend);
-  if (conditions.every(({ severity }) => severity === 'info')) return conditions;
+  const mayBeEffect = (one: Condition): boolean =>
+    one.severity !== 'info' || factsOf(one).area === 'peer' || one.code === 'link-between';
+  if (
+    !conditions.some(mayBeEffect) &&
+    !backend.fleet?.sites.list().some((one) => one.requestFailure)
+  )
+    return conditions;
   const state = viewState(backend);
-  const status = statusOf(state, fleetSites(backend.fleet?.sites.list() ?? [], state));
-  return conditions.map((one) => withFailure(one, state, status));
+  const status = statusAt(backend, state);
+  const warnings = state.summary?.conditions.filter(({ severity }) => severity !== 'info') ?? [];
+  const told = new Set(
+    warnings.map((one) => failureBehind(one, backend.identity.cluster, status.failures)),
+  );
+  const untold = status.failures
+    .filter((one) => (one.tone === 'bad' || one.tone === 'silent') && !told.has(one))
+    .map(({ site: subject, sinceMs, headline, remedy }) =>
+      condition('pool-failure', { subject, sinceMs, values: { headline, remedy } }),
+    );
+  return [...untold, ...conditions.map((one) => withFailure(one, state, status))];
 }
 
 /** Returns the sites that take nothing from here: a person has paused the import, or they have too little memory. */
@@ -141,19 +166,19 @@ function stateOf({ state, report }: ExportStatus): string {
   return report?.paused === true ? 'paused' : report?.refused === true ? 'refused' : state;
 }
 
+/** Its `overall` and `sentence` follow from the whole state, and are filled in last. */
 function viewSummary(
   backend: ControlBackend,
   sync: SyncStatus,
-  nowMs: number,
   conditions: readonly Condition[],
 ): Summary {
   return {
-    overall: assessOverall(sync, conditions, nowMs),
-    sentence: [...sentence(sync, conditions, nowMs)],
-    conditions: conditions.map(({ clause: _, ...condition }) => {
-      const incident = incidentOf(condition, backend.engine.incidents);
+    overall: '',
+    sentence: [],
+    conditions: conditions.map(({ clause: _, ...one }) => {
+      const incident = incidentOf(one, backend.engine.incidents);
       return {
-        ...condition,
+        ...one,
         incident:
           incident?.toMs !== undefined || incident === undefined ? [] : [...incidentText(incident)],
       };
@@ -169,16 +194,16 @@ function leadOf(backend: ControlBackend): LeadView | undefined {
 }
 
 function viewRegistry(sync: SyncStatus): Registry {
-  const { condition, registry } = sync;
-  const known = condition.state === 'answering';
+  const { registry } = sync;
+  const { reason = '', detail = '' } = sync.condition.state === 'answering' ? {} : sync.condition;
   return {
     kind: registry.kind,
     address: registry.address,
     version: registry.version,
     findings: { ...registry.findings },
-    state: condition.state,
-    reason: known ? '' : condition.reason,
-    detail: known ? '' : condition.detail,
+    state: sync.condition.state,
+    reason,
+    detail,
     sinceMs: sync.conditionSinceMs,
     roundMs: registry.roundMs,
     intervalMs: registry.intervalMs,

@@ -1,6 +1,6 @@
 // Runs an action of proto/actions as a command at one site: prints its plan, asks, and prints the result.
 
-import type { Replicas, Site } from '../../../proto/actions/action.ts';
+import type { Replicas, Report, Site } from '../../../proto/actions/action.ts';
 import {
   applyAt,
   applyOrPlanAgain,
@@ -67,7 +67,7 @@ export async function runAction(
     const { text = t('action.ask'), answers } = command.question ?? {};
     if (asks && !(await isConfirmed(session, text, answers))) {
       if (command.unconfirmed !== undefined) throw command.unconfirmed;
-      if (json) session.printJson(command.planJson(plan, false));
+      if (json) session.printJson(withObstacles(command.planJson(plan, false), summary));
       else session.paragraph(t('action.needs-yes'));
       return exitCodes.failure;
     }
@@ -119,6 +119,10 @@ export function endProgress({ io, json }: Session): void {
   if (!json && io.isTerminal) io.out(clearLine);
 }
 
+function withObstacles(json: unknown, { obstacles = [] }: Pick<Report, 'obstacles'>): unknown {
+  return obstacles.length === 0 ? json : { ...(json as object), obstacles };
+}
+
 /** Returns the exit code of a plan that cannot be carried out, and otherwise 0. */
 export function printPlan(
   session: Session,
@@ -128,7 +132,7 @@ export function printPlan(
 ): number {
   const { lines, notes = [], warnings = [], heldBack = [], kind } = summary;
   if (kind === 'refused' && command.refuse !== undefined) return command.refuse(plan);
-  if (session.json) session.printJson(command.planJson(plan, isDryRun));
+  if (session.json) session.printJson(withObstacles(command.planJson(plan, isDryRun), summary));
   else {
     if (again) session.paragraph(session.t(`action.${again}`), '  ', '! ');
     if (command.printPlan !== undefined) command.printPlan(plan);
@@ -151,7 +155,7 @@ export async function carryOut(
   const outcome = await apply(command.action, site, plan, t).finally(() => endProgress(session));
   if (outcome.state === 'planned') return outcome;
   const { result, report } = outcome;
-  if (json) session.printJson(command.resultJson(result, plan));
+  if (json) session.printJson(withObstacles(command.resultJson(result, plan), report));
   else {
     const { lines, heldBack = [] } = report;
     if (command.printResult !== undefined) await command.printResult(result, plan);

@@ -1,6 +1,6 @@
 // `syncer plan`: shows what would be written, optionally with other rules, without writing it.
 
-import { obstacleLines, reachOf } from '../../../proto/actions/obstacles.ts';
+import { obstacleLine, obstaclesTo, reachOf } from '../../../proto/actions/obstacles.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { Offer, PlanItem } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { RuleEffects } from '../../../proto/gen/syncer/control/v1/rules.ts';
@@ -23,7 +23,11 @@ export const planCommand: CommandSpec = {
     const rules = file === undefined ? undefined : readGiven(file);
     const client = await session.connect();
     const plan = await client.call('plan', { rules });
-    if (session.json) session.printJson(plan);
+    // The writes also include those that the present rules have yet to make.
+    const { of = [], ...reach } = reachOf(plan.effects);
+    const origins = of === 'all' ? of : [...of, ...plan.items.map(({ cluster }) => cluster)];
+    const obstacles = obstaclesTo({ ...reach, of: origins }, await client.call('getState', {}));
+    if (session.json) session.printJson({ ...plan, ...(obstacles.length > 0 && { obstacles }) });
     if (plan.problems.length > 0) {
       if (!session.json) printProblems(session, plan.problems);
       return exitCodes.config;
@@ -54,12 +58,7 @@ export const planCommand: CommandSpec = {
     for (const rule of plan.idleRules)
       session.paragraph(t('cli.say.idle-rule', { rule }), '  ', '! ');
     if (plan.effects !== undefined) printEffects(session, withoutRepeats(plan.effects));
-    // The writes also include those that the present rules have yet to make.
-    const { of = [], ...reach } = reachOf(plan.effects);
-    const origins = of === 'all' ? of : [...of, ...plan.items.map(({ cluster }) => cluster)];
-    const state = await (await session.connect()).call('getState', {});
-    for (const text of obstacleLines({ ...reach, of: origins }, state, t))
-      session.paragraph(text, '  ', '! ');
+    for (const one of obstacles) session.paragraph(obstacleLine(one, t), '  ', '! ');
     if (plan.offers.length > 0) printOffers(session, plan.offers);
     session.line();
     session.line(t('cli.say.nothing-written'));

@@ -2,11 +2,14 @@
 
 import type { ClusterAnswer } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes } from '../../../proto/errors.ts';
+import { isLoss } from '../../../proto/status/failures.ts';
+import { renderSentence } from '../../../proto/status/health.ts';
 import { unansweredNotes } from '../../../proto/text/query-notes.ts';
 import { textOption, type CommandSpec } from '../command.ts';
 import { durationFrom } from '../duration.ts';
 import { numberOption } from '../paging.ts';
 import { endpointCell } from '../status-view.ts';
+import { fetchStatus } from './status.ts';
 
 export const queryCommand: CommandSpec = {
   name: 'query',
@@ -53,6 +56,12 @@ export const queryCommand: CommandSpec = {
       else if (truncated) session.paragraph(t('cli.say.query-more', { cluster, total }));
     }
     for (const note of unansweredNotes(answer, t)) session.paragraph(note);
+    if (answer.silent.length === 0) return code;
+    const { failures } = await fetchStatus(session, client, await client.call('getState', {}));
+    for (const { site, others, isolated, headline } of failures.filter(isLoss)) {
+      if ([site, ...others, ...isolated].some((name) => answer.silent.includes(name)))
+        session.paragraph(renderSentence([headline], t, session.nowMs()), '  ', '! ');
+    }
     return code;
   },
 };

@@ -6,6 +6,7 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { factsOf } from '../../../proto/status/conditions.ts';
 import { fleetSites } from '../../../proto/status/fleet.ts';
+import { hasProblem } from '../../../proto/status/site-state.ts';
 import { statusOf, withFailure, type Status } from '../../../proto/status/status.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
@@ -55,7 +56,11 @@ export const statusCommand: CommandSpec = {
 };
 
 /** Only the machine of a manager may ask it for the reports of its sites. */
-async function fetchStatus(session: Session, client: ControlClient, state: State): Promise<Status> {
+export async function fetchStatus(
+  session: Session,
+  client: ControlClient,
+  state: State,
+): Promise<Status> {
   if (session.target !== undefined) return statusOf(state);
   for await (const { sites } of client.stream('watchManagedSites', {}, session.io.interrupt))
     return statusOf(state, fleetSites(sites, state));
@@ -63,16 +68,16 @@ async function fetchStatus(session: Session, client: ControlClient, state: State
 }
 
 /** One code for each thing that a script can do: nothing, call a person, try again later. */
-function checkCode({ summary }: State, { failures }: Status): number {
+function checkCode({ summary }: State, { overall, verdict }: Status): number {
   const conditions = summary?.conditions ?? [];
   const needsPerson = conditions.some((one) => {
     const facts = factsOf(one);
     return one.severity === 'error' || facts.effect === 'holds' || facts.needsPerson === true;
   });
-  if (needsPerson) return exitCodes.failure;
+  if (needsPerson || overall === 'holding') return exitCodes.failure;
   const isUnsettled =
-    summary?.overall === 'starting' ||
-    failures.some(({ isolated }) => isolated.length > 0) ||
+    overall === 'starting' ||
+    (hasProblem(verdict) && overall !== 'paused') ||
     conditions.some(({ severity }) => severity === 'warning');
   return isUnsettled ? exitCodes.temporary : exitCodes.ok;
 }

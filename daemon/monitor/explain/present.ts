@@ -201,8 +201,10 @@ function answerFor(
     case 'unreachable': {
       const tried = first && facts.traces.get(first)?.tried;
       const isRefused = (first?.unreachable ?? reason)?.key === 'reason.reach-refused';
+      // Only this question tries a site's own instances, so all lists go by their status in the registry.
+      const own = String(first?.state === 'native');
       const how = tried?.result ?? (isRefused ? 'refused' : 'silent');
-      const values = { service, site, address: tried?.address ?? address, how };
+      const values = { service, site, address: tried?.address ?? address, how, own };
       return answer('unreachable', values, 'show-instances', name);
     }
     case 'private-network':

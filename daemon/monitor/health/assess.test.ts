@@ -9,9 +9,8 @@ import type { ClusterProblem } from '../../ha/diagnosis.ts';
 import { poolMember } from '../../api/control/samples.fixture.ts';
 import { assess } from './assess.ts';
 import { condition } from './condition.ts';
-import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
+import { anyStatus, chinese, english, input, nowMs, peer, summaryOf } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
-import { assessOverall, sentence } from './summary.ts';
 
 function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {
   return assess(input(sync, more)).map(({ code }) => code);
@@ -74,17 +73,19 @@ describe('conditions', () => {
     expect(codes({}, { members: [poolMember('old', 'wuhan', { tags })], admissions })).toEqual([]);
   });
 
-  it('say that another site takes nothing from here, beside that all of it is here', () => {
+  it('say that another site takes nothing from here', () => {
     const facts = input({}, { pausedThere: [{ cluster: 'shanghai', sinceMs: nowMs }] });
     const conditions = assess(facts);
     expect(conditions.map(({ code }) => code)).toEqual(['paused-there']);
-    const said = renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs);
-    expect(said).toMatch(/^In sync with 1 site; .*shanghai has paused the import from here since/);
+    const said = renderSentence(summaryOf(facts.sync, conditions).sentence, english, nowMs);
+    expect(said).toMatch(
+      /^Not in sync with the other site; shanghai has paused the import from here since/,
+    );
   });
 
   it('do not count a site as in sync that has no memory for the instances of this site', () => {
     const facts = input({}, { refusedThere: ['shanghai'] });
-    expect(renderSentence(sentence(facts.sync, assess(facts), nowMs), english, nowMs)).toBe(
+    expect(renderSentence(summaryOf(facts.sync, assess(facts)).sentence, english, nowMs)).toBe(
       'Not in sync with the other site; shanghai has too little memory for the instances of this site.',
     );
   });
@@ -92,7 +93,7 @@ describe('conditions', () => {
   it('count no site as in sync while no syncer leads here', () => {
     const { sync } = input({});
     const leaderless = [condition('no-leader', { subject: '' })];
-    expect(renderText(sentence(sync, leaderless, nowMs)[0]!, english, nowMs)).toBe(
+    expect(renderText(summaryOf(sync, leaderless).sentence[0]!, english, nowMs)).toBe(
       'Not in sync with the other site',
     );
   });
@@ -108,7 +109,7 @@ describe('conditions', () => {
     expect(conditions.map(({ text }) => renderText(text, english, nowMs))).toEqual([
       'a has had no contact with b for 20 s. This site is connected to all of them.',
     ]);
-    expect(assessOverall(facts.sync, conditions, nowMs)).toBe('in-sync');
+    expect(summaryOf(facts.sync, conditions).overall).toBe('in-sync');
   });
 
   it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
@@ -118,7 +119,7 @@ describe('conditions', () => {
       const facts = input({ peers: [peer({ link, linkReason, ...absent })] });
       const conditions = assess(facts);
       return [
-        assessOverall(facts.sync, conditions, nowMs),
+        summaryOf(facts.sync, conditions).overall,
         conditions[0]?.code,
         conditions[0]?.sinceMs,
       ];
@@ -290,7 +291,7 @@ describe('conditions', () => {
     const facts = input({ peers: [peer({ link: 'silent' })] }, { pool });
     const conditions = assess(facts);
     expect(conditions.map(({ code }) => code)).toEqual(['pool-expelled']);
-    expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
+    expect(renderSentence(summaryOf(facts.sync, conditions).sentence, english, nowMs)).toBe(
       'Not in sync with the other site; this site was expelled from its pool by shanghai.',
     );
   });

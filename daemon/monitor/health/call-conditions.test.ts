@@ -4,8 +4,7 @@ import { noRoutes } from '../../mesh/directory/routes.ts';
 import { assess } from './assess.ts';
 import type { CallFacts } from './call-facts.ts';
 import { calledSite, importedCalls, requestFor, traffic } from './calls.fixture.ts';
-import { chinese, english, input, nowMs, peer } from './input.fixture.ts';
-import { assessOverall } from './summary.ts';
+import { chinese, english, input, nowMs, peer, summaryOf } from './input.fixture.ts';
 
 const called = (more: Partial<CallFacts['called'][number]> = {}) => ({
   called: [{ ...calledSite(), path: { state: 'unknown' } as const, ...more }],
@@ -49,9 +48,7 @@ it.each<[string, Partial<CallFacts>, string]>([
   const given = input({}, { calls: { ...working, ...more } });
   const found = assess(given);
   expect(found.map(({ code }) => code)).toEqual([`calls-${name}`]);
-  expect(assessOverall(given.sync, found, nowMs)).toBe(
-    name === 'requested' ? 'in-sync' : 'degraded',
-  );
+  expect(summaryOf(given.sync, found).overall).toBe(name === 'requested' ? 'in-sync' : 'degraded');
   for (const t of [english, chinese]) {
     const said = found
       .flatMap(({ text, remedy }) => [text, remedy])

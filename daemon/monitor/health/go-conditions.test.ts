@@ -6,9 +6,8 @@ import { maxAnswerBytes, type GoSite } from '../../model/go-site.ts';
 import { goSite } from '../../mesh/go-syncer/exchange.fixture.ts';
 import { assess } from './assess.ts';
 import { goConditions } from './go-conditions.ts';
-import { input, nowMs } from './input.fixture.ts';
+import { input, nowMs, summaryOf } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
-import { assessOverall } from './summary.ts';
 
 const fine: GoSite = {
   cluster: 'shanghai',
@@ -23,7 +22,7 @@ function found(goSites: readonly GoSite[], others: string[] = [], more: Partial<
   const peers = [goSite('shanghai', '192.0.2.1'), ...ours];
   const given = input({}, { view: { peers, conflicts: [], replicas: [], goSites }, ...more });
   const conditions = assess(given);
-  return [assessOverall(given.sync, conditions, nowMs), ...conditions.map(({ code }) => code)];
+  return [summaryOf(given.sync, conditions).overall, ...conditions.map(({ code }) => code)];
 }
 
 it.each<[Partial<GoSite>, string[]]>([

@@ -4,7 +4,12 @@ import fc from 'fast-check';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
+import { Peer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { stateOf } from '../../../proto/status/state.fixture.ts';
+import { statusOf } from '../../../proto/status/status.ts';
+import type { Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
+import { isCatchingUp, sentence } from './summary.ts';
 
 export const english = createTranslator('en');
 export const chinese = createTranslator('zh-CN');
@@ -27,6 +32,17 @@ export function input(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}
     problems: [],
     ...more,
   };
+}
+
+/** Returns the word and the sentence of a site with these measurements and conditions. */
+export function summaryOf(sync: SyncStatus, conditions: readonly Condition[]) {
+  const peers = sync.peers.map(({ unexported, links: _, ...one }) =>
+    Peer.fromPartial({ ...one, unexported: unexported?.count, catchingUp: isCatchingUp(one) }),
+  );
+  const state = stateOf({ peers, conditions: conditions.map((one) => ({ ...one, incident: [] })) });
+  const registry = { ...state.registry!, kind: sync.registry.kind };
+  const status = statusOf({ ...state, registry, nowMs });
+  return { overall: status.overall, sentence: sentence(status, sync, conditions, nowMs) };
 }
 
 const maybe = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>

@@ -7,9 +7,8 @@ import { directoryWith } from '../../mesh/directory/directory.fixture.ts';
 import type { RoutingStatus } from '../../mesh/directory/types.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
-import { english, input, nowMs, peer } from './input.fixture.ts';
+import { english, input, nowMs, peer, summaryOf } from './input.fixture.ts';
 import type { HealthInput } from './input.ts';
-import { sentence } from './summary.ts';
 
 const pool = {
   standing: 'closed',
@@ -22,7 +21,7 @@ function said(shanghai: Partial<PeerStatus>, more: Partial<HealthInput>): string
   const given = input({ peers: [peer(shanghai)] }, { pool, ...more });
   const found = assess(given);
   const texts = found.flatMap(({ text, remedy }) => [text, remedy]);
-  const headline = renderSentence(sentence(given.sync, found, nowMs), english, nowMs);
+  const headline = renderSentence(summaryOf(given.sync, found).sentence, english, nowMs);
   return [headline, ...texts.map((text) => renderText(text, english, nowMs))].join(' ');
 }
 

@@ -5,12 +5,12 @@ import { syncStatus } from '../../api/control/samples.fixture.ts';
 import { verbatim } from '../../model/reason.ts';
 import type { SyncStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
-import { anyStatus, chinese, english, input, nowMs, peer } from './input.fixture.ts';
-import { assessOverall, probes, sentence } from './summary.ts';
+import { anyStatus, chinese, english, input, nowMs, peer, summaryOf } from './input.fixture.ts';
+import { probes } from './summary.ts';
 
 function t(sync: Partial<SyncStatus>, translate = english): string {
   const facts = input(sync);
-  return renderSentence(sentence(facts.sync, assess(facts), nowMs), translate, nowMs);
+  return renderSentence(summaryOf(facts.sync, assess(facts)).sentence, translate, nowMs);
 }
 
 describe('the whole', () => {
@@ -18,7 +18,7 @@ describe('the whole', () => {
     fc.assert(
       fc.property(anyStatus, (sync) => {
         const facts = input(sync);
-        if (assessOverall(facts.sync, assess(facts), nowMs) !== 'in-sync') return;
+        if (summaryOf(facts.sync, assess(facts)).overall !== 'in-sync') return;
         for (const one of sync.peers.filter(({ link }) => link !== 'left')) {
           expect(one.link).toBe('connected');
           expect(one.lastHeardMs).toBeGreaterThanOrEqual(nowMs - 5_000);
@@ -123,7 +123,7 @@ describe('a registry that cannot keep up', () => {
       ...facts,
       exportStatuses: [{ cluster: site, state: 'connected', report }],
     });
-    expect(renderSentence(sentence(facts.sync, conditions, nowMs), english, nowMs)).toBe(
+    expect(renderSentence(summaryOf(facts.sync, conditions).sentence, english, nowMs)).toBe(
       'Catching up with 1 site, the rest is on its way; ' +
         `changes from here have been waiting at ${site} for 25 s.`,
     );

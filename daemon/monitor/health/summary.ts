@@ -1,15 +1,14 @@
-// The overall state in one word and one sentence, and whether the daemon is alive and ready, for a
-// supervisor.
+// The status in one sentence, and whether the daemon is alive and ready, for a supervisor.
 
 import { oldDelay, withCopies } from '../../../proto/status/delay.ts';
-import { hasPausedExport } from '../../../proto/status/site-state.ts';
+import { isCounted } from '../../../proto/status/site-state.ts';
+import type { Status } from '../../../proto/status/status.ts';
 import { isWaitForOwners } from '../../registry/informer/trust.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { textOf, type Overall } from '../../../proto/status/health.ts';
-import { concerns, factsOf, having, preventsSync } from '../../../proto/status/conditions.ts';
+import { textOf } from '../../../proto/status/health.ts';
 import type { Condition } from './condition.ts';
-import { hasLeft, isRetired, isStale } from './peer-conditions.ts';
+import { hasLeft } from './peer-conditions.ts';
 import { queueTimes } from './sync-conditions.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
 
@@ -22,32 +21,6 @@ const clauseLimit = 2;
  */
 const catchingUpAfterMs = 1_000;
 
-/** Returns the overall state. Good states require recent figures. */
-export function assessOverall(
-  sync: SyncStatus,
-  conditions: readonly Condition[],
-  nowMs: number,
-): Overall {
-  if (sync.condition.state === 'unknown' && sync.condition.reason === 'starting') return 'starting';
-  if (sync.condition.state === 'unknown') return 'unknown';
-  if (conditions.some(({ severity }) => severity === 'error')) return 'degraded';
-  if (sync.pausedAll || sync.withdrawn === true) return 'paused';
-  const present = sync.peers.filter(isPresent);
-  if (conditions.some(isDegrading)) return 'degraded';
-  if (present.some(isImpaired)) return 'degraded';
-  if (conditions.some(having('effect', 'holds'))) return 'holding';
-  if (conditions.some(({ code }) => code === 'workstation-connecting')) return 'starting';
-  if (present.length === 0) return 'alone';
-  if (present.some((peer) => peer.paused || hasPausedExport(peer))) return 'paused';
-  const isDelayed = conditions.some(having('effect', 'delays'));
-  if (isDelayed || !present.every((peer) => isInSync(peer, nowMs))) return 'catching-up';
-  return 'in-sync';
-}
-
-function isDegrading(found: Condition): boolean {
-  return factsOf(found).effect === 'degrades' || (found.severity !== 'info' && preventsSync(found));
-}
-
 /** Sites that were stopped on purpose do not count as missing. */
 export function isPresent(peer: PeerStatus): boolean {
   return peer.link === 'connected' || (!hasLeft(peer) && peer.awayUntilMs === undefined);
@@ -59,108 +32,51 @@ export function isCatchingUp(peer: PeerStatus): boolean {
   return isWhole === false || unchecked > 0 || (pending > 0 && pendingForMs >= catchingUpAfterMs);
 }
 
-/** Whether consumers here cannot call something as consumers at that site do. */
-function isImpaired({ impaired = 0, unexported, link }: PeerStatus): boolean {
-  return impaired > 0 || (link === 'connected' && (unexported?.count ?? 0) > 0);
-}
-
-/** Whether a recent heartbeat reports a healthy registry, and nothing from the peer has been waiting here for long. */
-function isInSync(peer: PeerStatus, nowMs: number): boolean {
-  return (
-    peer.link === 'connected' &&
-    peer.lastHeardMs !== undefined &&
-    !isStale(peer, nowMs) &&
-    peer.originHealth === 'healthy' &&
-    !isCatchingUp(peer) &&
-    peer.held === 0 &&
-    !isImpaired(peer) &&
-    !peer.paused
-  );
-}
-
-/**
- * Returns the clauses of the sentence, for `renderSentence`: the overall state first, then the
- * worst conditions.
- */
+/** Returns the clauses of the sentence, for `renderSentence`: the status first, then the worst conditions. */
 export function sentence(
+  status: Status,
   sync: SyncStatus,
   conditions: readonly Condition[],
   nowMs: number,
-): readonly Text[] {
-  // These warnings have clauses, but do not change how far the running sites are in sync.
-  const ofSync = conditions.filter((one) => factsOf(one).needsPerson !== true);
-  const overall = assessOverall(sync, ofSync, nowMs);
+): Text[] {
+  const errors = conditions.filter(({ severity }) => severity === 'error');
+  const first = firstClause(status, sync, errors.length > 0);
   const spoken = conditions
     // "Catching up" has the figures of the backlog itself.
-    .filter(({ code }) => code !== 'queue-backlog' || overall !== 'catching-up')
-    .flatMap(({ clause }) => (clause === undefined ? [] : [clause]));
-  const rest = conditions.filter(
-    ({ severity, clause }) => severity === 'error' && clause === undefined,
-  ).length;
+    .filter(({ code }) => code !== 'queue-backlog' || status.overall !== 'catching-up')
+    .flatMap(({ clause }) => clause ?? []);
+  const rest = errors.filter(({ clause }) => clause === undefined).length;
   const unsaid = Math.max(0, spoken.length - clauseLimit) + rest;
   return [
-    isWorkstation(sync)
-      ? textOf('health.sentence.workstation')
-      : main(overall, sync, conditions, nowMs),
-    ...(overall === 'in-sync' ? delay(sync, nowMs) : []),
+    first,
+    ...(first.key === 'health.sentence.in-sync' ? delay(sync, nowMs) : []),
     ...spoken.slice(0, clauseLimit),
     ...(unsaid > 0 ? [textOf('health.sentence.more', { count: unsaid })] : []),
   ];
 }
 
-function main(
-  overall: Overall,
-  sync: SyncStatus,
-  conditions: readonly Condition[],
-  nowMs: number,
-): Text {
-  const present = sync.peers.filter(isPresent);
-  const faults = conditions.filter(
-    (one) => one.severity !== 'info' && factsOf(one).siteState !== undefined,
-  );
-  const hasFault = ({ cluster }: PeerStatus): boolean =>
-    faults.some((one) => concerns(one, cluster));
-  const good = conditions.some(preventsSync)
-    ? 0
-    : present.filter((peer) => isInSync(peer, nowMs) && !hasFault(peer)).length;
-  const hasEnded = (peer: PeerStatus): boolean =>
-    isRetired(peer) ||
-    conditions.some((one) => concerns(one, peer.cluster) && factsOf(one).siteState === 'expelled');
-  const total = sync.peers.filter((peer) => isPresent(peer) || !hasEnded(peer)).length;
-  switch (overall) {
-    case 'in-sync':
-      return good === total
-        ? textOf('health.sentence.in-sync', { count: good })
-        : textOf('health.sentence.partly', { good, total });
-    case 'degraded':
-    case 'holding':
-      return present.length === 0
-        ? textOf('health.sentence.no-clusters')
-        : textOf('health.sentence.partly', { good, total });
-    case 'catching-up':
-      return textOf('health.sentence.catching-up', {
-        good,
-        total,
-        count: sync.queue.waiting + sync.queue.inFlight,
-        ...queueTimes(sync.queue, sync.refusedWrites),
-      });
-    case 'paused':
-      if (sync.withdrawn === true) return textOf('health.sentence.withdrawn');
-      if (!sync.pausedAll) {
-        return textOf('health.sentence.partly', { good, total });
-      }
-      return textOf('health.sentence.paused', {
-        direction: sync.exportPaused === true ? 'both' : 'import',
-        count: sync.foreignInstances,
-      });
-    case 'alone':
-      // A site that is away still is one of the pool.
-      return textOf(`health.sentence.${sync.peers.length === 0 ? 'alone' : 'no-clusters'}`);
-    case 'starting':
-      return textOf('health.sentence.starting');
-    case 'unknown':
-      return textOf(`health.sentence.${isInDoubt(sync) ? 'doubtful' : 'unknown'}`);
+function firstClause({ overall, sites }: Status, sync: SyncStatus, hasError: boolean): Text {
+  if (isWorkstation(sync)) return textOf('health.sentence.workstation');
+  if (overall === 'starting') return textOf('health.sentence.starting');
+  if (overall === 'unknown')
+    return textOf(`health.sentence.${isInDoubt(sync) ? 'doubtful' : 'unknown'}`);
+  if (sync.withdrawn === true && !hasError) return textOf('health.sentence.withdrawn');
+  if (sync.pausedAll && !hasError) {
+    const direction = sync.exportPaused === true ? 'both' : 'import';
+    return textOf('health.sentence.paused', { direction, count: sync.foreignInstances });
   }
+  if (overall === 'alone' && sites.length === 0) return textOf('health.sentence.alone');
+  if (!sync.peers.some(isPresent)) return textOf('health.sentence.no-clusters');
+  const total = sites.filter(isCounted).length;
+  const good = sites.filter(({ kind }) => kind === 'in-sync').length;
+  if (overall === 'catching-up') {
+    const count = sync.queue.waiting + sync.queue.inFlight;
+    const times = queueTimes(sync.queue, sync.refusedWrites);
+    return textOf('health.sentence.catching-up', { good, total, count, ...times });
+  }
+  return good === total && !hasError
+    ? textOf('health.sentence.in-sync', { count: good })
+    : textOf('health.sentence.partly', { good, total });
 }
 
 /** Whether the registry answers, and only its content is unconfirmed. */

@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { Member } from '../../mesh/directory/types.ts';
 import { assess } from './assess.ts';
-import { input, nowMs } from './input.fixture.ts';
-import { assessOverall } from './summary.ts';
+import { input, nowMs, summaryOf } from './input.fixture.ts';
 
 const member = (site: string, status: Member['status']) =>
   poolMember(`${site}-1`, site, { status });
@@ -25,5 +24,5 @@ it.for([
   );
   const conditions = assess(facts);
   expect(conditions.map(({ code }) => code)).toEqual(codes.map((code) => `workstation-${code}`));
-  expect(assessOverall(facts.sync, conditions, nowMs)).toBe(overall);
+  expect(summaryOf(facts.sync, conditions).overall).toBe(overall);
 });

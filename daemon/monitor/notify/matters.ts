@@ -16,7 +16,8 @@ const ofPool: ReadonlySet<string> = new Set([
 /** Returns `undefined` for an alert that only concerns `site`, which has it, and that no other site reports. */
 export function matterOf(alert: Alert, site: string): string | undefined {
   const { code, subject } = alert;
-  if (isAbsence(alert) || code === 'unknown-copies') return `absent ${subject}`;
+  if (isAbsence(alert) || code === 'unknown-copies' || code === 'pool-failure')
+    return `absent ${subject}`;
   if (code === 'peer-origin-unknown') return `registry ${subject}`;
   if (code === 'held-there') return `held ${subject}`;
   return ofPool.has(code) ? `${code} ${subject}` : ownMatterOf(alert, site);

@@ -10,8 +10,8 @@ import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 
-/** `garbled`: the port is open, but another program answers. */
-type Line = 'whole' | 'cut' | 'garbled';
+/** `garbled`: the port is open, but another program answers. `full`: only the present connections go on. */
+type Line = 'whole' | 'cut' | 'garbled' | 'full';
 
 export interface HubPool {
   readonly manager: Site;
@@ -20,6 +20,7 @@ export interface HubPool {
   readonly otherEdge: Site;
   readonly all: readonly Site[];
   setLineToHub(line: Line): Promise<void>;
+  metricsOf(site: Site): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -47,16 +48,26 @@ export async function hear({ dataDir }: Site): Promise<Heard> {
   }
 }
 
-export async function startHubPool(): Promise<HubPool> {
-  const [nowhere = 0, ...ports] = await Promise.all(Array.from({ length: 9 }, freePort));
+/** A pool of two has no edges. */
+export async function startHubPool(count: 2 | 4): Promise<HubPool> {
+  const [nowhere = 0, ...ports] = await Promise.all(Array.from({ length: 13 }, freePort));
   const line = await openLine(ports[5]!);
   const advertised = (port: number) => ['--rpc-advertise-addr', `127.0.0.1:${port}`];
   const flagsOf = [[], advertised(line.port), advertised(nowhere), advertised(nowhere)];
-  const sites = await startSites('lab', 4, (at) => ({
+  const metrics = ports.slice(8).map((port) => `127.0.0.1:${port}`);
+  const sites = await startSites('lab', count, (at) => ({
     gossipPort: ports[at]!,
     rpcPort: ports[at + 4]!,
     join: [],
-    flags: ['--profile', 'local', '--ui-addr', '127.0.0.1:0', ...flagsOf[at]!],
+    flags: [
+      '--profile',
+      'local',
+      '--ui-addr',
+      '127.0.0.1:0',
+      '--metrics-addr',
+      metrics[at]!,
+      ...flagsOf[at]!,
+    ],
     env: {
       SYNCER_GUARD_COUNT: '0',
       SYNCER_REACH_TRY: 'off',
@@ -64,7 +75,7 @@ export async function startHubPool(): Promise<HubPool> {
     },
   }));
   const [manager, hub, edge, otherEdge] = sites.all as [Site, Site, Site, Site];
-  for (const site of [hub, edge, otherEdge]) {
+  for (const site of sites.all.slice(1)) {
     await run(site, `join ${JSON.parse(await run(manager, 'invite --json')).code}`);
     await poll(() => run(site, 'managers allow beijing --role admin --yes'), 60_000, 500);
   }
@@ -75,6 +86,8 @@ export async function startHubPool(): Promise<HubPool> {
     otherEdge,
     all: sites.all,
     setLineToHub: line.set,
+    metricsOf: async (site) =>
+      (await fetch(`http://${metrics[sites.all.indexOf(site)]}/metrics`)).text(),
     async close() {
       await line.set('cut');
       await sites.close();
@@ -99,9 +112,8 @@ async function openLine(to: number) {
   const { port } = server.address() as AddressInfo;
   const set = async (line: Line): Promise<void> => {
     isGarbled = line === 'garbled';
-    for (const socket of sockets) socket.destroy();
-    sockets.clear();
-    if (line === 'cut') server.close();
+    for (const socket of line === 'full' ? [] : sockets) socket.destroy();
+    if (line === 'cut' || line === 'full') server.close();
     else if (!server.listening) await once(server.listen(port, '127.0.0.1'), 'listening');
   };
   return { port, set };

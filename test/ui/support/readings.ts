@@ -1,11 +1,16 @@
 // Reads what one site shows about its pool, in every place that a person can look.
 
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text as textOfStream } from 'node:stream/consumers';
 import type { Locator, Page } from 'playwright';
 import { causesOf } from '../../../main/notifications/notice-policy.ts';
 import { chooseWords } from '../../../main/notifications/notice-text.ts';
 import { trayView } from '../../../main/tray/tray-view.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import type { Site } from '../../e2e/sites.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
 import { goTo } from '../flows/flows.ts';
 import { hear, run } from './hub-pool.ts';
 
@@ -42,7 +47,11 @@ export async function readWithoutWindow(site: Site): Promise<Readings & { notice
   const readings: Readings = {
     headlines: { tray: plain(tooltip), status: plain(status) },
     tones: {},
-    isGreen: { tray: icon === 'in-sync', status: status.startsWith('●') },
+    isGreen: {
+      tray: icon === 'in-sync',
+      status: status.startsWith('●'),
+      json: state.summary?.overall === 'in-sync',
+    },
   };
   for (const entry of menu) {
     if (entry.kind !== 'separator' && entry.icon?.startsWith('sign-') === true)
@@ -53,6 +62,31 @@ export async function readWithoutWindow(site: Site): Promise<Readings & { notice
   const causes = causesOf(running, state, managed).filter(({ key }) => key !== 'service-down');
   const notices = causes.map((cause) => chooseWords(cause, known, t, state.nowMs).title);
   return { ...readings, notices };
+}
+
+/** Reads what scripts get. */
+export async function readForScripts({ dataDir }: Site) {
+  const { code, out } = await askSyncer(dataDir, ['status', '--check', '--json']);
+  const { overall, sentence } = JSON.parse(out).summary as { overall: string; sentence: string[] };
+  return { code, overall, sentence: sentence.join('; ') };
+}
+
+/** Returns the first message to a new webhook, which has all that is wrong now. An old one gets only one a minute. */
+export async function readWebhook(site: Site, limitMs: number): Promise<string> {
+  const server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  try {
+    const arrival = once(server, 'request', { signal: AbortSignal.timeout(limitMs) });
+    await run(site, `config set notify.urls=["${url}"] notify.afterSeconds=1 --yes`);
+    const [request, response] = await arrival;
+    const message = await textOfStream(request);
+    response.end();
+    return message;
+  } finally {
+    await run(site, 'config set notify.urls= --yes');
+    server.close();
+  }
 }
 
 /** Adds every page and the site switcher. Returns the open incidents of each page that lists them. */
@@ -117,6 +151,8 @@ export async function readWindow(
       'switcher',
       await toneIn(page.getByRole('option', { name: new RegExp(`^${site} `) })),
     );
+  const own = page.getByRole('option', { name: /This computer/ });
+  readings.isGreen['own row of the switcher'] = (await toneIn(own)) === 'good';
   await page.keyboard.press('Escape');
   return incidents;
 }

@@ -25,8 +25,6 @@ export class ServiceCells {
   readonly #unoffered = new Map<readonly string[], ReadonlySet<string>>();
   /** Importing site → the digest of a row's id → the copies whose removal it holds. */
   readonly #held = new Map<string, ReadonlyMap<number, readonly HeldOfService[]>>();
-  /** The sites that have paused the import from here. */
-  readonly #paused = new Set<string>();
   /** The results of `#mayHaveOthers`. */
   readonly #uncertain = new Map<string, boolean>();
 
@@ -36,7 +34,6 @@ export class ServiceCells {
   ) {
     this.#presence = presence;
     for (const { cluster, state, report } of streams) {
-      if (report?.paused === true) this.#paused.add(cluster);
       if (state !== 'connected' || report === undefined || !presence.current.has(cluster)) continue;
       const gaps = gapsOf(report, presence.site);
       this.#gaps.set(cluster, gaps);
@@ -151,10 +148,11 @@ export class ServiceCells {
     const instances = isOurs ? registered - origin.leftOut : registered;
     const gaps = this.#gaps.get(importer)?.get(site);
     if (isOurs && (instances === 0 || this.#notOfferedTo(origin).has(importer))) {
-      // A pause keeps the copies that were written before the rule.
+      // Copies from before the rule stay while a site is away or paused, or its registry refuses their removal.
       const mayRemain =
-        this.#paused.has(importer) &&
-        (gaps === undefined || digestsOf(origin).some((each) => gaps.incomplete.includes(each)));
+        gaps === undefined ||
+        (gaps.incomplete.length > 0 &&
+          digestsOf(origin).some((each) => gaps.incomplete.includes(each)));
       return withoutCopies(origin, mayRemain ? 'unknown' : 'left-out');
     }
     // An import rule here says nothing about two other sites.
