@@ -125,9 +125,9 @@ it('names a pause in the plan and the result of each action, also in JSON', asyn
   const expectHeld = async (site: Site, line: string, obstacles: readonly unknown[]) => {
     const words = line.split(' ');
     expect.soft(await said(site, ...words, '--dry-run'), line).toContain('Held back');
-    for (const flag of [['--dry-run'], line.startsWith('quarantine') ? [] : ['--yes']]) {
-      const { out, error } = await askSyncer(site.dataDir, [...words, ...flag, '--json']);
-      expect.soft(JSON.parse(out || error), `${line} ${flag.join()}`).toMatchObject({ obstacles });
+    for (const flag of ['--dry-run', '--yes']) {
+      const { out, error } = await askSyncer(site.dataDir, [...words, flag, '--json']);
+      expect.soft(JSON.parse(out || error), `${line} ${flag}`).toMatchObject({ obstacles });
     }
   };
   await said(shanghai, 'config', 'set', `rules.import=${rename}`, '--yes');
@@ -142,8 +142,7 @@ it('names a pause in the plan and the result of each action, also in JSON', asyn
   await until(beijing, 'paused');
   expect.soft(await said(beijing, 'stop-waiting', '--yes', '--json')).not.toContain('obstacles');
   await stop(beijing);
-  await expectHeld(shanghai, 'quarantine beijing', here);
-  await said(shanghai, 'quarantine', 'beijing', '--undo');
+  expect(await said(shanghai, 'quarantine', 'beijing')).toContain('beijing is paused');
   await beijing.startAgain();
   await said(shanghai, 'resume');
   await expect.poll(copies, patiently).toEqual(four);

@@ -9,7 +9,7 @@ import { poll } from '../support/poll.ts';
 import { ensurePage } from '../web/page.ts';
 import { browserMissing, launchBrowser, shortVisitFlags } from './support/browser.ts';
 import { hear, run, startHubPool, type HubPool } from './support/hub-pool.ts';
-import { readForScripts, readWebhook, readWindow, readWithoutWindow } from './support/readings.ts';
+import { readForScripts, readWindow, readWithoutWindow, withWebhook } from './support/readings.ts';
 
 interface Case {
   readonly name: string;
@@ -296,7 +296,9 @@ describe.skipIf(missing !== undefined).each([
         for (const site of sites) await settled(() => expectScriptsToAgree(site, one));
         if (one.also) await settled(one.also);
         if (one.blamed !== undefined && one.blamed[1] !== 'paused')
-          expect(await readWebhook(pool.manager, patienceMs), 'webhook').toMatch(one.cause);
+          await withWebhook(pool.manager, (standing) =>
+            settled(async () => expect(standing(), 'webhook').toMatch(one.cause)),
+          );
       } finally {
         await one.mend?.();
       }

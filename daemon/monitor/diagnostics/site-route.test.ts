@@ -9,6 +9,7 @@ import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { CheckContext } from './check.ts';
 import type { OtherSite } from './check.ts';
 import { runChecks } from './run-checks.ts';
+import { findingByRoute } from './site-route.ts';
 
 interface Pool {
   readonly dialsOut?: boolean;
@@ -161,3 +162,16 @@ it.each(['peer:hub', 'peers', 'relays'])(
     expect(found[id]).toContain('The port is open, but the TLS handshake fails.');
   },
 );
+
+it('does not advise about TLS for a hub that was stopped', () => {
+  const route = { isLinked: false, failures: [{ ...failures[0], reason: 'connect ECONNRESET' }] };
+  const routes = {
+    dialsOut: true,
+    sites: new Map([['hub', route as unknown as SiteRoute]]),
+    uplink: undefined,
+  };
+  const remedyOf = (hasLeft: boolean) =>
+    findingByRoute({ cluster: 'hub', syncers: [], hasLeft }, routes)?.remedy?.key;
+  expect(remedyOf(false)).toBe('health.route-remedy.handshake');
+  expect(remedyOf(true)).toBe('health.route-remedy.hub-left');
+});

@@ -49,12 +49,15 @@ export function findingByRoute(
     return { answers: true, status: 'ok', text, remedy: undefined };
   }
   const state = route?.isLinked === true ? 'no_stream' : dialsOut ? 'edge' : 'no_route';
+  // A port forwarder in front of a stopped hub accepts and hangs up, which looks like a failing handshake.
   const remedy =
-    !isLinked(routes) && routes.dialsOut === true
-      ? cutOffRemedy(routes)
-      : state === 'edge'
-        ? 'health.route-remedy.edge'
-        : remedyOfAbsent(route);
+    site.hasLeft === true && !dialsOut
+      ? 'health.route-remedy.hub-left'
+      : !isLinked(routes) && routes.dialsOut === true
+        ? cutOffRemedy(routes)
+        : state === 'edge'
+          ? 'health.route-remedy.edge'
+          : remedyOfAbsent(route);
   return {
     answers: false,
     status: 'warn',

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { text as textOfStream } from 'node:stream/consumers';
+import { json } from 'node:stream/consumers';
 import type { Locator, Page } from 'playwright';
 import { causesOf } from '../../../main/notifications/notice-policy.ts';
 import { chooseWords } from '../../../main/notifications/notice-text.ts';
@@ -71,18 +71,20 @@ export async function readForScripts({ dataDir }: Site) {
   return { code, overall, sentence: sentence.join('; ') };
 }
 
-/** Returns the first message to a new webhook, which has all that is wrong now. An old one gets only one a minute. */
-export async function readWebhook(site: Site, limitMs: number): Promise<string> {
-  const server = createServer();
+/** Gives `check` the standing alerts of each message to a new webhook. An old one would get only one a minute. */
+export async function withWebhook(site: Site, check: (standing: () => string) => Promise<unknown>) {
+  let standing = '';
+  const server = createServer((request, response) => {
+    void json(request).then((message) => {
+      standing = JSON.stringify((message as { standing: unknown }).standing);
+      response.end();
+    });
+  });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   try {
-    const arrival = once(server, 'request', { signal: AbortSignal.timeout(limitMs) });
     await run(site, `config set notify.urls=["${url}"] notify.afterSeconds=1 --yes`);
-    const [request, response] = await arrival;
-    const message = await textOfStream(request);
-    response.end();
-    return message;
+    await check(() => standing);
   } finally {
     await run(site, 'config set notify.urls= --yes');
     server.close();
