@@ -5,7 +5,7 @@ import { remedyOf, routeAt } from './actions.ts';
 import { fleetIncidents, groupIncidents } from './incidents.ts';
 import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
 import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
-import { renderText, textOf } from './health.ts';
+import { renderText } from './health.ts';
 import { asAway } from './site-report.ts';
 import { statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';

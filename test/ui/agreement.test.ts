@@ -57,11 +57,6 @@ async function register(site: Site, serviceName: string, count = 1): Promise<voi
   }
 }
 
-/** To the manager, that is the same as a network that drops its packets. */
-const signalOthers = (signal: NodeJS.Signals) => async () => {
-  for (const site of pool.all.slice(1)) site.daemon.signal(signal);
-};
-
 const said = async ({ dataDir }: Site, line: string): Promise<string> =>
   (await askSyncer(dataDir, line.split(' '))).out.replaceAll(/\s+/g, ' ');
 
@@ -168,30 +163,11 @@ const cases: readonly Case[] = [
     isOnlyAtManager: true,
   },
   {
-    name: 'a manager that is cut off',
-    fail: signalOthers('SIGSTOP'),
-    mend: signalOthers('SIGCONT'),
-    cause: /beijing is cut off from all sites/,
-    blamed: ['', 'silent'],
-    isOnlyAtManager: true,
-  },
-  {
     name: 'the loss of all other sites',
     fail: () =>
       Promise.all([pool.hub, pool.edge, pool.otherEdge].map((one) => stop(one, 'SIGKILL'))),
     cause: /shanghai refuses connections since/,
     blamed: ['shanghai', 'silent'],
-  },
-];
-
-const casesOfTwo: readonly Case[] = [
-  {
-    name: 'the silence of the only other site',
-    fail: signalOthers('SIGSTOP'),
-    mend: signalOthers('SIGCONT'),
-    cause: /shanghai is unreachable from beijing/,
-    blamed: ['shanghai', 'silent'],
-    isOnlyAtManager: true,
   },
 ];
 
@@ -255,11 +231,11 @@ const settled = (check: () => Promise<unknown>) =>
   poll(async () => (await check(), true), patienceMs, 1_000);
 
 describe.skipIf(missing !== undefined).each([
-  { size: 4 as const, failures: cases },
-  { size: 2 as const, failures: casesOfTwo },
-])(
+  { size: 4, failures: cases, cause: /beijing is cut off from all sites/, site: '' },
+  { size: 2, failures: [], cause: /shanghai is unreachable from beijing/, site: 'shanghai' },
+] as const)(
   `what $size sites show${missing === undefined ? '' : ` (skipped: ${missing})`}`,
-  ({ size, failures }) => {
+  ({ size, failures, cause, site: blamed }) => {
     beforeAll(async () => {
       stopped.clear();
       ensurePage();
@@ -275,7 +251,7 @@ describe.skipIf(missing !== undefined).each([
       await pool.close();
     });
 
-    it.each(failures)('agrees after $name', async (one) => {
+    async function agreeAfter(one: Case): Promise<void> {
       await settled(async () => {
         for (const { state, managed } of await Promise.all(pool.all.map(hear))) {
           expect(state.summary?.conditions).toEqual([]);
@@ -302,6 +278,24 @@ describe.skipIf(missing !== undefined).each([
       } finally {
         await one.mend?.();
       }
+    }
+
+    // To the manager, frozen sites are the same as a network that drops its packets.
+    it('agrees after the silence of all other sites', { tags: 'posix' }, async () => {
+      const signal = (name: NodeJS.Signals) => async () => {
+        for (const site of pool.all.slice(1)) site.daemon.signal(name);
+      };
+      const [fail, mend] = [signal('SIGSTOP'), signal('SIGCONT')];
+      await agreeAfter({
+        name: '',
+        fail,
+        mend,
+        cause,
+        blamed: [blamed, 'silent'],
+        isOnlyAtManager: true,
+      });
     });
+
+    it.each<Case>(failures)('agrees after $name', agreeAfter);
   },
 );

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { peerStatus, poolMember, syncStatus } from '../../api/control/samples.fixture.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
-import { Peer } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { Peer, Registry } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { stateOf } from '../../../proto/status/state.fixture.ts';
 import { statusOf } from '../../../proto/status/status.ts';
 import type { Condition } from './condition.ts';
@@ -40,7 +40,7 @@ export function summaryOf(sync: SyncStatus, conditions: readonly Condition[]) {
     Peer.fromPartial({ ...one, unexported: unexported?.count, catchingUp: isCatchingUp(one) }),
   );
   const state = stateOf({ peers, conditions: conditions.map((one) => ({ ...one, incident: [] })) });
-  const registry = { ...state.registry!, kind: sync.registry.kind };
+  const registry = Registry.fromPartial({ ...state.registry, kind: sync.registry.kind });
   const status = statusOf({ ...state, registry, nowMs });
   return { overall: status.overall, sentence: sentence(status, sync, conditions, nowMs) };
 }
