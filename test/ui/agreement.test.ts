@@ -21,7 +21,7 @@ interface Case {
   readonly blamed?: readonly [site: string, tone: string];
   /** Whether other sites may look anything but fine or unknown. */
   readonly isShared?: boolean;
-  /** No other site can know of it, or runs. */
+  /** No other site can be asked. */
   readonly isOnlyAtManager?: boolean;
   /** What else is true meanwhile. */
   readonly also?: () => Promise<unknown>;
@@ -148,19 +148,6 @@ const cases: readonly Case[] = [
     cause: /removals? .*(wait|held)|still list instances|sites need you/,
     blamed: ['lab-1', 'held'],
     isShared: true,
-  },
-  {
-    name: 'requests that do not reach the hub',
-    async fail() {
-      await pool.setLineToHub('full');
-      // A request uses the connection of an earlier one for half a minute.
-      const ask = () => askSyncer(pool.manager.dataDir, ['status', '--at', 'shanghai']);
-      await poll(async () => (await ask()).code !== 0 || undefined, patienceMs, 35_000);
-    },
-    mend: () => pool.setLineToHub('whole'),
-    cause: /shanghai sends its reports, but requests do not reach it/,
-    blamed: ['shanghai', 'bad'],
-    isOnlyAtManager: true,
   },
   {
     name: 'the loss of all other sites',

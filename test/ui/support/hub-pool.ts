@@ -10,8 +10,8 @@ import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
 import { askSyncer } from '../../support/run-syncer.ts';
 
-/** `garbled`: the port is open, but another program answers. `full`: only the present connections go on. */
-type Line = 'whole' | 'cut' | 'garbled' | 'full';
+/** `garbled`: the port is open, but another program answers. */
+type Line = 'whole' | 'cut' | 'garbled';
 
 export interface HubPool {
   readonly manager: Site;
@@ -112,8 +112,9 @@ async function openLine(to: number) {
   const { port } = server.address() as AddressInfo;
   const set = async (line: Line): Promise<void> => {
     isGarbled = line === 'garbled';
-    for (const socket of line === 'full' ? [] : sockets) socket.destroy();
-    if (line === 'cut' || line === 'full') server.close();
+    for (const socket of sockets) socket.destroy();
+    sockets.clear();
+    if (line === 'cut') server.close();
     else if (!server.listening) await once(server.listen(port, '127.0.0.1'), 'listening');
   };
   return { port, set };
