@@ -9,7 +9,7 @@ export const headHeight = 48;
 /** Service, found here, homes. */
 export const fixedColumns = 3;
 
-const [minNameWidth, foundWidth, homesWidth] = [184, 122, 58];
+const [minNameWidth, foundWidth, homesWidth] = [168, 138, 58];
 const namedHomesWidth = 124;
 /** Sites only get more than their minimum once names have this much. */
 const goodNameWidth = 260;
