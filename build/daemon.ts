@@ -2,7 +2,7 @@
 // outside are written with, and the launcher.
 // The `dependencies` of package.json stay outside: better-sqlite3 is native, and etcd3 reads files of its own.
 
-import { build, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { copyFile, cp, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -37,6 +37,8 @@ const lazyCatalogues: Plugin = {
 const standIns: Readonly<Record<string, string>> = {
   // An `import` reads all exports, and `WebSocket` among them loads Node's own copy of undici.
   'node:http': "module.exports = require('node:http');",
+  // Likewise `webcrypto`.
+  'node:crypto': "module.exports = require('node:crypto');",
   // Only for the queries of Serf agents, and for a log on a terminal. Their callers cannot wait for an `import()`.
   re2js: "module.exports = { get RE2JS() { return require('re2js').RE2JS; } };",
   'pino-pretty':
@@ -58,6 +60,46 @@ const lazyImports: Plugin = {
   },
 };
 
+/** The generated control API imports grpc-js only for a client class, in place of which proto/control/client.ts is used. */
+const controlWithoutGrpc: Plugin = {
+  name: 'control-without-grpc',
+  setup(bundler) {
+    bundler.onLoad({ filter: /gen.syncer.control.v1.control\.ts$/ }, async (file) => ({
+      contents: (await readFile(file.path, 'utf8'))
+        .replace(/^import \{[^}]*\} from "@grpc\/grpc-js";/m, (found) =>
+          found.replaceAll(/.+/g, ''),
+        )
+        .replace(
+          '= makeGenericClientConstructor(',
+          '= /* @__PURE__ */ makeGenericClientConstructor(',
+        ),
+      loader: 'ts',
+    }));
+  },
+};
+
+/**
+ * esbuild makes a file for each set of `import()`s that share some code, even if that code is always loaded before them. So
+ * each of them also gets what the command line has loaded, which then stays together.
+ */
+const fewerChunks: Plugin = {
+  name: 'fewer-chunks',
+  setup(bundler) {
+    const namespace = 'after-start';
+    const beforeStart = /daemon.(?:index\.ts$|driver-kit)/;
+    const start = JSON.stringify(`${root}daemon/cli/quick-start.ts`);
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ kind, importer, path: file, resolveDir }) =>
+      kind === 'dynamic-import' && (!beforeStart.test(importer) || file.endsWith('run-cli.ts'))
+        ? { path: path.relative(root, path.join(resolveDir, file)), namespace }
+        : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace }, (file) => ({
+      contents: `import ${start}; export * from ${JSON.stringify(root + file.path)};`,
+      resolveDir: root,
+    }));
+  },
+};
+
 /**
  * Leaves out the parts of undici that the program never calls. They are a third of its code, and its cookies read the
  * global `Headers`, which loads Node's own copy too.
@@ -70,8 +112,18 @@ const smallerUndici: Plugin = {
   },
 };
 
+/** Commander loads this, and with it UDP, for subcommands that are programs of their own. Ours are not. */
+const smallerCommander: Plugin = {
+  name: 'smaller-commander',
+  setup(bundler) {
+    bundler.onLoad({ filter: /commander.lib.command\.js$/ }, async (file) => ({
+      contents: (await readFile(file.path, 'utf8')).replace("require('node:child_process')", '{}'),
+    }));
+  },
+};
+
 await rm(outdir, { recursive: true, force: true });
-await build({
+const options: BuildOptions = {
   absWorkingDir: root,
   outdir,
   bundle: true,
@@ -85,35 +137,42 @@ await build({
   lineLimit: 160,
   // grpc-js requires its loader only for services that we do not offer (channelz, ORCA).
   external: [...Object.keys(manifest.dependencies), '@grpc/proto-loader'],
-  plugins: [lazyCatalogues, lazyImports, smallerUndici],
   logLevel: 'warning',
-  // These paths must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts, registry/plugin/,
-  // bin/syncer and the chart.
+  format: 'esm',
+  splitting: true,
+  // Bundled CommonJS packages need `require` and `__dirname`.
+  define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' },
+  banner: {
+    js: "const require = process.getBuiltinModule('module').createRequire(import.meta.filename);",
+  },
+};
+const plugins = [lazyCatalogues, lazyImports, controlWithoutGrpc, smallerCommander, smallerUndici];
+// The paths of the entries must match those in worker-pool.ts, worker-client.ts, rules-in-worker.ts, gateway-process.ts,
+// registry/plugin/, bin/syncer and the chart.
+await build({
+  ...options,
+  plugins: [...plugins, fewerChunks],
+  // `syncer driver` loads the kit into its own thread, so they must share their classes.
   entryPoints: {
     index: 'daemon/index.ts',
-    starter: 'daemon/upgrade/starter.ts',
-    'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
-    'sqlite-worker': 'daemon/store/sqlite/worker.ts',
-    'rules-worker': 'daemon/config/rules-worker.ts',
-    gateway: 'daemon/calls/gateway/main.ts',
-    'etcd-pod': 'daemon/ha/etcd-member/pod/main.ts',
     'driver-worker': 'daemon/registry/plugin/driver-worker.ts',
     'describe-worker': 'daemon/registry/plugin/describe-worker.ts',
     'driver-kit/index': 'daemon/driver-kit/index.ts',
     'driver-kit/testing': 'daemon/driver-kit/testing.ts',
     ...Object.fromEntries(moreEntries),
   },
-  format: 'esm',
-  splitting: true,
-  // Bundled CommonJS packages need `require` and `__dirname`.
-  banner: {
-    js: [
-      "import { createRequire as syncerRequire } from 'node:module';",
-      "import { fileURLToPath as syncerPath } from 'node:url';",
-      'const require = syncerRequire(import.meta.url);',
-      'const __filename = syncerPath(import.meta.url);',
-      "const __dirname = syncerPath(new URL('.', import.meta.url));",
-    ].join(''),
+});
+// These run in a thread or process of their own. In the same build, each would split the code of the commands further.
+await build({
+  ...options,
+  plugins,
+  entryPoints: {
+    starter: 'daemon/upgrade/starter.ts',
+    'gossip/worker/worker': 'daemon/mesh/gossip/worker/worker.ts',
+    'sqlite-worker': 'daemon/store/sqlite/worker.ts',
+    'rules-worker': 'daemon/config/rules-worker.ts',
+    gateway: 'daemon/calls/gateway/main.ts',
+    'etcd-pod': 'daemon/ha/etcd-member/pod/main.ts',
   },
 });
 

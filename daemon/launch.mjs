@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 // Starts the program on a Node that can run it. Plain JavaScript that any Node since 14 understands:
 // older ones cannot read TypeScript.
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { constants } from 'node:os';
-import process from 'node:process';
-import tls from 'node:tls';
+import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL, URL } from 'node:url';
-import { bundledNode } from './bundled-node.mjs';
+
+// An `import` of Node's modules reads all their exports, which loads much that no command needs.
+const require = createRequire(import.meta.url);
+const { existsSync } = require('fs');
+const process = require('process');
 
 /** Beside the built program, in a checkout, and in the npm package. */
 const places = ['./index.js', './index.ts', '../dist/daemon/index.js'];
@@ -16,10 +16,12 @@ const program = places
   .find((file) => existsSync(file));
 
 /** Returns this Node if it lacks nothing, or else the first that can run the program: the named one, npm's, or this one. */
-function findNode() {
+async function findNode() {
   const isSource = String(program).endsWith('.ts');
-  const trustsSystemCas = 'setDefaultCACertificates' in tls;
+  const trustsSystemCas = 'setDefaultCACertificates' in require('tls');
   if (trustsSystemCas && (!isSource || process.features.typescript)) return process.execPath;
+  const { spawnSync } = require('child_process');
+  const { bundledNode } = await import('./bundled-node.mjs');
   // With an older Node-API, better-sqlite3 does not fail to load: it crashes the process.
   const test = `process.exit(process.versions.napi >= 10 && (${!isSource} || process.features.typescript) ? 0 : 1)`;
   // Without the operator's preloads.
@@ -29,7 +31,7 @@ function findNode() {
   );
 }
 
-const node = findNode();
+const node = await findNode();
 if (program === undefined) {
   process.stderr.write(
     'The program was not built when this package was installed. ' +
@@ -52,6 +54,8 @@ if (program === undefined) {
     // `system` of proto/errors.ts.
     process.exit(71);
   }
+  const { spawn } = require('child_process');
+  const { constants } = require('os');
   const child = spawn(node, [program, ...process.argv.slice(2)], { stdio: 'inherit' });
   if (process.platform === 'win32') {
     // The console sends these to the child too. Forwarding one would kill it, and so would our own exit.

@@ -7,7 +7,8 @@ import type { PackageTarget } from './target.ts';
 /** Found through links, so that /usr/bin/syncer can be one. */
 const shell = `#!/bin/sh
 # The command line of ServiceCenter Syncer, on the Node that its package brings.
-resources=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
+resources=$(readlink -f -- "$0")
+resources=\${resources%/*/*}
 # The system's command names the version from afar that the service runs. The starter makes that link.
 if { [ "$*" = --version ] || [ "$*" = -V ]; } && [ "$0" -ef /usr/bin/syncer ]; then
   running=$(readlink /var/cache/syncer/version | tr -cd '[:alnum:].+-')

@@ -2,7 +2,7 @@
 
 import type { CommandSpec, OptionSpec } from '../../daemon/cli/command.ts';
 import { loadCommands } from '../../daemon/cli/commands.ts';
-import { configOptions } from '../../daemon/cli/config-options.ts';
+import { configOptions } from '../../daemon/cli/config/flags.ts';
 import { optionsOf } from '../../daemon/cli/program.ts';
 import { exitCodes, type ExitCodeName } from '../../proto/errors.ts';
 import { createTranslator, type Locale, type Translate } from '../../proto/text/translate.ts';

@@ -1,4 +1,12 @@
-import { chmodSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
+import {
+  chmodSync,
+  lchownSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -22,4 +30,12 @@ it('uses no folder that others may write to, and none without a home', { tags: '
   expect(openCacheFolder(join(shared, 'cache'), '1')).toBeUndefined();
   expect(readdirSync(shared)).toEqual([]);
   expect(openCacheFolder('.cache', '1')).toBeUndefined();
+});
+
+it('follows no link of another user, whose home sudo may have kept', { tags: 'root' }, () => {
+  const [own, link] = [newFolder(), join(newFolder(), 'cache')];
+  symlinkSync(own, link);
+  lchownSync(link, 12_345, 12_345);
+  expect(openCacheFolder(link, '1')).toBeUndefined();
+  expect(readdirSync(own)).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { asSyncerError, SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput } from '../config/input.ts';
 import { missingEtcd } from '../ha/etcd-member/binary.ts';
 import { problemOfRejection } from '../config/driver-rejection.ts';
-import { readConfigText } from '../config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { damageOf } from '../config/file-outline.ts';
 import { readRulesRecord } from '../config/migration.ts';
 import { configFileOf, areSettingsNamed, loadConfig, type LoadedConfig } from '../config/load.ts';

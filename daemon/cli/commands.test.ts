@@ -59,7 +59,7 @@ describe('the list of commands', () => {
 });
 
 /** Returns the packages and the files that these files load at once. `import()` is not followed. */
-async function loadedBy(entryPoints: string[]): Promise<{ packages: string[]; files: string[] }> {
+async function loadedBy(entryPoints: string[]) {
   const { metafile } = await build({
     absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
     entryPoints,
@@ -85,13 +85,16 @@ async function loadedBy(entryPoints: string[]): Promise<{ packages: string[]; fi
     .filter(({ external, kind }) => external === true && kind === 'import-statement')
     .map(({ path }) => path)
     .filter((path) => !/^(?:node:|\.)/.test(path));
-  return { packages: [...new Set(packages)].sort(), files: Object.keys(metafile.inputs) };
+  const files = Object.keys(metafile.inputs);
+  const usersOf = (name: string): string[] =>
+    files.filter((file) => metafile.inputs[file]?.imports.some(({ path }) => path === name));
+  return { packages: [...new Set(packages)].sort(), files, usersOf };
 }
 
 // `npm run bench -- cli` measures what an addition costs.
 describe('a quick start', () => {
   const start = ['daemon/index.ts', 'daemon/cli/run-cli.ts'];
-  const heavy = /zh-CN|^daemon\/(?:app|ha|mesh|monitor|registry|store|sync)\//;
+  const heavy = /zh-CN|^daemon\/(?:app(?!\/compile-cache)|ha|mesh|monitor|registry|store|sync)\//;
 
   it('of --help needs no command, no control client and one language', async () => {
     const { packages, files } = await loadedBy(start);
@@ -106,21 +109,27 @@ describe('a quick start', () => {
     );
   });
 
-  it('of status adds only what finds and asks a daemon', async () => {
-    const { packages, files } = await loadedBy([
+  it('of commands that read adds only what finds and asks a daemon', async () => {
+    const others = ['keys', 'move', 'replicas', 'token', 'version'].map(
+      (name) => `commands/${name}`,
+    );
+    const { packages, files, usersOf } = await loadedBy([
       ...start,
-      'daemon/cli/commands/status.ts',
-      'daemon/cli/connect.ts',
+      ...['quick-start', 'fleet/managers', ...others].map((name) => `daemon/cli/${name}.ts`),
     ]);
     expect(packages).toEqual([
       '@bufbuild/protobuf/wire',
       '@grpc/grpc-js',
-      'better-sqlite3',
+      '@grpc/grpc-js/build/src/constants.js',
+      '@grpc/grpc-js/build/src/metadata.js',
       'commander',
+      'csv-stringify/sync',
       'damerau-levenshtein',
       'fast-string-width',
       'intl-messageformat',
     ]);
+    // The build removes this import.
+    expect(usersOf('@grpc/grpc-js')).toEqual(['proto/gen/syncer/control/v1/control.ts']);
     // It has the path of the control socket.
     expect(files.filter((file) => heavy.test(file))).toEqual(['daemon/store/data-dir/table.ts']);
   });

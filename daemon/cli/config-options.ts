@@ -1,34 +1,19 @@
-// Flags for the keys of the configuration, generated from its schema.
+// Loads the configuration that the options of a command name.
 
 import { closeSync, existsSync, openSync } from 'node:fs';
-import { goSyncerFlags } from '../../proto/flags.ts';
 import type { ConfigInput } from '../config/input.ts';
-import { aboutKey, configKeys } from '../config/keys.ts';
+import { configKeys } from '../config/keys.ts';
 import { configFileOf, namedFileOf, type LoadedConfig } from '../config/load.ts';
 import { loadChecked } from '../app/load-checked.ts';
 import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/system/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
 import { thisMachine } from '../config/machine.ts';
-import { camelCase, type OptionSpec, type OptionValues } from './command.ts';
+import { camelCase, type OptionValues } from './command.ts';
+import { configOptions } from './config/flags.ts';
 import type { CliIo } from './io.ts';
 import { readWithRights } from './read-file.ts';
 import { becomeUserOf, noteDataDir } from '../config/service-user.ts';
-
-/** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
-export const configOptions: readonly OptionSpec[] = [
-  { flags: '--config <file>', about: 'cli.option.config' },
-  ...configKeys.flatMap(({ flags, argument, path }) =>
-    flags.map((flag, at): OptionSpec => ({
-      flags: `--${flag} <${argument}>`,
-      about: at === 0 ? aboutKey(path) : 'cli.option.same-flag',
-    })),
-  ),
-  ...goSyncerFlags.map(({ flag, argument }) => ({
-    flags: `--${flag} <${argument}>`,
-    about: `cli.option.go-syncer.${flag}` as const,
-  })),
-];
 
 const flagNames = new Set(
   configOptions.map(({ flags }) => camelCase(flags.slice(2, flags.indexOf(' ')))),

@@ -50,6 +50,6 @@ async function connectDirectly(
   }
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
-  const { httpTransport: pageCarrier } = await import('./http-transport.ts');
-  return connectOver(async () => pageCarrier(url), { version, caller });
+  const { httpTransport } = await import('./http-transport.ts');
+  return connectOver(() => httpTransport(url), { version, caller });
 }

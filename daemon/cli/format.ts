@@ -22,8 +22,6 @@ export interface Formatter {
 }
 
 export function createFormatter(t: Translate, locale: Locale): Formatter {
-  // Made on first use: that is slow, and many commands print no date.
-  let dates: Intl.DateTimeFormat | undefined;
   return {
     t,
     locale,
@@ -36,8 +34,9 @@ export function createFormatter(t: Translate, locale: Locale): Formatter {
     left: (timeMs, nowMs) =>
       timeMs === undefined ? '–' : formatDuration(roundDown(timeMs - nowMs), t),
     time(timeMs) {
-      dates ??= new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium' });
-      return dates.format(timeMs);
+      // Not `Intl.DateTimeFormat`, whose first use takes a tenth of a command's time.
+      const local = new Date(timeMs - new Date(timeMs).getTimezoneOffset() * 60_000);
+      return local.toISOString().slice(0, 19).replace('T', ' ');
     },
     percent: (share) =>
       // Rounded down, so that 99.96 % never shows as 100 %.

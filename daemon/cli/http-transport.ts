@@ -1,91 +1,55 @@
 // Requests over the page of a daemon elsewhere, with a token.
 
+import type { IncomingMessage } from 'node:http';
 import { errorMessage } from '../../proto/error-message.ts';
-import type { Caller } from '../../proto/control/caller.ts';
-import { defaultTimeoutMs, type Transport } from '../../proto/control/transport.ts';
-import { fromServiceError } from '../../proto/control/error-transport.ts';
-import { messageFrame, readMessages, webContentType } from '../../proto/control/web-frames.ts';
+import { transportOver, type Exchange } from '../../proto/control/frame-transport.ts';
+import type { Transport } from '../../proto/control/transport.ts';
+import { webContentType } from '../../proto/control/web-frames.ts';
 import { isErrorCode, SyncerError, wrongArgument } from '../../proto/errors.ts';
 import type { RemoteFailure } from '../../proto/ipc/verbs.ts';
-import { trustSystemCas } from '../support/system-ca.ts';
-
-/** 10,000 rows with long endpoints. */
-const largestAnswerBytes = 64 * 1024 * 1024;
 
 /** `page`: its address as people type it. */
-export function httpTransport(page: string): Transport {
+export async function httpTransport(page: string): Promise<Transport> {
   if (!URL.canParse(page) || !/^https?:/.test(page)) {
     throw wrongArgument('--url', page, 'https://host:30180/');
   }
-  if (page.startsWith('https:')) trustSystemCas();
-  const base = page.replace(/\/*(?:[?#].*)?$/, '');
+  const isTls = page.startsWith('https:');
+  if (isTls) (await import('../support/system-ca.ts')).trustSystemCas();
+  // Not `fetch`, whose first use takes longer than all the rest of a command.
+  const { request } = process.getBuiltinModule(
+    isTls ? 'node:https' : 'node:http',
+  ) as typeof import('node:http');
+  const address = page.replace(/\/*(?:[?#].*)?$/, '');
 
-  async function* ask(
-    path: string,
-    request: Buffer,
-    caller: Caller,
-    signal: AbortSignal,
-    timeoutMs: number,
-  ): AsyncIterable<Buffer> {
+  const exchange: Exchange = async function* (path, body, caller, signal) {
     const token = 'token' in caller ? caller.token : '';
-    try {
-      const answer = await fetch(base + path, {
-        method: 'POST',
-        headers: { 'content-type': webContentType, authorization: `Bearer ${token}` },
-        body: new Uint8Array(messageFrame(request)),
-        signal,
-      });
-      if (answer.headers.get('content-type') !== webContentType || answer.body === null) {
-        throw await readRefusal(answer, base);
-      }
-      yield* readMessages(answer.body, largestAnswerBytes);
-    } catch (error) {
-      if (error instanceof SyncerError) throw error;
-      if (error instanceof Error && 'metadata' in error) {
-        throw fromServiceError(error as Parameters<typeof fromServiceError>[0], {
-          address: base,
-          timeoutMs,
-        });
-      }
-      const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-      const reason = errorMessage(cause);
-      throw new SyncerError('control.page-away', { address: base, reason }, error);
-    }
-  }
-
-  return {
-    address: base,
-    close: () => undefined,
-    async call(path, request, caller, timeoutMs) {
-      const timeout = AbortSignal.timeout(timeoutMs);
-      try {
-        for await (const answer of ask(path, request, caller, timeout, timeoutMs)) return answer;
-      } catch (error) {
-        if (!timeout.aborted) throw error;
-        const parameters = { address: base, seconds: timeoutMs / 1_000 };
-        throw new SyncerError('control.no-answer', parameters, error);
-      }
-      throw new SyncerError('internal.bug', { detail: path });
-    },
-    async *stream(path, request, caller, signal) {
-      try {
-        yield* ask(path, request, caller, signal, defaultTimeoutMs);
-      } catch (error) {
-        if (!signal.aborted) throw error;
-      }
-    },
+    const headers = { 'content-type': webContentType, authorization: `Bearer ${token}` };
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(address + path, { method: 'POST', headers, signal }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+    if (answer.headers['content-type'] !== webContentType) throw await readRefusal(answer, address);
+    yield* answer;
   };
+
+  return transportOver(address, exchange, {
+    whenBroken: (error) =>
+      new SyncerError('control.page-away', { address, reason: errorMessage(error) }, error),
+    close: () => undefined,
+  });
 }
 
 /**
  * Returns the error of a refusal. If something other than the page answered, only the HTTP status is
  * known.
  */
-async function readRefusal(answer: Response, address: string): Promise<SyncerError> {
-  const message = (await answer.json().catch(() => ({}))) as Partial<RemoteFailure>;
+async function readRefusal(answer: IncomingMessage, address: string): Promise<SyncerError> {
+  const { json } = await import('node:stream/consumers');
+  const message = (await json(answer).catch(() => ({}))) as Partial<RemoteFailure>;
   if (message.code !== undefined && isErrorCode(message.code)) {
     return new SyncerError(message.code, message.parameters ?? {});
   }
-  const reason = `HTTP ${answer.status}`;
+  const reason = `HTTP ${answer.statusCode}`;
   return new SyncerError('control.page-away', { address, reason });
 }

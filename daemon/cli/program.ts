@@ -1,7 +1,6 @@
 // Builds commander's commands from the specs, in the reader's language, and runs one.
 
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
-import stringWidth from 'fast-string-width';
 import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
@@ -15,7 +14,7 @@ import {
 import { withPresentName } from './fleet/renamed-site.ts';
 import type { CliIo } from './io.ts';
 import { createSession } from './session.ts';
-import { wrap } from './width.ts';
+import { stringWidth, wrap } from './width.ts';
 
 /** Exit codes that every command can end with. */
 const commonExits: readonly ExitCodeName[] = [

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
-import { readConfigText } from '../config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { hasLeftRoot, withRightsFor } from '../config/service-user.ts';
 
 const readByRoot = new Map<string, string>();

@@ -1,5 +1,10 @@
 // What the commands print and do with a running daemon, in both languages.
 
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -116,23 +121,23 @@ it('previews an expulsion, with the refusals of the real one', async () => {
 
 it('counts from the daemon’s clock if it is on another machine', async () => {
   const client = await connectControl(controlAddress(directory), { version: '0.0.0' });
-  vi.stubGlobal('fetch', async (url: string, { body, signal }: RequestInit) => {
-    const message = firstMessage(Buffer.from(body as Uint8Array)) ?? Buffer.alloc(0);
-    const path = new URL(url).pathname;
-    const frames = [];
-    for await (const part of client.proxy(path, message, signal ?? new AbortController().signal)) {
-      frames.push(messageFrame(part));
-    }
-    const headers = { 'content-type': webContentType };
-    return new Response(Buffer.concat([...frames, endFrame()]), { headers });
+  const page = createServer((request, response) => {
+    response.setHeader('content-type', webContentType);
+    void pipeline(async function* () {
+      const message = firstMessage(await buffer(request)) ?? Buffer.alloc(0);
+      const answers = client.proxy(request.url ?? '', message, new AbortController().signal);
+      for await (const answer of answers) yield messageFrame(answer);
+      yield endFrame();
+    }, response);
   });
+  await once(page.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => {
-    vi.unstubAllGlobals();
+    page.close();
     client.close();
   });
   const here = await run(['held']);
   const clock = { ...systemClock, nowMs: () => Date.now() + 3 * 86_400_000 };
-  const elsewhere = ['held', '--url', 'http://beijing.example'];
+  const elsewhere = ['held', '--url', `http://127.0.0.1:${(page.address() as AddressInfo).port}`];
   const there = await run(elsewhere, { clock, token: 'syncer_x' });
   const ages = ({ out }: Run): readonly string[] => out.match(/\d+ \w+( \d+ s)? ago/g) ?? [];
   expect(ages(here)).toHaveLength(1);

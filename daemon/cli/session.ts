@@ -80,7 +80,7 @@ export function createSession(
   let aheadMs = 0;
   const nowMs = (): number => io.clock.nowMs() + aheadMs;
   const open = async (): Promise<ControlClient> => {
-    // Loaded here, because gRPC takes longer to load than all the rest of the command line.
+    // Loaded here, because the messages of the control API are large, and help needs none.
     const { connect } = await import('./connect.ts');
     const connected = await connect(page, options, io.environment, version);
     if (isRemote) aheadMs = (await connected.call('getState', {})).nowMs - io.clock.nowMs();
@@ -141,7 +141,7 @@ export function createSession(
       // Programs that read a pipe need whole names, however long the lines get.
       const width = io.isTerminal ? io.columns : Number.POSITIVE_INFINITY;
       const layout = { columns: width, wide: options.wide, style };
-      for (const text of renderTable(rows, columns, layout)) line(text);
+      line(renderTable(rows, columns, layout).join('\n'));
     },
     printJson(value, compact = false) {
       const plain = plainJson(value, t, nowMs());

@@ -1,11 +1,10 @@
 // The user's language on systems that keep it in their settings instead of in LANG.
 
-import { spawnSync } from 'node:child_process';
-
 /** Returns a language tag such as `zh-Hans-CN` on Windows and macOS. Elsewhere only the variables count. */
 export function systemLocale(): string | undefined {
   if (process.platform === 'win32') return new Intl.DateTimeFormat().resolvedOptions().locale;
   if (process.platform !== 'darwin') return undefined;
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
   // On macOS, Intl only looks at the variables.
   const { status, stdout } = spawnSync('/usr/bin/defaults', ['read', '-g', 'AppleLanguages'], {
     encoding: 'utf8',

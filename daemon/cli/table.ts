@@ -1,10 +1,9 @@
 // Tables that fit the terminal. Columns are as wide as their content. If they do not fit, spare columns
 // are left out, and then the widest ones are cut.
 
-import stringWidth from 'fast-string-width';
 import { harmless } from '../../proto/text/harmless.ts';
 import type { Style, Tone } from './style.ts';
-import { pad, truncate, truncateMiddle } from './width.ts';
+import { pad, stringWidth, truncate, truncateMiddle } from './width.ts';
 
 export interface Cell {
   readonly text: string;

@@ -1,15 +1,20 @@
 // Truncates, pads and wraps strings by their columns on a terminal: Chinese characters take two, combining marks none.
 
-import stringWidth from 'fast-string-width';
+import widthOfAny from 'fast-string-width';
 
 /** Created on first use, because that takes a tenth of a command's time. */
 let segmenter: Intl.Segmenter | undefined;
-/** Latin letters and punctuation, of which each character stands alone. */
-const latin = /^[ -\u024f\u2010-\u2027]*$/;
+/** Latin and Chinese letters, punctuation and our marks, of which each character stands alone. */
+const simple = /^[ -\u024f\u2010-\u2027\u2190-\u27bf\u3000-\u3029\u4e00-\u9fff\uff01-\uff5e]*$/;
+
+/** A long table measures hundreds of thousands of cells, and nearly all are ASCII. */
+export function stringWidth(text: string): number {
+  return /^[ -~]*$/.test(text) ? text.length : widthOfAny(text);
+}
 
 /** Splits a text into what readers see as characters. */
 function graphemes(text: string): readonly string[] {
-  if (latin.test(text)) return text.split('');
+  if (simple.test(text)) return text.split('');
   segmenter ??= new Intl.Segmenter(undefined, { granularity: 'grapheme' });
   return Array.from(segmenter.segment(text), ({ segment }) => segment);
 }

@@ -3,6 +3,8 @@
 
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
+// `z.core` would put all languages of zod into the bundle.
+import { $ZodCheckMaxLength } from 'zod/v4/core';
 import { needsNotice, parseQuantity } from '../../proto/text/quantity.ts';
 import {
   expandedPath,
@@ -60,7 +62,7 @@ export function asMeant(schema: z.ZodType, typed: unknown, reader: Reader, name 
 }
 
 function maxEntriesOf(list: z.ZodArray): number {
-  const limit = list.def.checks?.find((check) => check instanceof z.core.$ZodCheckMaxLength);
+  const limit = list.def.checks?.find((check) => check instanceof $ZodCheckMaxLength);
   return limit?._zod.def.maximum ?? Infinity;
 }
 

@@ -22,7 +22,6 @@ export interface ConfigKey {
   readonly flag: string | undefined;
   /** All its flags, the preferred one first. */
   readonly flags: readonly string[];
-  readonly argument: string;
   /** `undefined` for a structure, which needs YAML. */
   readonly variable: string | undefined;
   readonly secret: boolean;
@@ -68,7 +67,7 @@ function* walkKeys(group: z.ZodObject, names: readonly string[]): Generator<Conf
     const { inner, defaultValue } = unwrap(schema);
     const kind = kindOf(inner);
     const upper = (text: string): string => text.replaceAll('-', '_').toUpperCase();
-    const flags = flagsByKey[path.join('.')] ?? [];
+    const flags = flagsByKey[path.join('.')]?.names ?? [];
     const written = flags[0] ?? path.join('-').replaceAll(/[A-Z](?![A-Z])/g, '-$&');
     yield {
       path: path.join('.'),
@@ -76,7 +75,6 @@ function* walkKeys(group: z.ZodObject, names: readonly string[]): Generator<Conf
       kind,
       flag: flags[0],
       flags: flags.toReversed(),
-      argument: facts.argument ?? kind,
       variable: kind === 'structure' ? undefined : `SYNCER_${upper(written)}`,
       secret: facts.secret ?? false,
       remote: facts.remote,

@@ -1,10 +1,9 @@
 // Everything from the machine itself: its name, its directories, and the files named in a configuration.
 
 import { hash } from 'node:crypto';
-import { openSync, closeSync, fstatSync, readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { decodeText } from '../../proto/text/decode-text.ts';
 import { stateRoot } from '../../proto/control/state-root.ts';
 import { dataPath } from '../store/data-dir/table.ts';
 import { goSyncerMachine } from './go-syncer/find.ts';
@@ -54,26 +53,5 @@ function machineId(): string {
     return id === '' ? '' : hash('sha256', `syncer ${id}`, 'hex').slice(0, 16);
   } catch {
     return '';
-  }
-}
-
-const maxFileBytes = 4 * 1024 * 1024;
-
-/** Reads a text that a person wrote, of at most 4 MiB; throws with a reason that `describeError` translates. */
-export function readConfigText(file: string): string {
-  const handle = openSync(file, 'r');
-  try {
-    const facts = fstatSync(handle);
-    if (facts.isDirectory()) throw new Error('EISDIR');
-    // A pipe or a device has no size, and may never end.
-    const bytes = Buffer.allocUnsafe(maxFileBytes + 1);
-    for (let length = 0; length <= maxFileBytes;) {
-      const count = readSync(handle, bytes, length, bytes.length - length, null);
-      if (count === 0) return decodeText(bytes.subarray(0, length), file);
-      length += count;
-    }
-    throw new Error('too-large');
-  } finally {
-    closeSync(handle);
   }
 }

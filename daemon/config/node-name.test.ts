@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { loadConfig } from './load.ts';
-import { readConfigText, thisMachine } from './machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
+import { thisMachine } from './machine.ts';
 import { findRenamedNode, rememberNode } from './node-name.ts';
 import { keptIdentity, rememberName } from './site-name.ts';
 

@@ -45,8 +45,6 @@ export type RemoteAccess = 'allowed' | LocalReason;
 export interface KeyFacts {
   /** Whether a manager may change it. If it decides where a secret is sent, also list it in live/remote-change.ts. */
   readonly remote: RemoteAccess;
-  /** The argument of its flag (proto/flags.ts) in `--help`. */
-  readonly argument?: string;
   /** A secret: `config show`, errors and logs only say `<redacted>`. */
   readonly secret?: boolean;
   /** How a form asks for it, if the schema does not tell. */
@@ -87,19 +85,13 @@ const receiver = z.strictObject({
 });
 
 export const configSchema = z.strictObject({
-  mode: z
-    .enum(['single', 'cluster'])
-    .prefault('single')
-    .register(keyFacts, { remote: 'allowed', argument: 'single|cluster' }),
-  node: poolName.clone().register(keyFacts, { remote: 'allowed', argument: 'name' }),
-  clusterName: poolName.clone().register(keyFacts, { remote: 'allowed', argument: 'name' }),
-  dataDir: filePath
-    .clone()
-    .register(keyFacts, { remote: 'file', argument: 'directory', input: 'directory' }),
+  mode: z.enum(['single', 'cluster']).prefault('single').register(keyFacts, { remote: 'allowed' }),
+  node: poolName.clone().register(keyFacts, { remote: 'allowed' }),
+  clusterName: poolName.clone().register(keyFacts, { remote: 'allowed' }),
+  dataDir: filePath.clone().register(keyFacts, { remote: 'file', input: 'directory' }),
   registry: z.strictObject({
     kind: text.prefault('servicecenter').register(keyFacts, {
       remote: 'allowed',
-      argument: 'name|path|package',
       choices: [...driverNames, noRegistry],
     }),
     addresses: z
@@ -107,7 +99,7 @@ export const configSchema = z.strictObject({
       .min(1)
       .max(64)
       .prefault(['http://127.0.0.1:30100'])
-      .register(keyFacts, { remote: 'allowed', argument: 'url,url' }),
+      .register(keyFacts, { remote: 'allowed' }),
     options: z
       .record(z.string(), z.unknown())
       .prefault({})
@@ -136,35 +128,23 @@ export const configSchema = z.strictObject({
     }),
   }),
   gossip: z.strictObject({
-    bind: listenAddress(30_190)
-      .prefault('0.0.0.0:30190')
-      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
-    advertise: peerAddress(30_190)
-      .exactOptional()
-      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
-    join: z
-      .array(joinAddress)
-      .max(1000)
-      .prefault([])
-      .register(keyFacts, { remote: 'allowed', argument: 'host:port,host:port' }),
+    bind: listenAddress(30_190).prefault('0.0.0.0:30190').register(keyFacts, { remote: 'allowed' }),
+    advertise: peerAddress(30_190).exactOptional().register(keyFacts, { remote: 'allowed' }),
+    join: z.array(joinAddress).max(1000).prefault([]).register(keyFacts, { remote: 'allowed' }),
     profile: z
       .enum(['lan', 'wan', 'local'])
       .prefault('lan')
-      .register(keyFacts, { remote: 'allowed', argument: 'lan|wan|local' }),
+      .register(keyFacts, { remote: 'allowed' }),
     keys: z
       .array(gossipKey)
       .max(16)
       .prefault([])
-      .register(keyFacts, { remote: 'access', argument: 'key,key', secret: true }),
+      .register(keyFacts, { remote: 'access', secret: true }),
     rejoinAfterLeave: z.boolean().prefault(false).register(keyFacts, { remote: 'allowed' }),
   }),
   rpc: z.strictObject({
-    bind: listenAddress(30_191)
-      .prefault('0.0.0.0:30191')
-      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
-    advertise: peerAddress(30_191)
-      .exactOptional()
-      .register(keyFacts, { remote: 'allowed', argument: 'host:port' }),
+    bind: listenAddress(30_191).prefault('0.0.0.0:30191').register(keyFacts, { remote: 'allowed' }),
+    advertise: peerAddress(30_191).exactOptional().register(keyFacts, { remote: 'allowed' }),
   }),
   pool: z.strictObject({
     closed: z.boolean().prefault(false).register(keyFacts, { remote: 'access' }),
@@ -172,25 +152,19 @@ export const configSchema = z.strictObject({
     ownService: text.exactOptional().register(keyFacts, { remote: 'access' }),
   }),
   tls: z.strictObject({
-    ca: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
-    cert: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
-    key: filePath.exactOptional().register(keyFacts, { remote: 'file', argument: 'file' }),
+    ca: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+    cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
+    key: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
     verify: z
       .enum(['both', 'server', 'none'])
       .prefault('both')
       .register(keyFacts, { remote: 'access' }),
   }),
   cluster: z.strictObject({
-    port: port.prefault(30_192).register(keyFacts, { remote: 'allowed', argument: 'port' }),
+    port: port.prefault(30_192).register(keyFacts, { remote: 'allowed' }),
     // Whoever runs that etcd decides the rules of the site, including calls to loopback.
-    etcd: z
-      .array(baseUrl)
-      .max(64)
-      .prefault([])
-      .register(keyFacts, { remote: 'access', argument: 'url,url' }),
-    etcdBinary: filePath
-      .prefault('etcd')
-      .register(keyFacts, { remote: 'program', argument: 'file' }),
+    etcd: z.array(baseUrl).max(64).prefault([]).register(keyFacts, { remote: 'access' }),
+    etcdBinary: filePath.prefault('etcd').register(keyFacts, { remote: 'program' }),
     etcdTls: z.strictObject({
       ca: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
       cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
@@ -202,9 +176,7 @@ export const configSchema = z.strictObject({
     }),
   }),
   goSyncer: z.strictObject({
-    dataDir: filePath
-      .exactOptional()
-      .register(keyFacts, { remote: 'file', argument: 'directory|none', input: 'directory' }),
+    dataDir: filePath.exactOptional().register(keyFacts, { remote: 'file', input: 'directory' }),
     version: z.enum(['1.3', '1.4']).exactOptional().register(keyFacts, { remote: 'file' }),
   }),
   rules: rulesSchema,
@@ -274,14 +246,11 @@ export const configSchema = z.strictObject({
       .register(keyFacts, { remote: 'allowed' }),
   }),
   metrics: z.strictObject({
-    bind: listenAddress()
-      .exactOptional()
-      .register(keyFacts, { remote: 'access', argument: 'host:port' }),
+    bind: listenAddress().exactOptional().register(keyFacts, { remote: 'access' }),
   }),
   notify: z.strictObject({
     urls: z.array(webhookUrl).max(16).prefault([]).register(keyFacts, {
       remote: 'allowed',
-      argument: 'url,url',
       // The address of a chat tool's webhook is enough to write there, so it is a secret.
       secret: true,
     }),
@@ -296,9 +265,7 @@ export const configSchema = z.strictObject({
     afterSeconds: z.int().min(0).max(86_400).prefault(60).register(keyFacts, { remote: 'allowed' }),
   }),
   ui: z.strictObject({
-    bind: listenAddress(30_180)
-      .exactOptional()
-      .register(keyFacts, { remote: 'access', argument: 'host:port' }),
+    bind: listenAddress(30_180).exactOptional().register(keyFacts, { remote: 'access' }),
     url: pageUrl.exactOptional().register(keyFacts, { remote: 'access' }),
     tls: z.strictObject({
       cert: filePath.exactOptional().register(keyFacts, { remote: 'file' }),
@@ -323,11 +290,11 @@ export const configSchema = z.strictObject({
     level: z
       .enum(['debug', 'info', 'warn', 'error'])
       .prefault('info')
-      .register(keyFacts, { remote: 'allowed', argument: 'debug|info|warn|error' }),
+      .register(keyFacts, { remote: 'allowed' }),
     format: z
       .enum(['auto', 'pretty', 'json'])
       .prefault('auto')
-      .register(keyFacts, { remote: 'allowed', argument: 'auto|pretty|json' }),
+      .register(keyFacts, { remote: 'allowed' }),
     file: z.boolean().prefault(true).register(keyFacts, { remote: 'allowed' }),
     fileMaxMb: z.int().min(1).max(1024).prefault(16).register(keyFacts, { remote: 'allowed' }),
     filesKept: z.int().min(1).max(100).prefault(4).register(keyFacts, { remote: 'allowed' }),

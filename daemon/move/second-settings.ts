@@ -5,7 +5,7 @@ import type { ConfigInput } from '../config/input.ts';
 import { editedText } from '../config/live/edit.ts';
 import { ConfigFile } from '../config/live/file.ts';
 import type { ConfigEdit, ConfigView } from '../config/live/types.ts';
-import { readConfigText } from '../config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { isOfRules } from '../config/rule-values.ts';
 import type { Config } from '../config/schema.ts';
 import type { HostPort } from '../config/values.ts';

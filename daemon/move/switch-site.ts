@@ -17,7 +17,7 @@ import { isLocked } from '../config/live/diff.ts';
 import { editedText } from '../config/live/edit.ts';
 import { ConfigFile } from '../config/live/file.ts';
 import type { ConfigEdit } from '../config/live/types.ts';
-import { readConfigText } from '../config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { differingKeys, isOfRules, ruleValuesOf } from '../config/rule-values.ts';
 import { newRulesRecord, readRulesRecord } from '../config/migration.ts';
 import { writeJson } from '../store/data-dir/json.ts';

@@ -10,7 +10,8 @@ import { inflateRaw } from 'node:zlib';
 import { errorCode, errorMessage } from '../../proto/error-message.ts';
 import { SyncerError } from '../../proto/errors.ts';
 import type { FilePiece, FileRange } from '../../proto/gen/syncer/control/v1/upgrade.ts';
-import { pieceBytes, type ProgramFile } from '../../proto/program/manifest.ts';
+import type { ProgramFile } from '../../proto/program/manifest.ts';
+import { pieceBytes } from '../../proto/program/send.ts';
 import { createKeyedLock } from '../support/keyed-lock.ts';
 
 export type Expected = Pick<ProgramFile, 'sha256' | 'size'>;

@@ -1,9 +1,9 @@
 // How a request of the control API says who sends it: with a token, or by name. Only the daemon's own user can open its
 // socket, and that user may do anything. So a name is enough there, and only serves for the activity log.
 
-import { Metadata } from '@grpc/grpc-js';
 import { userInfo } from 'node:os';
 import { Person } from '../gen/syncer/control/v1/control.ts';
+import { Metadata } from './grpc-parts.ts';
 
 export type Caller = { readonly token: string } | { readonly person: Person };
 

@@ -7,10 +7,10 @@ import type { ControlAddress } from './address.ts';
 import { controlApi } from './api-version.ts';
 import { thisAccount, type Caller } from './caller.ts';
 import { forwardTransport } from './forward-transport.ts';
+import { localTransport } from './local-transport.ts';
 import type { ControlMethod, RequestOf, ResponseOf, StreamMethod } from './requests.ts';
 import { timeoutMsOf } from './timeouts.ts';
 import { defaultTimeoutMs, type Target, type Transport } from './transport.ts';
-import { socketTransport } from './socket-transport.ts';
 
 export type UnaryMethod = Exclude<ControlMethod, StreamMethod>;
 
@@ -53,7 +53,7 @@ export async function connectControl(
   timeoutMs?: number,
 ): Promise<ControlClient> {
   const { version, caller = thisAccount() } = own;
-  return connectOver(() => socketTransport(address), { version, caller }, timeoutMs);
+  return connectOver(() => localTransport(address), { version, caller }, timeoutMs);
 }
 
 /** Opens a transport and shakes hands over it. Rejects as `connectControl`. */

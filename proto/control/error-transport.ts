@@ -1,9 +1,10 @@
 // Sends errors over gRPC: the status for any client, and for ours the code and its parameters in the trailers, so
 // that the reader gets the text in their own language.
 
-import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
 import { asSyncerError, errorTable, isErrorCode, SyncerError, type ErrorCode } from '../errors.ts';
 import type { MessageParameters } from '../text/translate.ts';
+import { Metadata, status } from './grpc-parts.ts';
 
 const codeKey = 'syncer-error';
 /** Binary, because header values are ASCII and parameters are any text. */

@@ -1,23 +1,24 @@
-// Sends requests to a daemon with gRPC: over its socket on this machine, or from one replica to another.
+// Sends requests from one daemon to another, with grpc-js.
 
-import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
+import {
+  Client,
+  type ChannelCredentials,
+  type ChannelOptions,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { SyncerError } from '../errors.ts';
-import { grpcTarget, type ControlAddress } from './address.ts';
 import { callerMetadata } from './caller.ts';
-import { defaultTimeoutMs, type Transport } from './transport.ts';
+import { defaultTimeoutMs, largestAnswerBytes, type Transport } from './transport.ts';
 import { fromServiceError } from './error-transport.ts';
-import { operatorEndpoint, type Endpoint } from './operator-access.ts';
-import { probeControl } from './probe.ts';
 
-/** 10,000 rows with long endpoints. */
-const largestAnswerBytes = 64 * 1024 * 1024;
+/** The arguments of a gRPC client. */
+interface Endpoint {
+  readonly target: string;
+  readonly credentials: ChannelCredentials;
+  readonly options?: ChannelOptions;
+}
 
 const asIs = (bytes: Buffer): Buffer => bytes;
-
-/** Rejects with `control.not-running` or `control.refused`. */
-export async function socketTransport(target: ControlAddress): Promise<Transport> {
-  return grpcTransport(await probeEndpoint(target), target.path);
-}
 
 /** Connects with the first request. `address` is for the texts of failures. */
 export function grpcTransport(endpoint: Endpoint, address: string): Transport {
@@ -62,14 +63,4 @@ export function grpcTransport(endpoint: Endpoint, address: string): Transport {
       }
     },
   };
-}
-
-/** Probes first, because the system's own error is clearer than that of a failed HTTP/2 session. */
-async function probeEndpoint(address: ControlAddress): Promise<Endpoint> {
-  const forOperators = address.operators && (await operatorEndpoint(address.operators));
-  if (forOperators !== undefined) return forOperators;
-  const { outcome, path } = await probeControl(address);
-  if (outcome === 'denied') throw new SyncerError('control.refused', { address: path });
-  if (outcome === 'absent') throw new SyncerError('control.not-running', { address: path });
-  return { target: grpcTarget(path), credentials: credentials.createInsecure() };
 }

@@ -5,6 +5,9 @@ import type { Caller } from './caller.ts';
 /** How long a daemon may take for one answer. */
 export const defaultTimeoutMs = 10_000;
 
+/** 10,000 rows with long endpoints. */
+export const largestAnswerBytes = 64 * 1024 * 1024;
+
 /** A managed site. */
 export interface Target {
   readonly site: string;

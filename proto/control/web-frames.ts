@@ -1,7 +1,10 @@
 // The format of gRPC-Web, for answers of the control API over plain HTTP. Each frame has a type byte, a length of
 // four bytes, and a message. The last frame contains the trailers with the result.
 
-import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
+import { SyncerError } from '../errors.ts';
+import { Metadata, status } from './grpc-parts.ts';
+import { largestAnswerBytes } from './transport.ts';
 
 export const webContentType = 'application/grpc-web+proto';
 
@@ -15,12 +18,19 @@ export function messageFrame(message: Buffer): Buffer {
 
 /** Returns the last frame of an answer, with the error if there was one. */
 export function endFrame(failure?: ServiceError): Buffer {
-  const lines = [`grpc-status: ${failure?.code ?? status.OK}`];
-  if (failure !== undefined) lines.push(`grpc-message: ${encodeURIComponent(failure.details)}`);
-  for (const [name, values] of Object.entries(failure?.metadata.toHttp2Headers() ?? {})) {
-    for (const value of [values].flat()) lines.push(`${name}: ${String(value)}`);
-  }
-  return frame(trailersFlag, Buffer.from(`${lines.join('\r\n')}\r\n`));
+  return trailersFrame({
+    'grpc-status': failure?.code ?? status.OK,
+    ...(failure && { 'grpc-message': encodeURIComponent(failure.details) }),
+    ...failure?.metadata.toHttp2Headers(),
+  });
+}
+
+/** Returns the last frame for the trailers of HTTP/2. */
+export function trailersFrame(trailers: Readonly<Record<string, unknown>>): Buffer {
+  const lines = Object.entries(trailers)
+    .filter(([name]) => !name.startsWith(':'))
+    .flatMap(([name, values]) => [values].flat().map((value) => `${name}: ${String(value)}\r\n`));
+  return frame(trailersFlag, Buffer.from(lines.join('')));
 }
 
 /** Returns the first message of a request; `undefined`: there is none. */
@@ -31,10 +41,7 @@ export function firstMessage(body: Buffer): Buffer | undefined {
 }
 
 /** Returns the messages of an answer. Throws the `ServiceError` of its end, or an error where it breaks off. */
-export async function* readMessages(
-  body: AsyncIterable<Uint8Array>,
-  longest: number,
-): AsyncIterable<Buffer> {
+export async function* readMessages(body: AsyncIterable<Uint8Array>): AsyncIterable<Buffer> {
   let rest = Buffer.alloc(0);
   let chunks: Uint8Array[] = [];
   /** Parts are only joined once there are enough bytes, because a large message may come in a thousand parts. */
@@ -46,7 +53,8 @@ export async function* readMessages(
     chunks = [];
     while (rest.length >= headerBytes) {
       const end = headerBytes + rest.readUInt32BE(1);
-      if (end > longest) throw new Error(`a message of ${end} bytes`);
+      if (end > largestAnswerBytes)
+        throw new SyncerError('request.too-large', { limit: largestAnswerBytes });
       needed = end;
       if (rest.length < end) break;
       const content = rest.subarray(headerBytes, end);

@@ -5,8 +5,6 @@ import type { FileRange } from '../gen/syncer/control/v1/upgrade.ts';
 import { compareVersions } from '../versions.ts';
 
 export const product = 'servicecenter-syncer';
-/** The most that one request carries, before compression. */
-export const pieceBytes = 1024 * 1024;
 export const largestFileBytes = 512 * 1024 * 1024;
 
 export const sha256 = z.string().regex(/^[0-9a-f]{64}$/);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SyncerError } from '../errors.ts';
-import { pieceBytes, type Piece, type Program } from './manifest.ts';
-import { sendFiles } from './send.ts';
+import type { Piece, Program } from './manifest.ts';
+import { pieceBytes, sendFiles } from './send.ts';
 
 const sizes = new Map([
   ['node', 2.5 * pieceBytes],

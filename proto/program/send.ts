@@ -4,8 +4,10 @@ import { codeOf, type Site } from '../actions/action.ts';
 import { waitForDaemon, type Waiting } from '../actions/wait.ts';
 import { SyncerError } from '../errors.ts';
 import type { FileRange, MissingFiles } from '../gen/syncer/control/v1/upgrade.ts';
-import { pieceBytes, type Program } from './manifest.ts';
+import type { Program } from './manifest.ts';
 
+/** The most that one request carries, before compression. */
+export const pieceBytes = 1024 * 1024;
 /** After these, the same request may work a moment later. */
 const passing: ReadonlySet<string | undefined> = new Set([
   ...['manage.away', 'manage.interrupted', 'manage.timeout', 'manage.no-daemon'],

@@ -81,7 +81,7 @@ function isFlagOf(key: string, text: string): boolean {
   const typed = text.normalize('NFKC').toLowerCase().trim();
   const dashed = /^\p{Pd}+([\w-]+)/u.exec(typed)?.[1];
   const name = (dashed ?? typed.replaceAll(/^syncer_|=.*/g, '')).replaceAll(/[\s_]+/g, '-');
-  if (flagsByKey[key]?.includes(name) === true) return true;
+  if (flagsByKey[key]?.names.includes(name) === true) return true;
   // Without any dash, these are ordinary words such as “registry”.
   return /\p{Pd}/u.test(typed) && goSyncerFlags.some((old) => old.key === key && old.flag === name);
 }

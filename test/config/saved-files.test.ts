@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readConfigText } from '../../daemon/config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { describeProblem } from '../../daemon/config/problems.ts';
 import { readPem } from '../../daemon/support/pem-file.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';

@@ -165,7 +165,7 @@ it('finds settings by label, key or help, the best first', () => {
 it.each(locales)('finds each setting first by its flag, however that is typed, in %s', (locale) => {
   const t = createTranslator(locale);
   const first = (text: string) => findSettings(text, t, { isDesktop: true })[0]?.route.query.key;
-  for (const [key, flags] of Object.entries(flagsByKey)) {
+  for (const [key, { names: flags }] of Object.entries(flagsByKey)) {
     const texts = flags.flatMap((flag) => [
       flag,
       flag.replaceAll('-', ' '),

@@ -9,7 +9,7 @@ import { parseAllDocuments } from 'yaml';
 import { application } from '../../build/package/headless/image.ts';
 import { loadCommands } from '../../daemon/cli/commands.ts';
 import type { CommandSpec } from '../../daemon/cli/command.ts';
-import { configOptions } from '../../daemon/cli/config-options.ts';
+import { configOptions } from '../../daemon/cli/config/flags.ts';
 import { loadConfig } from '../../daemon/config/load.ts';
 import { thisMachine } from '../../daemon/config/machine.ts';
 

@@ -8,7 +8,7 @@ import type { ConfigInput } from '../../daemon/config/input.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { shareRules } from '../../daemon/ha/site-rules.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
-import { readConfigText } from '../../daemon/config/machine.ts';
+import { readConfigText } from '../../proto/system/read-config-text.ts';
 import type { ConfigResult } from '../../daemon/config/live/types.ts';
 import { rulesConditions } from '../../daemon/monitor/health/rules-conditions.ts';
 import type { Rule } from '../../daemon/model/rules.ts';

@@ -3,7 +3,7 @@
 import * as oidc from 'openid-client';
 import { fetch, type RequestInit } from 'undici';
 import { SyncerError } from '../../../proto/errors.ts';
-import { readConfigText } from '../../config/machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import type { Clock } from '../../support/clock.ts';
 import { internetAgent } from '../../support/proxy/internet-agent.ts';
 import { readPem } from '../../support/pem-file.ts';

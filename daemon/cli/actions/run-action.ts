@@ -9,12 +9,11 @@ import {
   planAt,
   type Planned,
 } from '../../../proto/actions/run.ts';
-import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { ManagedSite } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { ActionOf, CommandSpec, OptionValues } from '../command.ts';
 import { isConfirmed } from '../confirm.ts';
-import { fetchManagedSites } from '../fleet/targets.ts';
+import { fetchManagedSites, loadDaemonOf } from '../fleet/targets.ts';
 import type { Session } from '../session.ts';
 import type { ActionCommand } from './action-command.ts';
 import { wrap } from '../width.ts';
@@ -85,7 +84,7 @@ export async function connectedSite(session: Session): Promise<Site> {
 /** Returns the site of a session. Only a manager reaches all its syncers. */
 export async function siteFor(session: Session, managed: readonly ManagedSite[]): Promise<Site> {
   const { io, target } = session;
-  const daemonOf = ({ link, version }: Session) => contractHandlers(link, version);
+  const daemonOf = await loadDaemonOf();
   const replicas: Replicas | undefined = target && {
     daemonOf: (node) => daemonOf(session.at({ ...target, node })),
     trusted: managed.find(({ name }) => name === target.site)?.trustedSyncers ?? [],

@@ -1,7 +1,6 @@
 // `syncer calls`: shows calls through the pool, and edits the rules by which two sites agree on them.
 
 import { changeCalls, type End } from '../../../proto/actions/calls.ts';
-import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import { exitCodes } from '../../../proto/errors.ts';
 import { actionCommand } from '../actions/action-command.ts';
 import { atOneSite } from '../actions/run-action.ts';
@@ -15,7 +14,7 @@ import {
 import { printCondition } from '../status-view.ts';
 import { having } from '../../../proto/status/conditions.ts';
 import { printCalls, printCallsPlan } from './view.ts';
-import { siteOf } from '../fleet/targets.ts';
+import { loadDaemonOf, siteOf } from '../fleet/targets.ts';
 
 const statusCommand: CommandSpec = {
   name: 'status',
@@ -55,10 +54,7 @@ function changeCommand(
       const change = { action, site, services, serve, all: given.all === true };
       const isManager = given.allow === true && site === (await siteOf(session.at(undefined)));
       const called = session.at(isManager ? undefined : { site });
-      const consent =
-        given.allow === true
-          ? { daemon: contractHandlers(called.link, called.version) }
-          : undefined;
+      const consent = given.allow === true ? { daemon: (await loadDaemonOf())(called) } : undefined;
       const bothJson = ({ here, there }: { here: End; there?: End | undefined }) => ({
         ...asJson(here),
         allowed: there && asJson(there),

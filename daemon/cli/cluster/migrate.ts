@@ -5,7 +5,7 @@ import { exitCodes } from '../../../proto/errors.ts';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
 import type { CommandSpec } from '../command.ts';
-import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
+import { configOptions } from '../config/flags.ts';
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
 
@@ -26,11 +26,12 @@ export const migrateCommand: CommandSpec = {
   ownDataDir: true,
   exits: ['config', 'notFound', 'temporary', 'io'],
   async run(session, [target = ''], options) {
+    // Loaded here, so that `replicas status` starts without the schema, etcd and the stores.
+    const { configInput, loadFrom, orOfService } = await import('../config-options.ts');
     const given = orOfService(options, session.io);
     const loaded = loadFrom(given, session.io);
     const { config, problems } = loaded;
     if (config === undefined) throw refused(session, problems);
-    // Loaded here, so that the other commands start without etcd's and SQLite's parts.
     const { openMigrationStores: migrationPlaces } = await import('../../ha/migrate/stores.ts');
     const { migrateMapping } = await import('../../ha/migrate/migration.ts');
     const { t } = session;

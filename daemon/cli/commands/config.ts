@@ -18,7 +18,8 @@ import {
 } from '../../config/problems.ts';
 import type { ConfigView } from '../../config/live/types.ts';
 import type { CommandSpec } from '../command.ts';
-import { configInput, configOptions, loadFrom } from '../config-options.ts';
+import { configInput, loadFrom } from '../config-options.ts';
+import { configOptions } from '../config/flags.ts';
 import { problemsJson, printNotices, printConfigProblems, refused } from '../problem-list.ts';
 import { runningConfig, runningValue, errorsFrom, type RunningConfig } from '../running-config.ts';
 import { rulesNotes } from '../rules-notes.ts';

@@ -3,7 +3,8 @@
 import { flushCompileCache } from 'node:module';
 import { exitCodes } from '../../../proto/errors.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
-import { configInput, configOptions, loadFrom } from '../config-options.ts';
+import { configInput, loadFrom } from '../config-options.ts';
+import { configOptions } from '../config/flags.ts';
 import { outputClosed } from '../io.ts';
 import { problemsJson, printNotices, printConfigProblems } from '../problem-list.ts';
 import { serviceNotices } from '../service-notice.ts';

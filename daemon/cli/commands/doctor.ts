@@ -6,10 +6,9 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { renderText } from '../../../proto/status/health.ts';
 import type { DiagnosticResult } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { CommandSpec, OptionValues } from '../command.ts';
-import { configInput, configOptions, loadFrom, orOfService } from '../config-options.ts';
+import { configOptions } from '../config/flags.ts';
 import { refused } from '../problem-list.ts';
 import type { Session } from '../session.ts';
-import { configFileOf } from '../../config/load.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { markOf } from '../style.ts';
 
@@ -63,10 +62,12 @@ export async function localResults(
   checks: readonly string[],
   options: OptionValues,
 ): Promise<AsyncIterable<DiagnosticResult>> {
+  // Loaded here, because a daemon usually runs the checks.
+  const { configInput, loadFrom, orOfService } = await import('../config-options.ts');
+  const { configFileOf } = await import('../../config/load.ts');
   const given = orOfService(options, session.io);
   const { config, problems, entries } = loadFrom(given, session.io);
   if (config === undefined) throw refused(session, problems);
-  // Loaded here, so that the other commands start without the daemon's parts.
   const { runChecks } = await import('../../monitor/diagnostics/run-checks.ts');
   const { createCheckContext } = await import('../../monitor/diagnostics/context.ts');
   const set = entries.filter(({ source }) => !['default', 'derived'].includes(source.kind));

@@ -139,7 +139,7 @@ export const expelCommand: CommandSpec = {
   options: [{ flags: '--keep-copies', about: 'cli.option.keep-copies' }, yesOption, dryRunOption],
   retiredFlags: ['--remove-copies'],
   exits: ['notFound', 'permission'],
-  ...atOneSite((session, [site = ''], options) => {
+  ...atOneSite(async (session, [site = ''], options) => {
     const removeCopies = options.keepCopies !== true;
     const lossesOf = (services: Copies = []) =>
       (removeCopies ? services : []).map(({ key, copies: count }) => ({
@@ -148,7 +148,7 @@ export const expelCommand: CommandSpec = {
         count,
       }));
     return actionCommand({
-      action: expel(site, removeCopies, fleetOf(session)),
+      action: expel(site, removeCopies, await fleetOf(session)),
       planJson: (plan, dryRun) => ({
         site,
         ...(dryRun ? { dryRun } : { done: false }),

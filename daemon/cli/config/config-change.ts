@@ -22,7 +22,8 @@ import {
   type OptionSpec,
   type OptionValues,
 } from '../command.ts';
-import { configInput, configOptions } from '../config-options.ts';
+import { configInput } from '../config-options.ts';
+import { configOptions } from './flags.ts';
 import { printLosses } from '../losses.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { printValues, warnOfMissing } from '../recorded-change.ts';

@@ -8,7 +8,7 @@ import { configOf, loadChecked } from '../../app/load-checked.ts';
 import { runDaemon } from '../../app/run-daemon.ts';
 import type { SyncerAddresses } from '../../app/syncer.ts';
 import type { ConfigInput } from '../../config/input.ts';
-import { readConfigText } from '../../config/machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import { startLabRegistry, type LabRegistry } from '../../lab/lab.ts';
 import { readAddress } from '../../support/address.ts';
 import { systemClock } from '../../support/clock.ts';

@@ -2,8 +2,6 @@
 
 import type { Daemon } from '../../../proto/actions/action.ts';
 import type { InviteResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { checkPublicKey } from '../../../proto/program/keys.ts';
-import { ServerFile } from '../../../proto/program/server-file.ts';
 import {
   installLine,
   offerInstaller,
@@ -27,6 +25,9 @@ type LineOf = (
 
 /** Checks `lineOptions` before any invitation is made. */
 export async function lineMaker(session: Session, options: OptionValues): Promise<LineOf> {
+  // Loaded here, because the lists of sites and replicas need no schemas.
+  const { checkPublicKey } = await import('../../../proto/program/keys.ts');
+  const { ServerFile } = await import('../../../proto/program/server-file.ts');
   const [file, key] = [textOption(options, 'program'), textOption(options, 'upgradeKey')];
   const upgradeKey = key === undefined ? '' : checkPublicKey('--upgrade-key', key);
   const program = file === undefined ? undefined : await ServerFile.open(file);

@@ -33,10 +33,10 @@ export const removeCommand: CommandSpec = {
   examples: ['syncer sites remove lab-3 --dry-run', 'syncer sites remove lab-3'],
   options: [yesOption, dryRunOption],
   exits: ['notFound', 'permission', 'failure'],
-  ...atOneSite((session, [site = '']) => {
+  ...atOneSite(async (session, [site = '']) => {
     refuseAt(session);
     return actionCommand({
-      action: removeMachine(site, fleetOf(session)),
+      action: removeMachine(site, await fleetOf(session)),
       planJson: ({ members, withdrawn, edges, copies }) => ({
         site,
         done: members.length === 0 && copies.sites.every(({ services }) => services.length === 0),
@@ -117,7 +117,7 @@ export const replaceCommand: CommandSpec = {
           if (keys !== undefined) session.paragraph(t('remote.withheld', { keys }));
         },
       });
-    const fleet = fleetOf(session);
+    const fleet = await fleetOf(session);
     if (node !== undefined)
       return withLine(replaceReplica(wish, node, fleet), ({ via }) => ({ via }));
     return withLine(replaceMachine(wish, fleet), (plan) => {

@@ -1,10 +1,10 @@
 // Which sites `--at` means.
 
 import type { Fleet } from '../../../proto/actions/fleet.ts';
-import { contractHandlers } from '../../../proto/control/contract-handlers.ts';
 import type { Target } from '../../../proto/control/transport.ts';
 import { wrongArgument } from '../../../proto/errors.ts';
 import type { ManagedSite, ManagedSites } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { DaemonHandlers } from '../../../proto/ipc/contract.ts';
 import type { Session } from '../session.ts';
 
 /** Reads `lab-1,lab-2`, `hub/node-2` and `all`. An unset variable in a script must not mean this machine. */
@@ -37,10 +37,17 @@ export async function fetchManagement(session: Session): Promise<Omit<ManagedSit
   return { sites: [] };
 }
 
+/** Returns a function that gives the daemon of a session as actions use it. Loaded here, because commands that read need no schemas. */
+export async function loadDaemonOf(): Promise<(session: Session) => DaemonHandlers> {
+  const { contractHandlers } = await import('../../../proto/control/contract-handlers.ts');
+  return ({ link, version }) => contractHandlers(link, version);
+}
+
 /** All sites as this machine reaches them, whichever one `--at` names. */
-export function fleetOf(session: Session): Fleet {
+export async function fleetOf(session: Session): Promise<Fleet> {
+  const daemonOf = await loadDaemonOf();
   return {
-    daemonAt: (target) => contractHandlers(session.at(target).link, session.version),
+    daemonAt: (target) => daemonOf(session.at(target)),
     managed: () => fetchManagedSites(session.at(undefined)),
   };
 }

@@ -15,7 +15,7 @@ import {
 } from '../../store/data-dir/dismissed.ts';
 import { keysFile } from '../../upgrade/installation.ts';
 import { repeatedOption, textOption, type CommandSpec, type OptionValues } from '../command.ts';
-import { configOptions } from '../config-options.ts';
+import { configOptions } from '../config/flags.ts';
 import { durationFrom } from '../duration.ts';
 import type { Session } from '../session.ts';
 import { readEnrolment, readSettings } from './answers.ts';

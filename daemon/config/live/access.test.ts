@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { loadConfig } from '../load.ts';
-import { readConfigText } from '../machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import { describeProblem } from '../problems.ts';
 import type { Config } from '../schema.ts';
 import { createSealing, type Sealing } from '../sealing.ts';

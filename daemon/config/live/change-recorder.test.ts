@@ -12,7 +12,7 @@ import type { AuditEntry } from '../../store/ports.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { inventoryOf, subjectAt } from '../../sync/views/rule-inventory.fixture.ts';
 import { loadConfig } from '../load.ts';
-import { readConfigText } from '../machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import { rulesOf } from '../rule-values.ts';
 import { createConfigAccess } from './access.ts';
 import { openRules } from './active-rules.ts';

@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { because } from '../../model/reason.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { loadConfig } from '../load.ts';
-import { readConfigText } from '../machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import { createConfigAccess } from './access.ts';
 import { ConfigFile } from './file.ts';
 import { Trials } from './trials.ts';

@@ -1,18 +1,22 @@
 // Opens SQLite files with better-sqlite3, or with Node's own SQLite where its binary does not load. On Linux that binary
 // needs glibc 2.34, and Node only 2.28. Both write the same format, and respect each other's locks.
 
-import Sqlite from 'better-sqlite3';
+import { createRequire } from 'node:module';
+import type BetterSqlite from 'better-sqlite3';
 import { hasNodeSqlite, nodeSqliteCode, openNodeSqlite } from './node-sqlite.ts';
 import type { Database, OpenSettings } from './database.ts';
 
 export type { Database };
 
+/** Loaded on first use, because many commands open no file. */
+let Sqlite: typeof BetterSqlite | undefined;
 let library: 'better-sqlite3' | 'node:sqlite' | undefined;
 
 /** Returns the library that opens files on this system. */
 export function sqliteLibrary(): NonNullable<typeof library> {
   if (library !== undefined) return library;
   try {
+    Sqlite = createRequire(import.meta.url)('better-sqlite3') as typeof BetterSqlite;
     new Sqlite(':memory:').close();
     library = 'better-sqlite3';
   } catch (thrown) {
@@ -25,7 +29,8 @@ export function sqliteLibrary(): NonNullable<typeof library> {
 }
 
 export function openSqlite(file: string, settings: OpenSettings): Database {
-  if (sqliteLibrary() === 'node:sqlite') return openNodeSqlite(file, settings);
+  if (sqliteLibrary() === 'node:sqlite' || Sqlite === undefined)
+    return openNodeSqlite(file, settings);
   const { readOnly = false, timeoutMs } = settings;
   const database = new Sqlite(file, { readonly: readOnly, timeout: timeoutMs });
   return {
@@ -48,7 +53,7 @@ export function syncFully(database: Database): void {
 
 /** Returns the primary result code (`SQLITE_IOERR` for `SQLITE_IOERR_WRITE`), or `undefined` for other errors. */
 export function sqliteCode(thrown: unknown): string | undefined {
-  return thrown instanceof Sqlite.SqliteError
+  return Sqlite !== undefined && thrown instanceof Sqlite.SqliteError
     ? /^SQLITE_[A-Z]+/.exec(thrown.code)?.[0]
     : nodeSqliteCode(thrown);
 }

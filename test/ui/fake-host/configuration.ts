@@ -12,7 +12,7 @@ import type {
   ConfigObserver,
 } from '../../../daemon/config/live/types.ts';
 import { loadConfig } from '../../../daemon/config/load.ts';
-import { readConfigText } from '../../../daemon/config/machine.ts';
+import { readConfigText } from '../../../proto/system/read-config-text.ts';
 import { configOf } from '../../../daemon/app/load-checked.ts';
 import { rulesOf } from '../../../daemon/config/rule-values.ts';
 import type { Rules } from '../../../daemon/model/rules.ts';
