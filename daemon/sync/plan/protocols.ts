@@ -16,6 +16,8 @@ export const dubbo = 'dubbo';
 // Shared, because each copy keeps its list.
 const none: readonly string[] = [];
 const onlyHttp: readonly string[] = [http];
+/** The instances of a service come one after the other, and mostly speak the same. */
+let latest = none;
 
 /**
  * Returns the protocol of the main endpoint, then those of the others. It is empty if the instance fits in anywhere: `tcp`
@@ -31,7 +33,9 @@ export function protocolsOf(
   if (main === undefined || main.scheme === 'tcp') return none;
   if (main.overHttp && endpoints.length === 1) return onlyHttp;
   const all = [main, ...endpoints.flatMap((endpoint) => endpointPartsOf(endpoint) ?? [])];
-  return [...new Set(all.map(protocolAt))];
+  const protocols = [...new Set(all.map(protocolAt))];
+  if (protocols.join() !== latest.join()) latest = protocols;
+  return latest;
 }
 
 function protocolAt({ scheme, overHttp }: EndpointParts): string {

@@ -19,7 +19,7 @@ import { decodeInstance, registeredIn } from './wire.ts';
 const itemsPerFind = 1_000;
 /** Limits how long the process is blocked while it parses an answer. */
 const instancesPerAnswer = 4_000;
-/** The size assumed for a name that was never read. */
+/** The least size assumed for a name that was never read. */
 const unknownSize = 40;
 /** No lease is shorter (§5). */
 const minLeaseSeconds = 2;
@@ -48,6 +48,8 @@ export class NameFinder {
   readonly #cache: CacheView;
   /** Services in which an application has registered the first instance. */
   #opened: string[] = [];
+  /** What this read has received, from which the size of the other names is estimated. */
+  readonly #received = { names: 0, instances: 0 };
 
   constructor(options: NameFinderOptions) {
     this.#options = options;
@@ -105,6 +107,8 @@ export class NameFinder {
     name.isUnknown = false;
     if (item.kind === 'updated' && item.rev !== name.rev) {
       name.rev = noRevision;
+      this.#received.names += 1;
+      this.#received.instances += item.instances.length;
       const instances = decoded(() => item.instances.map(decodeInstance));
       if (!instances.ok) return instances.error;
       if (this.#emit(name, instances.value, item.instances, requestedMs)) name.rev = item.rev;
@@ -185,6 +189,9 @@ export class NameFinder {
       isFirst = false;
     }
     const others = names.filter(({ rev }) => rev === noRevision);
-    yield* inBatches(others, instancesPerAnswer, (name) => Math.max(unknownSize, sizeOf(name)));
+    const meanSize = (): number => this.#received.instances / (this.#received.names || 1);
+    yield* inBatches(others, instancesPerAnswer, (name) =>
+      Math.max(unknownSize, this.#options.informer.synced ? 0 : meanSize(), sizeOf(name)),
+    );
   }
 }

@@ -6,6 +6,16 @@ describe('the source of a large registry', () => {
   const isOf = (service: string) => (change: RegistryChange) =>
     change.instances.some(({ serviceId }) => serviceId === service);
 
+  it('asks for fewer names at a time once the first answer has shown how large they are', async () => {
+    const scene = new Scene(200);
+    for (const service of scene.instances.keys()) {
+      scene.change(service, { ids: Array.from({ length: 100 }, (_, at) => `${service}-${at}`) });
+    }
+    await scene.clock.advanceAsync(1_000);
+    expect(scene.finds.slice(0, 4)).toEqual([100, 40, 40, 20]);
+    await scene.stop();
+  });
+
   it('notices repeated changes at once, and all others within a poll', async () => {
     const scene = new Scene(1_200);
     await scene.settle();
