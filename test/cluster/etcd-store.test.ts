@@ -7,12 +7,13 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createEtcdClient, type EtcdClient } from '../../daemon/support/etcd/client.ts';
 import type { EtcdMember } from '../../daemon/ha/etcd-member/member.ts';
-import type { EtcdKv } from '../../daemon/support/etcd/kv.ts';
+import type { EtcdEntry, EtcdKv } from '../../daemon/support/etcd/kv.ts';
 import { factsKey, originalKey } from '../../daemon/store/etcd/mapping.ts';
 import { readMappings } from '../../daemon/store/etcd/mapping-snapshot.ts';
 import { createEtcdStore, type EtcdStore } from '../../daemon/store/etcd/store.ts';
 import type { Mapping } from '../../daemon/store/ports.ts';
 import { openSqliteStore } from '../../daemon/store/sqlite/store.ts';
+import { stateKeys } from '../../daemon/store/state-keys.ts';
 import { describeStoreContract, sampleMapping } from '../../daemon/store/store-contract.fixture.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
@@ -45,8 +46,9 @@ function within(space: string): EtcdKv {
   });
   return {
     get: (key) => client.get(space + key),
-    read: async (prefix, what) => {
-      const { entries, revision } = await client.read(space + prefix, what);
+    read: async (prefix, what, take) => {
+      const pages = take && ((page: readonly EtcdEntry[]) => take(page.map(strip)));
+      const { entries, revision } = await client.read(space + prefix, what, pages);
       return { entries: entries.map(strip), revision };
     },
     commit: (guards, writes) =>
@@ -119,6 +121,46 @@ it('keeps and reports a value that is not a mapping', async () => {
   expect((await etcd.get(key)).entry).toBeDefined();
   await store.close();
 });
+
+it('stores a mapping of several pages as they arrive, and lists again if it stops halfway', async () => {
+  const etcd = within('/pages');
+  const leader = await open(directory(), etcd);
+  leader.lead(guard);
+  const mappings = Array.from({ length: 5_100 }, (_, number) => sampleMapping(number));
+  for (const mapping of mappings) leader.putMapping(mapping);
+  expect(await leader.flushed(60_000)).toBe(true);
+  await leader.close();
+
+  // The cache is of another etcd, which ours overtakes while the replica is stopped.
+  const own = directory();
+  const sqlite = await openSqliteStore({ directory: own }, context);
+  sqlite.putState(stateKeys.mappingRevision, String((await etcd.get('/nothing')).revision + 1));
+  sqlite.putMapping(sampleMapping(9_000));
+  sqlite.putMapping({ ...sampleMapping(999), hash: 1 });
+  const stopped = await createEtcdStore(sqlite, context);
+  const firstPage = Promise.withResolvers<void>();
+  stopped.attach({
+    ...etcd,
+    read: (prefix, what, take) =>
+      etcd.read(prefix, what, async (page) => {
+        await take?.(page);
+        firstPage.resolve();
+        await new Promise(() => undefined);
+      }),
+  });
+  await firstPage.promise;
+  expect((await sqlite.loadMappings()).length).toBeGreaterThanOrEqual(5_000);
+  await stopped.close();
+  await etcd.commit([], [{ type: 'put', key: '/elsewhere', value: '' }]);
+
+  const store = await open(own, etcd);
+  await poll(() => (store.mapping.state === 'following' ? true : undefined), 60_000);
+  const byKey = (all: readonly Mapping[]) => new Map(all.map((one) => [factsKey(one), one]));
+  expect(Object.fromEntries(byKey(await store.loadMappings()))).toEqual(
+    Object.fromEntries(byKey(mappings)),
+  );
+  await store.close();
+}, 120_000);
 
 it('gives a late follower no revision before its changes', async () => {
   const etcd = within('/behind');

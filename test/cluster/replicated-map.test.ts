@@ -5,6 +5,8 @@ import {
   ReplicatedMap,
   type ReplicatedMapOptions,
 } from '../../daemon/store/etcd/replicated-map.ts';
+import { readSnapshot } from '../../daemon/store/etcd/snapshot.ts';
+import type { EtcdKv } from '../../daemon/support/etcd/kv.ts';
 import { sleep } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
@@ -26,6 +28,7 @@ async function put(key: string, value: string): Promise<void> {
   await clock.advanceAsync(10);
 }
 
+const decode = (_key: string, value: Uint8Array): string => Buffer.from(value).toString();
 const emptyDisk = () => ({ values: new Map<string, string>(), revision: 0 });
 
 describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
@@ -39,6 +42,12 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
       revision: disk.revision,
       save: (revision: number) => void (disk.revision = revision),
     };
+    const list = async (from: EtcdKv) => {
+      const snapshot = await readSnapshot(from, 'p/', decode);
+      values.clear();
+      for (const [key, { value }] of snapshot.entries) values.set(key, value);
+      return snapshot;
+    };
     const map = new ReplicatedMap<string>(
       {
         noun: 'a value',
@@ -47,13 +56,10 @@ describe.each(['in memory', 'on disk'])('a replicated map %s', (where) => {
         leaderOnly: true,
         codec: {
           encode: encodeWith((value) => value),
-          decode: (_key, value) => Buffer.from(value).toString(),
+          decode,
           equals: (one, other) => one === other,
         },
-        cache:
-          where === 'in memory'
-            ? { values, set }
-            : { load: async () => new Map(values), set, checkpoint },
+        cache: where === 'in memory' ? { values, set } : { list, set, checkpoint },
         ...options,
       },
       { clock, random: seededRandom(1), logger: silentLogger },

@@ -1,10 +1,10 @@
 // What one replica knows of a replicated map. It merges three sources, which may arrive in any order: lists, the watch,
 // and the answers to its own transactions. For each key, the newest revision wins.
 
-import type { EtcdChange } from '../../support/etcd/kv.ts';
+import type { EtcdChange, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Write } from './pending-writes.ts';
-import type { Checkpoint } from './prefix-watcher.ts';
-import type { Snapshot, UnreadableValue, Versioned } from './snapshot.ts';
+import type { Checkpoint, List } from './prefix-watcher.ts';
+import type { Listed, Snapshot, UnreadableValue, Versioned } from './snapshot.ts';
 
 /** The copy in SQLite, which serves a replica that starts without etcd. */
 export type MapCache<V> = MemoryCache<V> | DiskCache<V>;
@@ -25,13 +25,16 @@ interface MemoryCache<V> extends Cache<V> {
  * old value if the write is dropped.
  */
 interface DiskCache<V> extends Cache<V> {
-  load(): Promise<ReadonlyMap<string, V>>;
+  /** Reads the prefix, and makes the cache equal to it. Changes nothing once `isCurrent` returns false. */
+  list(etcd: EtcdKv, isCurrent: () => boolean): Promise<Listed>;
   readonly checkpoint: Checkpoint;
 }
 
 export interface MapChange<V> extends Write<V> {
   readonly previous: V | undefined;
 }
+
+type Commit<V> = readonly [writes: readonly Write<V>[], revision: number];
 
 interface Dependencies<V> {
   readonly prefix: string;
@@ -50,6 +53,8 @@ export class LocalCopy<V> {
   readonly #unreported = new Map<number, readonly Write<V>[]>();
   readonly #unreadable = new Set<string>();
   readonly #changes: MapChange<V>[] = [];
+  /** Our transactions since a list into a `DiskCache` began, whose pages would overwrite them. */
+  #deferred: Commit<V>[] | undefined;
 
   constructor(dependencies: Dependencies<V>) {
     const { cache } = dependencies;
@@ -83,24 +88,41 @@ export class LocalCopy<V> {
     if (this.#values !== undefined) this.#update(key, this.#committed.get(key)?.value);
   }
 
-  /** Reads a snapshot, and returns the function that makes this copy equal to it. */
+  /** Reads a snapshot, and returns the function that makes the values in memory equal to it. */
   async prepareReplace(
     read: () => Promise<Snapshot<V>>,
   ): Promise<readonly [Snapshot<V>, () => void]> {
     // The snapshot will contain these transactions, unless it is of another etcd, where their revisions mean nothing.
     const earlier = [...this.#unreported.keys()];
     const snapshot = await read();
-    const { cache } = this.#dependencies;
-    const loaded = 'load' in cache ? await cache.load() : new Map<string, V>();
     const replace = (): void => {
       for (const revision of earlier) this.#unreported.delete(revision);
-      this.#replace(snapshot, this.#values ?? loaded);
+      this.#replace(snapshot);
     };
     return [snapshot, replace];
   }
 
+  /** Lets a `DiskCache` read the prefix. Our transactions wait until such a list is applied. */
+  async prepareOnDisk(list: () => Promise<Listed>): Promise<List> {
+    // The list will contain all earlier transactions, unless it is of another etcd.
+    this.#unreported.clear();
+    this.#committed.clear();
+    const deferred: Commit<V>[] = (this.#deferred = []);
+    const { revision, unreadable } = await list();
+    const apply = (): void => {
+      this.#deferred = undefined;
+      this.#setUnreadable(unreadable);
+      for (const [writes, own] of deferred) if (own > revision) this.applyCommit(writes, own);
+    };
+    return { revision, apply };
+  }
+
   /** Applies a transaction of ours ahead of the watch, so that a reader finds it as soon as it is committed. */
   applyCommit(writes: readonly Write<V>[], revision: number): void {
+    if (this.#deferred !== undefined) {
+      this.#deferred.push([writes, revision]);
+      return;
+    }
     // A transaction that only deletes missing keys gets the revision of the one before.
     this.#unreported.set(revision, this.#unreported.get(revision)?.concat(writes) ?? writes);
     for (const { key, value } of writes) {
@@ -131,7 +153,7 @@ export class LocalCopy<V> {
     this.#forgetReported(revision);
   }
 
-  #replace(snapshot: Snapshot<V>, cached: ReadonlyMap<string, V>): void {
+  #replace(snapshot: Snapshot<V>): void {
     this.#forgetReported(snapshot.revision);
     const newer = new Map<string, Versioned<V | undefined>>();
     for (const writes of this.#unreported.values()) {
@@ -142,13 +164,17 @@ export class LocalCopy<V> {
     }
     const entries: Map<string, Versioned<V | undefined>> = snapshot.entries;
     for (const [key, entry] of newer) entries.set(key, entry);
-    this.#committed = this.#values === undefined ? newer : entries;
-    this.#unreadable.clear();
-    for (const value of snapshot.unreadable) this.#reject(value);
-    for (const key of cached.keys()) if (!entries.has(key)) this.#update(key, undefined);
-    for (const [key, { value }] of entries) {
-      if (!this.#isSame(cached.get(key), value)) this.#update(key, value);
+    this.#committed = entries;
+    this.#setUnreadable(snapshot.unreadable);
+    for (const key of this.#values?.keys() ?? []) {
+      if (!entries.has(key)) this.#update(key, undefined);
     }
+    for (const [key, { value }] of entries) this.#update(key, value);
+  }
+
+  #setUnreadable(values: readonly UnreadableValue[]): void {
+    this.#unreadable.clear();
+    for (const value of values) this.#reject(value);
   }
 
   #forgetReported(upToRevision: number): void {

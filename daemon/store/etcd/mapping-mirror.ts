@@ -5,10 +5,11 @@ import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Mapping, Store } from '../ports.ts';
 import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { mappingDifference } from './mapping-difference.ts';
-import { readMappings, readMappingSnapshot } from './mapping-snapshot.ts';
+import { listMappings, readMappings } from './mapping-snapshot.ts';
 import { factsKey, originalKey, originalPrefix, toWrite } from './mapping.ts';
 import { PrefixWatcher } from './prefix-watcher.ts';
 import { ReplicatedMap } from './replicated-map.ts';
+import type { Listed } from './snapshot.ts';
 import { mappingMapOptions, withOverrides } from './store.ts';
 
 export class MappingMirror {
@@ -121,39 +122,16 @@ export class MappingMirror {
 
   #startWriting(): void {
     if (!this.#isVerified || this.#lock === undefined || this.#map !== undefined) return;
-    let cached: readonly Mapping[] = [];
-    let originals = new Set<string>();
     const map: ReplicatedMap<Mapping> = new ReplicatedMap<Mapping>(
       {
         ...mappingMapOptions,
-        async read(etcd) {
-          originals = new Set(
-            (await etcd.read(originalPrefix, 'keys')).entries.map(({ key }) => key),
-          );
-          return readMappingSnapshot(etcd);
-        },
         // Nothing that etcd reports changes the cache.
         cache: {
-          load: async () => {
-            cached = await this.#sqlite.loadMappings();
-            return new Map();
-          },
+          list: (etcd, isCurrent) => this.#compare(map, etcd, isCurrent),
           set: (key, value) => {
             if (value === undefined && !map.pending.has(key)) this.#isDamaged = true;
           },
           checkpoint: { revision: 0, save: () => undefined },
-        },
-        beforeReplace: ({ entries }) => {
-          const inEtcd = Array.from(entries.values(), ({ value }) => value);
-          const { changes } = mappingDifference(cached, inEtcd);
-          for (const each of changes)
-            if ('delete' in each) this.#deleted.add(originalKey(each.delete));
-          const halves = cached.filter((each) => !originals.has(originalKey(each)));
-          const writes = [...changes, ...halves.map((put) => ({ put }))].map(toWrite);
-          cached = [];
-          originals.clear();
-          // The map sends nothing while it lists, so each change since `load` is still pending.
-          for (const { key, value } of writes) if (!map.pending.has(key)) map.write(key, value);
         },
       },
       this.#context,
@@ -163,6 +141,30 @@ export class MappingMirror {
     map.attach(this.#lock.etcd);
     this.#originals = this.#watchOriginals();
     this.#originals.attach(this.#lock.etcd);
+  }
+
+  /** Queues the writes that make etcd equal to the cache. */
+  async #compare(
+    map: ReplicatedMap<Mapping>,
+    etcd: EtcdKv,
+    isCurrent: () => boolean,
+  ): Promise<Listed> {
+    const originals = new Set(
+      (await etcd.read(originalPrefix, 'keys')).entries.map(({ key }) => key),
+    );
+    const inEtcd: Mapping[] = [];
+    const listed = await listMappings(etcd, (page) => {
+      for (const mapping of page.values()) inEtcd.push(mapping);
+    });
+    const cached = await this.#sqlite.loadMappings();
+    if (!isCurrent()) return listed;
+    const { changes } = mappingDifference(cached, inEtcd);
+    for (const each of changes) if ('delete' in each) this.#deleted.add(originalKey(each.delete));
+    const halves = cached.filter((each) => !originals.has(originalKey(each)));
+    const writes = [...changes, ...halves.map((put) => ({ put }))].map(toWrite);
+    // The map sends nothing while it lists, so each change since `loadMappings` is still pending.
+    for (const { key, value } of writes) if (!map.pending.has(key)) map.write(key, value);
+    return listed;
   }
 
   #watchOriginals(): PrefixWatcher {

@@ -15,8 +15,13 @@ export const ownPrefix = '/servicecenter-syncer/v1/';
 export const factsPrefix = `${ownPrefix}mappings/`;
 
 /** Returns the original's key. It has no service, so two instances with the same id share it, and the last one wins. */
-export function originalKey({ cluster, originInstanceId }: MappingKey): string {
-  return `${originalPrefix}${cluster.toWellFormed()}/${originInstanceId.toWellFormed()}`;
+export function originalKey(key: MappingKey): string {
+  return originalPrefix + originalSuffix(key);
+}
+
+/** Returns the original's key without its prefix. Unlike a template, `join` makes a text that refers to no others. */
+export function originalSuffix({ cluster, originInstanceId }: MappingKey): string {
+  return [cluster.toWellFormed(), originInstanceId.toWellFormed()].join('/');
 }
 
 export function factsKey({ cluster, originServiceId, originInstanceId }: MappingKey): string {

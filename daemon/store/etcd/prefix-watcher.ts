@@ -33,9 +33,14 @@ export interface Checkpoint {
   save(revision: number): void;
 }
 
+export interface List {
+  readonly revision: number;
+  apply(): void;
+}
+
 interface WatchHandler {
-  /** Reads the prefix. `apply` is not called if a later list has begun meanwhile. */
-  list(etcd: EtcdKv): Promise<{ readonly revision: number; apply(): void }>;
+  /** Reads the prefix. Once a later list has begun, `isCurrent` returns false, and `apply` is not called. */
+  list(etcd: EtcdKv, isCurrent: () => boolean): Promise<List>;
   apply(changes: readonly EtcdChange[], revision: number): void;
   /** The watcher has advanced, or has caught up. */
   advanced(): void;
@@ -146,7 +151,8 @@ export class PrefixWatcher {
       const canResume = this.#checkpoint !== undefined && !this.#mustList;
       const head = canResume ? (await etcd.get(this.#options.prefix)).revision : 0;
       // An etcd that is behind our revision is another one, or was restored from a backup.
-      const list = canResume && head >= this.#revision ? undefined : await this.#handler.list(etcd);
+      const isResumed = !isCurrent() || (canResume && head >= this.#revision);
+      const list = isResumed ? undefined : await this.#list(etcd, isCurrent);
       if (isCurrent()) {
         if (list !== undefined) {
           list.apply();
@@ -164,6 +170,15 @@ export class PrefixWatcher {
       }
     }
     await this.#latest;
+  }
+
+  #list(etcd: EtcdKv, isCurrent: () => boolean): Promise<List> {
+    if (this.#checkpoint !== undefined) {
+      // A list that ends halfway leaves a cache that no watch can resume from.
+      this.#mustList = true;
+      this.#advance(0);
+    }
+    return this.#handler.list(etcd, isCurrent);
   }
 
   /** `head` is etcd's revision, up to which the watch first replays the changes that we have missed. */

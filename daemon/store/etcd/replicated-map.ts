@@ -12,6 +12,7 @@ import { PendingWrites, type PendingWrite, type Write } from './pending-writes.t
 import {
   PrefixWatcher,
   retryDelays,
+  type List,
   type WatchOptions,
   type WatchState,
 } from './prefix-watcher.ts';
@@ -46,9 +47,9 @@ export interface ReplicatedMapOptions<V> extends WatchOptions {
     current: V | undefined,
     seen: V | undefined,
   ) => boolean;
-  /** Reads the prefix, if that needs more than `readSnapshot`. */
+  /** Reads the prefix of a map in memory, if that needs more than `readSnapshot`. */
   readonly read?: (etcd: EtcdKv) => Promise<Snapshot<V>>;
-  /** Sees each snapshot while the map still has its old values, and can `write` those that must not be lost. */
+  /** Sees each snapshot while a map in memory still has its old values, and can `write` those that must not be lost. */
   readonly beforeReplace?: (snapshot: Snapshot<V>) => void;
 }
 
@@ -82,7 +83,7 @@ export class ReplicatedMap<V> {
       options,
       'checkpoint' in cache ? cache.checkpoint : undefined,
       {
-        list: (etcd) => this.#list(etcd),
+        list: (etcd, isCurrent) => this.#list(etcd, isCurrent),
         apply: (changes, revision) => this.#copy.applyWatch(changes, revision),
         advanced: () => {
           this.#schedule(gatherMs);
@@ -217,8 +218,9 @@ export class ReplicatedMap<V> {
     this.#watcher.close();
   }
 
-  async #list(etcd: EtcdKv): Promise<{ readonly revision: number; apply(): void }> {
-    const { read, prefix, codec, beforeReplace } = this.#options;
+  async #list(etcd: EtcdKv, isCurrent: () => boolean): Promise<List> {
+    const { read, prefix, codec, cache, beforeReplace } = this.#options;
+    if ('list' in cache) return this.#copy.prepareOnDisk(() => cache.list(etcd, isCurrent));
     const term = this.#term;
     const [snapshot, replace] = await this.#copy.prepareReplace(
       () => read?.(etcd) ?? readSnapshot(etcd, prefix, codec.decode),

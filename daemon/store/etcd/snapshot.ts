@@ -13,12 +13,16 @@ export interface UnreadableValue {
   readonly error: string;
 }
 
-export interface Snapshot<V> {
-  readonly entries: Map<string, Versioned<V>>;
+/** What remains to be said when the values of a prefix have been read. */
+export interface Listed {
   readonly unreadable: readonly UnreadableValue[];
+  readonly revision: number;
+}
+
+export interface Snapshot<V> extends Listed {
+  readonly entries: Map<string, Versioned<V>>;
   /** Whether the key that equals the prefix exists. That marker is not an entry. */
   readonly hasMarker: boolean;
-  readonly revision: number;
 }
 
 /** How many values are decoded without a pause, which takes about 10 ms. */

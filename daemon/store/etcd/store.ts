@@ -6,10 +6,11 @@ import type { EtcdGuard, EtcdKv } from '../../support/etcd/kv.ts';
 import type { Mapping, Store } from '../ports.ts';
 import type { StoreContext } from '../sqlite/buffered-store.ts';
 import { stateKeys } from '../state-keys.ts';
-import { originalRevision, readMappingSnapshot } from './mapping-snapshot.ts';
+import { listMappings } from './mapping-snapshot.ts';
 import { factsKey, factsPrefix, mappingCodec, readFactsKey } from './mapping.ts';
 import type { WatchState } from './prefix-watcher.ts';
 import { ReplicatedMap } from './replicated-map.ts';
+import type { Listed } from './snapshot.ts';
 
 /** Long, because a new watch makes etcd search its history, and a new leader rebuilds the mapping from the stamps. */
 const resyncMs = 300_000;
@@ -28,7 +29,6 @@ export const mappingMapOptions = {
   codec: mappingCodec,
   leaderOnly: true,
   resyncMs,
-  read: readMappingSnapshot,
 };
 
 export interface EtcdStore extends Store {
@@ -59,13 +59,11 @@ export function forgetEtcd(sqlite: Store): void {
 
 /** Wraps the SQLite store, and closes it when it is closed itself. */
 export async function createEtcdStore(sqlite: Store, context: StoreContext): Promise<EtcdStore> {
-  const load = async (): Promise<Map<string, Mapping>> =>
-    new Map((await sqlite.loadMappings()).map((mapping) => [factsKey(mapping), mapping]));
   const map = new ReplicatedMap<Mapping>(
     {
       ...mappingMapOptions,
       cache: {
-        load,
+        list: (etcd, isCurrent) => listInto(sqlite, etcd, isCurrent, context),
         set(key, mapping) {
           const deleted = mapping === undefined ? readFactsKey(key) : undefined;
           if (mapping !== undefined) sqlite.putMapping(mapping);
@@ -75,11 +73,6 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
           revision: Number((await sqlite.loadState()).get(revisionStateKey) ?? 0),
           save: (revision) => sqlite.putState(revisionStateKey, String(revision)),
         },
-      },
-      beforeReplace({ entries }) {
-        const original = [...entries.values()].filter((one) => one.revision === originalRevision);
-        const counts = { mappings: entries.size, original: original.length };
-        context.logger.info(counts, 'the mapping was read from etcd');
       },
     },
     context,
@@ -134,6 +127,33 @@ export async function createEtcdStore(sqlite: Store, context: StoreContext): Pro
       await sqlite.close();
     },
   });
+}
+
+/** Makes the mapping in SQLite equal to that in etcd, page by page. Writes only what differs. */
+async function listInto(
+  sqlite: Store,
+  etcd: EtcdKv,
+  isCurrent: () => boolean,
+  { logger }: StoreContext,
+): Promise<Listed> {
+  const unlisted = new Map((await sqlite.loadMappings()).map((each) => [factsKey(each), each]));
+  let written: Promise<void> | undefined;
+  const listed = await listMappings(etcd, async (page) => {
+    // Otherwise the pages would pile up before a slow disk.
+    await written;
+    if (!isCurrent()) return;
+    for (const [key, mapping] of page) {
+      const cached = unlisted.get(key);
+      unlisted.delete(key);
+      if (cached === undefined || !mappingCodec.equals(cached, mapping)) sqlite.putMapping(mapping);
+    }
+    // The store reports a failure itself, and keeps the writes.
+    written = sqlite.flush().catch(() => undefined);
+  });
+  if (!isCurrent()) return listed;
+  for (const mapping of unlisted.values()) sqlite.deleteMapping(mapping);
+  logger.info(listed.counts, 'the mapping was read from etcd');
+  return listed;
 }
 
 /** Returns a store that uses `sqlite` for everything that `own` lacks. */

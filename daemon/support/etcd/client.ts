@@ -133,18 +133,19 @@ export function createEtcdClient(access: EtcdAccess, clock?: Clock): EtcdClient 
       return { entry: kvs[0] && toEntry(kvs[0]), revision: Number(header.revision) };
     },
 
-    async read(prefix, what) {
+    async read(prefix, what, take) {
       const entries: EtcdEntry[] = [];
       const range = { range_end: prefixEnd(prefix), limit: pageSize, keys_only: what === 'keys' };
-      let key = Buffer.from(prefix);
-      let revision = 0;
+      let page = await client.kv.range({ ...range, key: Buffer.from(prefix) });
+      const revision = Number(page.header.revision);
       for (;;) {
-        const { kvs, more, header } = await client.kv.range({ ...range, key, revision });
-        revision ||= Number(header.revision);
-        for (const kv of kvs) entries.push(toEntry(kv));
-        const last = kvs.at(-1);
-        if (!more || last === undefined) return { entries, revision };
-        key = Buffer.concat([last.key, Buffer.from([0])]);
+        for (const kv of page.kvs) entries.push(toEntry(kv));
+        const last = page.kvs.at(-1);
+        if (!page.more || last === undefined) return { entries, revision };
+        const key = Buffer.concat([last.key, Buffer.from([0])]);
+        // etcd prepares the next page meanwhile.
+        const next = client.kv.range({ ...range, key, revision });
+        [page] = await Promise.all([next, take?.(entries.splice(0))]);
       }
     },
 

@@ -45,10 +45,14 @@ export interface EtcdWatch {
 
 export interface EtcdKv {
   get(key: string): Promise<{ readonly entry: EtcdEntry | undefined; readonly revision: number }>;
-  /** Everything under a prefix at one revision; `keys` omits the values, which is faster. */
+  /**
+   * Everything under a prefix at one revision; `keys` omits the values, which is faster. If that takes several pages,
+   * `take` gets each but the last, and the result has only the rest.
+   */
   read(
     prefix: string,
     what?: 'keys',
+    take?: (page: readonly EtcdEntry[]) => Promise<void>,
   ): Promise<{ readonly entries: readonly EtcdEntry[]; readonly revision: number }>;
   /** Writes everything, or nothing if a condition fails. At most 128 writes (etcd's own limit). */
   commit(
