@@ -1,5 +1,5 @@
 // Measures a site of three replicas with many copies: the memory of each replica, and how long a third one with an
-// empty directory needs until it has the whole mapping.
+// empty directory needs until it has the mapping, the registry and the peer's export.
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,6 +7,7 @@ import path from 'node:path';
 import { memberAccess } from '../../../daemon/ha/etcd-member/member.ts';
 import { createEtcdClient } from '../../../daemon/support/etcd/client.ts';
 import { factsPrefix } from '../../../daemon/store/etcd/mapping.ts';
+import type { LogLine } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
 import { startRegistry } from '../../support/registry.ts';
@@ -19,11 +20,15 @@ import { round } from '../statistics.ts';
 const peer = 'shanghai';
 const nodes = ['syncer011', 'syncer012', 'syncer013'] as const;
 const importLimitMs = 600_000;
-/** How long a replica that has read the mapping needs to release the memory that it used for that. */
+/** How long a new replica needs to compare what it has read, and to release the memory that it used for that. */
 const restMs = 15_000;
 
 export interface ReplicaFigures {
-  /** From the start of the process. Includes the 5 s that etcd waits before it accepts a new member. */
+  /** From the start of the process until it has read the mapping, the registry and the peer's export. */
+  readonly joinSeconds: number;
+  /** The most resident memory that its daemon has had, also during the rest afterwards. */
+  readonly joinPeakMb: number;
+  /** From the start of the process until it has read the mapping. */
   readonly coldStartSeconds: number;
   /** From the moment when the replica's own etcd member answered. */
   readonly readSeconds: number;
@@ -77,22 +82,25 @@ export async function measureReplicas(
     500,
   );
   say(`${copies} copies and their mapping are there; the third replica starts`);
-  const startMs = performance.now();
+  const startMs = Date.now();
   const third = await start(nodes[2]);
-  const read = await third.until(
-    () =>
-      third.daemon.log.find(
-        ({ msg, mappings }) => msg === 'the mapping was read from etcd' && mappings === copies,
-      ),
-    importLimitMs,
+  const logged = async (isWanted: (line: LogLine) => boolean): Promise<number> => {
+    const line = await third.until(() => third.daemon.log.find(isWanted), importLimitMs);
+    return Number(line.time);
+  };
+  const mappingMs = await logged(
+    ({ msg, mappings }) => msg === 'the mapping was read from etcd' && mappings === copies,
   );
-  const coldStartSeconds = (performance.now() - startMs) / 1_000;
+  const registryMs = await logged(({ msg }) => msg === 'registry answering');
+  const exportMs = await logged((line) => line.peer === peer && line.records === copies + services);
   const member = third.daemon.log.find(({ msg }) => msg.startsWith('the members of etcd: '));
   await new Promise((resolve) => setTimeout(resolve, restMs));
   signal.throwIfAborted();
   return {
-    coldStartSeconds: round(coldStartSeconds),
-    readSeconds: round((Number(read.time) - Number(member?.time)) / 1_000),
+    joinSeconds: round((Math.max(mappingMs, registryMs, exportMs) - startMs) / 1_000),
+    joinPeakMb: round(memoryMb(third.daemon.pid).peak),
+    coldStartSeconds: round((mappingMs - startMs) / 1_000),
+    readSeconds: round((mappingMs - Number(member?.time)) / 1_000),
     replicas: await Promise.all(
       [...first, third].map(async ({ daemon }, index) => ({
         rssMb: round(memoryMb(daemon.pid).rss),

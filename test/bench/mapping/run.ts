@@ -72,6 +72,8 @@ export async function runMappingBench(context: BenchContext): Promise<object> {
         (ourRate?.p50 ?? Number.NaN) / (bareRate?.p50 ?? Number.NaN),
       ),
       goal('mapping: s to a fresh replica with all', { atMost: 10 }, coldSeconds?.p50, !quick),
+      goal('mapping: s until a replica has joined', { atMost: 10 }, replicas.joinSeconds, !quick),
+      goal('mapping: peak MB of a joining replica', { atMost: 500 }, replicas.joinPeakMb, !quick),
     ],
   };
 }
