@@ -237,6 +237,8 @@ export class LeaseKeeper {
   }
 
   #scheduleFirst(lease: Lease): void {
+    // A follower needs no slots: `setRunning` schedules all leases.
+    if (!this.#running) return;
     const spreadMs = Math.min(startSpreadMs, lease.leaseMs / 6, this.#maxIntervalMs);
     this.#schedule(lease, this.#now() + randomInt(this.#options.random, spreadMs));
   }

@@ -10,9 +10,9 @@ import { factsPrefix } from '../../../daemon/store/etcd/mapping.ts';
 import type { LogLine } from '../../support/daemon.ts';
 import { freePort } from '../../support/free-port.ts';
 import { poll } from '../../support/poll.ts';
-import { startRegistry } from '../../support/registry.ts';
 import type { BenchContext } from '../bench.ts';
 import { startGeneratedPeer } from '../generated-peer.ts';
+import { startCountingLab } from '../leases/counting-lab.ts';
 import { isImported, startMeasuredDaemon, type MeasuredDaemon } from '../measured-daemon.ts';
 import { memoryMb } from '../process-load.ts';
 import { round } from '../statistics.ts';
@@ -47,8 +47,8 @@ export async function measureReplicas(
   await using stack = new AsyncDisposableStack();
   const root = await mkdtemp(path.join(tmpdir(), 'syncer-replicas-bench-'));
   stack.defer(() => rm(root, { recursive: true, force: true }));
-  const registry = await startRegistry('lab');
-  stack.defer(() => registry.close());
+  // A lab with the usual limit has no room for 150,000 copies.
+  const registry = stack.use(await startCountingLab());
   const generated = stack.use(
     await startGeneratedPeer({ cluster: peer, services, instancesPerService }),
   );

@@ -38,7 +38,9 @@ function normaliseHealth(
 ): HealthCheck {
   if (check === undefined) return defaultHealthCheck;
   if (check.mode === 'pull') return { ...check, interval: 30, times: 3 };
-  if (floor === undefined) return check;
+  // The same object, because copies share it.
+  if (floor === undefined || (check.interval >= floor.interval && check.times >= floor.times))
+    return check;
   return {
     ...check,
     interval: Math.max(check.interval, floor.interval),

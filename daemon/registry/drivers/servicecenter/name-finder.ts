@@ -21,6 +21,8 @@ const itemsPerFind = 1_000;
 const instancesPerAnswer = 4_000;
 /** The least size assumed for a name that was never read. */
 const unknownSize = 40;
+/** The same in the first find after the start, when nothing is known about any name. */
+const firstSize = 200;
 /** No lease is shorter (§5). */
 const minLeaseSeconds = 2;
 
@@ -189,9 +191,11 @@ export class NameFinder {
       isFirst = false;
     }
     const others = names.filter(({ rev }) => rev === noRevision);
-    const meanSize = (): number => this.#received.instances / (this.#received.names || 1);
+    const received = this.#received;
+    const meanSize = (): number =>
+      received.names === 0 ? firstSize : received.instances / received.names;
     yield* inBatches(others, instancesPerAnswer, (name) =>
-      Math.max(unknownSize, this.#options.informer.synced ? 0 : meanSize(), sizeOf(name)),
+      Math.max(unknownSize, informer.synced ? 0 : meanSize(), sizeOf(name)),
     );
   }
 }

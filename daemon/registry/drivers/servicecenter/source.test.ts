@@ -6,13 +6,13 @@ describe('the source of a large registry', () => {
   const isOf = (service: string) => (change: RegistryChange) =>
     change.instances.some(({ serviceId }) => serviceId === service);
 
-  it('asks for fewer names at a time once the first answer has shown how large they are', async () => {
+  it('asks for few names at first, and then for as many as fit into an answer', async () => {
     const scene = new Scene(200);
     for (const service of scene.instances.keys()) {
       scene.change(service, { ids: Array.from({ length: 100 }, (_, at) => `${service}-${at}`) });
     }
     await scene.clock.advanceAsync(1_000);
-    expect(scene.finds.slice(0, 4)).toEqual([100, 40, 40, 20]);
+    expect(scene.finds.slice(0, 4)).toEqual([20, 40, 40, 40]);
     await scene.stop();
   });
 

@@ -47,7 +47,7 @@ export function decodeInstance(value: unknown): Instance {
   const json = objectOf(value, 'instance');
   const status = stringAt(json, 'status');
   return {
-    serviceId: required(json, 'serviceId'),
+    serviceId: sharedText(required(json, 'serviceId')),
     instanceId: required(json, 'instanceId'),
     endpoints: stringsIn(json.endpoints, 'endpoints'),
     hostName: stringAt(json, 'hostName'),
@@ -192,6 +192,9 @@ export function encodeService(service: Service, alias: string, properties: Strin
   });
 }
 
+/** Most instances have the check of the one before. They share one object, because there may be 150,000. */
+let lastCheck = defaultHealthCheck;
+
 function decodeHealthCheck(value: unknown): HealthCheck | undefined {
   if (value === undefined || value === null) return undefined;
   const json = objectOf(value, 'healthCheck');
@@ -203,13 +206,22 @@ function decodeHealthCheck(value: unknown): HealthCheck | undefined {
     times: numberAt(json, 'times', 0),
     url: stringAt(json, 'url'),
   };
-  // Most instances have the default, so they share one object, because there may be 150,000.
-  return isDefault(check) ? defaultHealthCheck : check;
+  if (!isSameCheck(check, lastCheck))
+    lastCheck = isSameCheck(check, defaultHealthCheck) ? defaultHealthCheck : check;
+  return lastCheck;
 }
 
-function isDefault(check: HealthCheck): boolean {
-  const { mode, port, interval, times, url } = check;
-  return mode === 'push' && port === 0 && interval === 30 && times === 3 && url === '';
+function isSameCheck(
+  { mode, port, interval, times, url }: HealthCheck,
+  other: HealthCheck,
+): boolean {
+  return (
+    mode === other.mode &&
+    port === other.port &&
+    interval === other.interval &&
+    times === other.times &&
+    url === other.url
+  );
 }
 
 function decodeDataCenter(value: unknown): DataCenterInfo | undefined {
