@@ -138,13 +138,13 @@ it('stores a mapping of several pages as they arrive, and lists again if it stop
   sqlite.putMapping(sampleMapping(9_000));
   sqlite.putMapping({ ...sampleMapping(999), hash: 1 });
   const stopped = await createEtcdStore(sqlite, context);
-  const firstPage = Promise.withResolvers<void>();
+  const firstPage = Promise.withResolvers<true>();
   stopped.attach({
     ...etcd,
     read: (prefix, what, take) =>
       etcd.read(prefix, what, async (page) => {
         await take?.(page);
-        firstPage.resolve();
+        firstPage.resolve(true);
         await new Promise(() => undefined);
       }),
   });
