@@ -47,7 +47,7 @@ describe('a site of three', () => {
   }, 60_000);
 
   it('keeps a decision about a copy that a frozen replica has never seen', async () => {
-    const site = await Site.begin(0);
+    const site = await Site.begin(15);
     const story: readonly [() => void, number][] = [
       [() => site.change(2, 0, 0), 266],
       [() => site.machine(site.leader).replica?.process.pause(), 1_234],
