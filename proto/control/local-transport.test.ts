@@ -73,4 +73,15 @@ describe('requests to a local daemon', { tags: 'posix' }, () => {
     }
     await closed;
   });
+
+  it('survive an abort at any moment around the last answer', async () => {
+    const { transport } = await connected();
+    for (let ticks = 0; ticks < 30; ticks++) {
+      const stop = new AbortController();
+      for await (const answer of transport.stream('/answer', Buffer.alloc(0), caller, stop.signal))
+        expect(String(answer)).toBe('hello');
+      for (let tick = 0; tick < ticks; tick++) await Promise.resolve();
+      stop.abort();
+    }
+  });
 });

@@ -34,6 +34,8 @@ export async function localTransport(target: ControlAddress): Promise<Transport>
     let result: Record<string, unknown> = {};
     const keep = (all: typeof result): void => void (result = all);
     stream.on('response', keep).on('trailers', keep);
+    // `signal` may abort after the last answer, when nobody reads the stream any more.
+    stream.on('error', () => undefined);
     if (requests++ === 0) session.ref();
     try {
       yield* stream.end(body);
