@@ -2,15 +2,34 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { compareNames } from './compare-names.ts';
 
-it('orders usual names like the collator, which it does without', () => {
-  const collator = new Intl.Collator('en', { numeric: true });
-  const part = fc.constantFrom('a', 'z', '-', '.', '0', '2', '10', '99999', 'B', '_');
-  const name = fc.string({ unit: part, maxLength: 4 });
+it('sorts numbers by their value, and ignores case', () => {
+  const names = [
+    '1.9.0',
+    '1.10.0',
+    '10.0.0.2:80',
+    '10.0.0.14:80',
+    'lab',
+    'Lab-2',
+    'lab-2',
+    'lab-2a',
+    'LAB-10',
+    'orders',
+  ];
+  expect(names.toReversed().sort(compareNames)).toEqual(names);
+});
+
+it('gives one order, whatever the names', () => {
+  const name = fc.string({
+    unit: fc.constantFrom('a', 'B', '0', '1', '9', '-', ':'),
+    maxLength: 4,
+  });
   fc.assert(
-    fc.property(name, name, name, (start, one, other) => {
-      const [a, b] = [start + one, start + other];
-      expect(compareNames(a, b)).toBe(collator.compare(a, b) || (a < b ? -1 : 1));
+    fc.property(fc.uniqueArray(name, { maxLength: 30, size: 'max' }), (names) => {
+      const sorted = names.toSorted(compareNames);
+      for (const [at, earlier] of sorted.entries())
+        expect(sorted.slice(at + 1).filter((later) => compareNames(earlier, later) > 0)).toEqual(
+          [],
+        );
     }),
-    { numRuns: 900 },
   );
 });

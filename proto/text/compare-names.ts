@@ -1,22 +1,26 @@
 // The order of names in lists.
 
-/** Created on first use, because that takes a twentieth of the time of `syncer status`. */
-let collator: Intl.Collator | undefined;
-/** So short lists of usual names do without it. For long ones it pays. */
-let comparisonsLeft = 1_000;
-
-/** The collator orders these characters by their codes. */
-const usualName = /^(?!.*\d{11})[a-z\d.-]*$/;
-
-const withLongNumbers = (name: string): string =>
-  name.replaceAll(/\d+/g, (digits) => digits.padStart(10, '0'));
-
-/** `site-2` comes before `site-10`, in every language of the page. */
+/**
+ * Ignores case, and puts `site-2` before `site-10`. `Intl.Collator` would add a twentieth to the time of a command, and
+ * take a second for a page of 150,000 addresses.
+ */
 export function compareNames(a: string, b: string): number {
-  if (comparisonsLeft-- > 0 && usualName.test(a) && usualName.test(b)) {
-    const [one, other] = [withLongNumbers(a), withLongNumbers(b)];
-    return (one === other ? a < b : one < other) ? -1 : 1;
-  }
-  collator ??= new Intl.Collator('en', { numeric: true });
-  return collator.compare(a, b) || (a < b ? -1 : 1);
+  const [one, other] = [a.toLowerCase(), b.toLowerCase()];
+  if (one === other) return a < b ? -1 : 1;
+  let at = 0;
+  while (one.charCodeAt(at) === other.charCodeAt(at)) at += 1;
+  const isNumber = isDigit(one, at - 1) || (isDigit(one, at) && isDigit(other, at));
+  const longer = isNumber ? endOfNumber(one, at) - endOfNumber(other, at) : 0;
+  return longer || (one < other ? -1 : 1);
+}
+
+function isDigit(text: string, at: number): boolean {
+  const sign = text.charAt(at);
+  return sign >= '0' && sign <= '9';
+}
+
+function endOfNumber(text: string, from: number): number {
+  let end = from;
+  while (isDigit(text, end)) end += 1;
+  return end;
 }
