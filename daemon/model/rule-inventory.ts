@@ -41,9 +41,6 @@ export interface RuleInventory {
   /** Sites, possibly this one, whose services are not all known. */
   readonly unknownSites: readonly string[];
   readonly subjects: readonly RuleSubject[];
-  /** Compares all versions of the services here that `rules` may change, given the subjects that they treat differently. */
-  compareCopies(
-    rules: Rules,
-    changed: readonly RuleSubject[],
-  ): Iterable<CopyComparison | undefined>;
+  /** Compares all versions of the services here that `rules` may change. Yields `undefined` where other work may run. */
+  compareCopies(rules: Rules): Iterable<CopyComparison | undefined>;
 }

@@ -1,5 +1,7 @@
 // The common model of all registry drivers, whatever their registries call it.
 
+import { memoised } from '../support/memoised.ts';
+
 /** Identifies a service in every registry. */
 export interface ServiceKey {
   /** Tenant; `default` if a registry has none. */
@@ -126,6 +128,9 @@ export function serviceKeyText(key: ServiceKey): string {
   const { domain, project, environment, app, name, version } = key;
   return [domain, project, environment, app, name, version].map(withoutBars).join('|');
 }
+
+/** Returns `withoutVersion` of the text of a key, which all instances of a service ask for in turn. */
+export const versionlessKey = memoised((key: ServiceKey) => withoutVersion(serviceKeyText(key)));
 
 export function accessRuleText({ type, attribute, pattern }: AccessRule): string {
   return JSON.stringify([type, attribute, pattern]);

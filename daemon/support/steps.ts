@@ -1,7 +1,7 @@
 // Long computations that can be interrupted.
 
 /** A computation that yields wherever other work may run, and returns its result. */
-export type Steps<Result> = Generator<void, Result, void>;
+export type Steps<Result> = Generator<undefined, Result, void>;
 
 /** Runs all steps at once. */
 export function finish<Result>(steps: Steps<Result>): Result {
@@ -9,4 +9,9 @@ export function finish<Result>(steps: Steps<Result>): Result {
     const step = steps.next();
     if (step.done === true) return step.value;
   }
+}
+
+/** For loops over cheap items, which would spend more time on yielding than on their work. */
+export function isStepEnd(count: number): boolean {
+  return count % 512 === 0;
 }

@@ -106,7 +106,7 @@ export function createSyncEngine(options: SyncEngineOptions): ReplicaEngine {
     },
     allowsCalls: () => state.rules.hasCalls,
     callRequests: () => parts.grants?.requests() ?? [],
-    ruleInventory: () => ruleInventory(state, parts.visibility),
+    ruleInventory: () => ruleInventory(parts),
     stopCalls: (timeoutMs) => parts.portKeeper.markAll(timeoutMs),
     checkWrites: () =>
       checkWrites({ ...parts, driver: state.leads ? driver : (options.unfencedDriver ?? driver) }),

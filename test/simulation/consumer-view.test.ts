@@ -21,6 +21,7 @@ import type {
 import { randomInt, seededRandom } from '../../daemon/support/random.ts';
 import { MirroredExports } from '../../daemon/sync/export/mirrored-exports.ts';
 import type { Connect } from '../../daemon/sync/peers/prober.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
@@ -60,7 +61,7 @@ async function site(count: number, extras: Partial<RegistryDriver> = {}, connect
     exportStatuses: () => [],
   } as unknown as ReturnType<typeof fixtureBackend>;
   const shown = async (subject = 'orders') => {
-    const diff = compareSites(backend, { cluster: '', except: [], limit: 0 });
+    const diff = finish(compareSites(backend, { cluster: '', except: [], limit: 0 }));
     const answer = await why(backend, subject);
     const state = viewState(backend);
     const words = [answer.sentence!, ...whyNotes(answer)];

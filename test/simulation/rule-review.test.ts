@@ -1,9 +1,11 @@
 // The effects that the Rules page announces are those that the engine then brings about.
 
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { defaultGuardLimits, defaultRules, type Rule } from '../../daemon/model/rules.ts';
 import { finish } from '../../daemon/support/steps.ts';
 import { reviewRules } from '../../daemon/sync/views/rule-review.ts';
+import { byName, started } from './offered-services.ts';
 import { setUp } from './one-engine.ts';
 
 const include = { match: {}, action: 'include' } as const;
@@ -61,4 +63,53 @@ it.each<[string, Rule, { lost: number; gained: number; addresses: number }]>([
   expect(finish(reviewRules(engine.ruleInventory(), rules)).changes).toEqual([]);
   void engine.stop(0);
   await clock.advanceAsync(1_000);
+});
+
+it('plans what follows for every service, although it looks only at those that a change touches', async () => {
+  const rule = fc.record({
+    match: fc.constantFrom(
+      { service: 'pay' },
+      { service: 'Pay' },
+      { service: 's*' },
+      { environment: 'production' },
+      { cluster: 'eureka' },
+    ),
+    effect: fc.constantFrom<Partial<Rule>>(
+      { action: 'exclude' },
+      { rename: { service: 'pay' } },
+      { rename: { service: '{service}-far' } },
+      { merge: true },
+      {},
+    ),
+  });
+  const rules = fc.array(rule, { maxLength: 3 }).map((list) => ({
+    ...defaultRules,
+    import: list.map(({ match, effect }): Rule => ({ ...include, match, ...effect })),
+  }));
+  const { offer, engine, clock, found } = await started({ ...byName, kind: 'consul' });
+  await offer('servicecenter', [
+    { at: 1, environment: 'production' },
+    { at: 2, environment: 'testing' },
+    { at: 3, name: 'stock', environment: 'testing' },
+    { at: 4, name: 'orders' },
+  ]);
+  await offer('eureka', [
+    { at: 5, name: 'Pay' },
+    { at: 6, name: 'search' },
+  ]);
+  const copies = (): number => Object.values(found()).flat().length;
+
+  for (const next of fc.sample(rules, { seed: 1, numRuns: 60 })) {
+    const { items } = engine().plan(next);
+    const count = (action: string): number => items.filter((item) => item.action === action).length;
+    const [here] = finish(reviewRules(engine().ruleInventory(), next)).changes;
+    const before = copies();
+    engine().setRules(next, { ...defaultGuardLimits, share: 1 });
+    await clock.advanceAsync(3_000);
+    const announced = (here?.gains?.instanceCount ?? 0) - (here?.losses?.instanceCount ?? 0);
+    expect(announced, JSON.stringify(next.import)).toBe(copies() - before);
+    // A copy that moves is only removed once its replacement exists, which a plan does not list.
+    expect(count('add')).toBe(here?.gains?.instanceCount ?? 0);
+    expect(engine().plan().items).toEqual([]);
+  }
 });

@@ -14,6 +14,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { MemoryStream } from './memory-stream.ts';
@@ -133,7 +134,9 @@ it('puts problems first, and counts the versions of a service together', async (
   const instances = [...engines.a.instances({ service: stock })];
   expect(instances.map(({ originCluster }) => originCluster)).toEqual(['a', 'c']);
   const page = { offset: 0, limit: 0, sortBy: 'health', descending: false };
-  const { rows } = listServices(engines.a, engines.a.presence(), { text: '', cluster: '', page });
+  const { rows } = finish(
+    listServices(engines.a, engines.a.presence(), { text: '', cluster: '', page }),
+  );
   expect(rows.slice(0, 2).map(({ name, version, found }) => [name, version, found.health])).toEqual(
     [
       ['refunds', '1.0.0', 'down'],

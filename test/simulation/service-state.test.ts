@@ -10,6 +10,7 @@ import { why } from '../../daemon/api/control/why.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { serviceKeyText } from '../../daemon/model/service.ts';
 import type { ProbeResult } from '../../daemon/sync/peers/prober.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
@@ -44,7 +45,7 @@ async function site(count: number) {
     await clock.advanceAsync(200);
     const { health, instances, up, kept, id } = matrixRow();
     const request = { text: '', cluster: '', page: undefined };
-    const [listed] = listServices(engine, presenceOf(backend), request).rows;
+    const [listed] = finish(listServices(engine, presenceOf(backend), request)).rows;
     expect(listed?.found).toEqual({ health, instances, up, kept });
     expect(state).toEqual({ health, instances, up, kept });
     expect(say((await explain(backend, { subject })).verdict[0])).toBe(say(sentence));

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { fixtureBackend } from './backend.fixture.ts';
+import { finish } from '../../support/steps.ts';
 import { compareSites } from './difference-list.ts';
 import { peerStatus, syncStatus } from './samples.fixture.ts';
 
@@ -17,6 +18,6 @@ it.each([
     engine: { status: () => syncStatus({ peers: [peerStatus(facts)] }), differences: () => [] },
   });
   const request = { cluster: '', except: [], limit: 10 };
-  const [site] = compareSites(backend, request).sites;
+  const [site] = finish(compareSites(backend, request)).sites;
   expect([site?.state, site?.reason?.key]).toEqual([state, reason]);
 });

@@ -24,6 +24,7 @@ import type { ControlBackend } from './ports.ts';
 import { proposalFor, proposeRewrites, Unreachable } from './rewrite-proposal.ts';
 import { viewKey } from './row-view.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
+import type { Steps } from '../../support/steps.ts';
 
 /** Differences that a person can do most about come first. `unexported` and `inside-only` are services, not instances. */
 const kinds = [
@@ -66,11 +67,11 @@ type Listed = Omit<Difference, 'kind' | 'row'> & {
 };
 
 /** Returns the comparison. Throws for an unknown site or kind. */
-export function compareSites(
+export function* compareSites(
   sources: Pick<ControlBackend, 'engine' | 'sites' | 'clock'> &
     Partial<Pick<ControlBackend, 'poolView'>>,
   { cluster, except, limit }: DifferencesRequest,
-): DifferencesResponse {
+): Steps<DifferencesResponse> {
   const wrong = except.find((kind) => !ranks.has(kind));
   if (wrong !== undefined) {
     const expected = kinds.join(', ');
@@ -125,7 +126,7 @@ export function compareSites(
       yield found;
     }
   };
-  const { rows, total } = takePage(
+  const { rows, total } = yield* takePage(
     wanted(),
     inOrder,
     pageOf({ offset: 0, limit, sortBy: '', descending: false }),

@@ -38,7 +38,11 @@ function sourcesOf(rows: readonly string[], status: Partial<SyncStatus> = {}): I
 }
 
 const ask = (sources: ImpactSources, site = 'shanghai', limit = 0) =>
-  assessImpact(sources, { cluster: site, limit }, new AbortController().signal);
+  assessImpact(
+    sources,
+    { cluster: site, limit },
+    { signal: new AbortController().signal, inTurn: async (work) => work() },
+  );
 
 describe('if shanghai fails', () => {
   it('what is reached only through it is listed, also if it has no service itself', async () => {

@@ -10,11 +10,13 @@ import type {
 import { textArgument } from '../../../proto/status/health.ts';
 import { reachedThrough } from '../../mesh/directory/routes.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
-import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
+import { versionlessKey, type ServiceKey } from '../../model/service.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
+import { isStepEnd, type Steps } from '../../support/steps.ts';
 import { isWithheldReason } from '../../sync/plan/offer.ts';
 import type { InstanceRow, SyncEngine, SyncStatus } from '../../sync/types.ts';
 import { askCallers, callersAmong, type CallerSources } from './callers.ts';
+import { inSlices, type Turn } from './scheduler.ts';
 import type { SiteViews } from './site-views.ts';
 
 export interface ImpactSources extends CallerSources {
@@ -45,14 +47,14 @@ interface Supply {
 export async function assessImpact(
   sources: ImpactSources,
   { cluster, limit }: ImpactRequest,
-  signal: AbortSignal,
+  { signal, inTurn }: Turn,
 ): Promise<Impact> {
   const status = sources.engine.status();
   const own = cluster === status.cluster;
   if (!own && !status.peers.some((peer) => peer.cluster === cluster)) {
     throw new SyncerError('request.not-found', { kind: 'cluster', name: cluster });
   }
-  const supplies = collectSupplies(sources, status, cluster);
+  const supplies = await inSlices(collectSupplies(sources, status, cluster), inTurn);
   const affected = supplies
     .flatMap((supply) => {
       const service = judge(supply);
@@ -82,7 +84,11 @@ export async function assessImpact(
 }
 
 /** Returns the services that have an instance up at the failing site, or at one that is reached only through it. */
-function collectSupplies(sources: ImpactSources, status: SyncStatus, failing: string): Supply[] {
+function* collectSupplies(
+  sources: ImpactSources,
+  status: SyncStatus,
+  failing: string,
+): Steps<Supply[]> {
   const ofOwnMove = status.move === undefined ? [] : [status.move.from, status.move.to];
   const { through, only } = reachedThrough(sources.sites.routes(), failing, ofOwnMove);
   const unreliable = new Set([
@@ -95,14 +101,16 @@ function collectSupplies(sources: ImpactSources, status: SyncStatus, failing: st
     ({ cluster, link }) => cluster === failing && link !== 'connected',
   );
   const supplies = new Map<string, Supply>();
+  let count = 0;
   for (const row of sources.engine.instances({})) {
+    if (isStepEnd(++count)) yield;
     const isLost = isCutOff && row.originCluster === failing && isOutOfService(row);
     if (!isLost && (row.instance.status !== 'UP' || row.state === 'quarantined')) continue;
     // If this site fails, it does not matter which instances its own consumers get.
     const isLeftOut = row.state === 'left-out' && !isOutdated(row) && failing !== status.cluster;
     if (isLeftOut && !isLost && !standsIn(row, failing)) continue;
     const { key, originCluster, state } = row;
-    const name = withoutVersion(serviceKeyText(key));
+    const name = versionlessKey(key);
     const id = status.ignoresCase === true ? name.toLowerCase() : name;
     const supply = supplies.get(id) ?? emptySupply(key);
     supplies.set(id, supply);
@@ -161,7 +169,7 @@ function judge(supply: Supply): ImpactedService | undefined {
   if (versions.length === 0) return undefined;
   const { name, app, environment } = key;
   const service = {
-    id: withoutVersion(serviceKeyText(key)),
+    id: versionlessKey(key),
     name,
     app,
     environment,

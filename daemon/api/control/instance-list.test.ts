@@ -1,8 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceRow } from './samples.fixture.ts';
-import { findInstance, listInstances, type InstanceListRequest } from './instance-list.ts';
-import { takePage } from './page.ts';
+import { finish } from '../../support/steps.ts';
+import {
+  findInstance,
+  listInstances as listInSteps,
+  type InstanceListRequest,
+} from './instance-list.ts';
+import { takePage as takeInSteps } from './page.ts';
+
+const takePage = (...given: Parameters<typeof takeInSteps<number>>) =>
+  finish(takeInSteps(...given));
+const listInstances = (...given: Parameters<typeof listInSteps>) => finish(listInSteps(...given));
 
 describe('takePage', () => {
   const ascending = (a: number, b: number): number => a - b;
@@ -27,6 +36,15 @@ describe('takePage', () => {
         expect(takePage(rows, ascending, { offset, limit: 20 }).rows).toEqual(expected);
       }
     }
+  });
+
+  it('compares each row a few times, and lets other work run, also if the list is a sorted one that wraps around', () => {
+    const rows = Array.from({ length: 20_000 }, (_, index) => (index + 7_000) % 20_000);
+    let comparisons = 0;
+    const counting = (a: number, b: number): number => (comparisons++, a - b);
+    const steps = [...takeInSteps(rows, counting, { offset: 10_000, limit: 20 })];
+    expect(comparisons).toBeLessThan(20 * rows.length);
+    expect(steps.length).toBeGreaterThan(comparisons / 1_000);
   });
 });
 

@@ -6,6 +6,7 @@ import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import type { TakenPage } from './page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from './page-request.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
+import type { Steps } from '../../support/steps.ts';
 
 /** The columns that the list can be sorted by. Unknown times come last. */
 const columns: Columns<InstanceRow> = {
@@ -46,10 +47,10 @@ export interface InstanceListRequest {
 }
 
 /** Returns one page, the number of all matching rows, and how many of them are not UP. */
-export function listInstances(
+export function* listInstances(
   engine: Pick<SyncEngine, 'instances'>,
   request: InstanceListRequest,
-): TakenPage<InstanceRow> & { readonly notUp: number } {
+): Steps<TakenPage<InstanceRow> & { readonly notUp: number }> {
   const wanted = statusOf(request.status ?? '');
   let notUp = 0;
   const rows = function* (): Iterable<InstanceRow> {
@@ -60,7 +61,7 @@ export function listInstances(
       yield row;
     }
   };
-  const page = takeSortedPage(rows(), request.page, columns, byIdentity);
+  const page = yield* takeSortedPage(rows(), request.page, columns, byIdentity);
   return { ...page, notUp };
 }
 

@@ -2,6 +2,7 @@
 
 import { wrongArgument } from '../../../proto/errors.ts';
 import { compareNames } from '../../../proto/text/compare-names.ts';
+import type { Steps } from '../../support/steps.ts';
 import { takePage, type Compare, type Page, type TakenPage } from './page.ts';
 
 export interface PageRequest {
@@ -32,12 +33,12 @@ export function pageOf(
 export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
 
 /** Returns the requested page of `rows`. `byIdentity` sorts rows with equal cells. */
-export function takeSortedPage<Row>(
+export function* takeSortedPage<Row>(
   rows: Iterable<Row>,
   request: PageRequest | undefined,
   columns: Columns<Row>,
   byIdentity: Compare<Row>,
-): TakenPage<Row> {
+): Steps<TakenPage<Row>> {
   const { sortBy, descending, ...page } = pageOf(request);
   const column = new Map(Object.entries(columns)).get(sortBy === '' ? 'service' : sortBy);
   if (column === undefined) throw wrongArgument('sort_by', sortBy, Object.keys(columns).join(', '));
@@ -49,13 +50,11 @@ export function takeSortedPage<Row>(
     for (const row of rows) yield { row, cell: column(row) };
   };
   const sign = descending ? -1 : 1;
-  const taken = takePage(
+  const taken = yield* takePage(
     withCells(),
     (left, right) => {
       if (left.cell === right.cell) return byIdentity(left.row, right.row);
-      // The default order does without the comparison of numbers in texts, which takes several times as long.
-      if (sortBy === '' || typeof left.cell === 'number')
-        return left.cell < right.cell ? -sign : sign;
+      if (typeof left.cell === 'number') return left.cell < right.cell ? -sign : sign;
       return sign * compareNames(left.cell, String(right.cell));
     },
     page,

@@ -1,7 +1,6 @@
 // Answers `plan` and `previewRules`, the requests whose cost a viewer chooses: rules are parsed in a worker thread,
 // and the plan is computed in slices.
 
-import { setImmediate } from 'node:timers/promises';
 import { createContext, runInContext, type Context } from 'node:vm';
 import { errorCode } from '../../../proto/error-message.ts';
 import { SyncerError } from '../../../proto/errors.ts';
@@ -24,18 +23,12 @@ import { idleRules, knownNames } from '../../sync/views/rule-uses.ts';
 import { configErrorOf } from '../../config/live/errors.ts';
 import { viewProblem } from './config-view.ts';
 import { viewPlan } from './row-view.ts';
-import type { InTurn } from './serve.ts';
+import { inSlices, type Turn } from './scheduler.ts';
 
-const sliceMs = 10;
 /** The limit for one service. Given rules can make even that take minutes, such as 10,000 on single instances. */
 const maxStepMs = 1_000;
 /** The limit for a whole plan. */
 const maxPlanMs = 60_000;
-
-interface Turn {
-  readonly signal: AbortSignal;
-  readonly inTurn: InTurn;
-}
 
 export interface Planner {
   /** Without a text, it plans under the rules in force. */
@@ -54,15 +47,12 @@ export function createPlanner({
   readonly clock: Clock;
 }): Planner {
   /** Rules from a caller get a time limit for each slice. */
-  const compute = async <Result>(steps: Steps<Result>, isGiven: boolean, { inTurn }: Turn) => {
+  const compute = <Result>(steps: Steps<Result>, isGiven: boolean, { inTurn }: Turn) => {
     const untilMs = clock.monotonicMs() + maxPlanMs;
-    const slice = (): Result | undefined => runSlice(steps, clock);
-    while (clock.monotonicMs() < untilMs) {
-      const result = await inTurn(isGiven ? () => withTimeout(slice) : slice);
-      if (result !== undefined) return result;
-      await setImmediate();
-    }
-    throw tooSlow(maxPlanMs);
+    return inSlices(steps, async (slice) => {
+      if (clock.monotonicMs() >= untilMs) throw tooSlow(maxPlanMs);
+      return inTurn(isGiven ? () => withTimeout(slice) : slice);
+    });
   };
   /** An open page asks about the same text whenever the registry has changed. */
   let typed: { readonly text: string; readonly loaded: LoadedRules } | undefined;
@@ -133,16 +123,6 @@ export function createPlanner({
 
 function problemsOf(loaded: LoadedRules): ConfigProblem[] {
   return loaded.ok ? [] : loaded.problems.map(configErrorOf).map(viewProblem);
-}
-
-/** Returns the result, or `undefined` if there are more steps. */
-function runSlice<Result>(steps: Steps<Result>, clock: Clock): Result | undefined {
-  const untilMs = clock.monotonicMs() + sliceMs;
-  do {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  } while (clock.monotonicMs() < untilMs);
-  return undefined;
 }
 
 let sharedContext: Context | undefined;

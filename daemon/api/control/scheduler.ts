@@ -1,9 +1,34 @@
 // Limits read-only requests to half of the main thread's time, so that no number of them stops the synchronisation.
 
-import type { Clock } from '../../support/clock.ts';
+import { setImmediate } from 'node:timers/promises';
+import { systemClock, type Clock } from '../../support/clock.ts';
+import type { Steps } from '../../support/steps.ts';
 
 /** Work up to this much is not delayed, so that a page loads and a person types without waiting. */
 const burstMs = 200;
+const sliceMs = 10;
+
+/** Runs more work of a read-only request in its caller's turn. */
+export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
+
+export interface Turn {
+  readonly signal: AbortSignal;
+  readonly inTurn: InTurn;
+}
+
+/** Runs long work a slice at a time, so that the synchronisation goes on meanwhile. */
+export async function inSlices<Result>(steps: Steps<Result>, inTurn: InTurn): Promise<Result> {
+  for (;;) {
+    const step = await inTurn(() => {
+      const untilMs = systemClock.monotonicMs() + sliceMs;
+      let next = steps.next();
+      while (next.done !== true && systemClock.monotonicMs() < untilMs) next = steps.next();
+      return next;
+    });
+    if (step.done === true) return step.value;
+    await setImmediate();
+  }
+}
 
 /** A token bucket of processor time. Callers take turns, so the requests of one do not hold up another's. */
 export class RequestScheduler {

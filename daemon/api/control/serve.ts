@@ -21,15 +21,12 @@ import { isAllowedInDemo } from './demo.ts';
 import { checkDuringUpgrade } from './handlers/during-upgrade.ts';
 import { checkDuringMove, type MovingBackend } from '../../move/report/during-move.ts';
 import type { ControlBackend } from './ports.ts';
-import type { RequestScheduler } from './scheduler.ts';
+import type { InTurn, RequestScheduler } from './scheduler.ts';
 
 /** The longest name or search text in a read-only request. Only the rules of a plan may be longer. */
 const maxTextLength = 4_096;
 /** The longest list in a read-only request. */
 const maxListLength = 1_000;
-
-/** Runs more work of a read-only request in its caller's turn (scheduler.ts). */
-export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
 
 /**
  * Makes handlers that check the role (proto/control/requests.ts) and log our own bugs. Errors of the caller

@@ -14,6 +14,7 @@ import { because } from '../../model/reason.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import type { PeerStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
+import { finish } from '../../support/steps.ts';
 import { compareSites } from './difference-list.ts';
 import { runQuery } from './query.ts';
 import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixture.ts';
@@ -226,9 +227,9 @@ describe('a site that dials out', () => {
         '{ match: { cluster: lab }, action: include, endpoints: [ { from: 192.168.0.0/16, to: GATEWAY } ] }',
       ),
     ]);
-    expect(compareSites(backend, { cluster: '', except: [], limit: 1 }).proposals).toMatchObject([
-      { cluster: 'lab', inferred: true },
-    ]);
+    expect(
+      finish(compareSites(backend, { cluster: '', except: [], limit: 1 })).proposals,
+    ).toMatchObject([{ cluster: 'lab', inferred: true }]);
     expect(await why(backend, 'svc-001')).toMatchObject({
       code: 'private-network',
       reachable: false,

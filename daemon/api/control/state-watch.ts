@@ -4,7 +4,7 @@ import type { State, WatchStateRequest } from '../../../proto/gen/syncer/control
 import { sleep } from '../../support/clock.ts';
 import { viewSiteState } from './follower-state.ts';
 import type { ControlBackend } from './ports.ts';
-import type { InTurn } from './serve.ts';
+import type { InTurn } from './scheduler.ts';
 
 const defaultIntervalMs = 250;
 /**

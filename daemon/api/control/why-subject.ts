@@ -1,6 +1,6 @@
 // What a question to `why` or `explain` is about: its instances, the state of their service, and what was decided.
 
-import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
+import { serviceKeyText, versionlessKey, type ServiceKey } from '../../model/service.ts';
 import { foundHere, type Presence } from '../../model/service-presence.ts';
 import type { WhyFacts } from '../../monitor/explain/facts.ts';
 import {
@@ -26,7 +26,7 @@ export interface Subject {
 export function findSubject(engine: Engine, typed: string, service?: string): Subject {
   const question = questionOf(engine, typed.trim());
   if (service !== undefined) {
-    const names = (key: ServiceKey): boolean => withoutVersion(serviceKeyText(key)) === service;
+    const names = (key: ServiceKey): boolean => versionlessKey(key) === service;
     return { question, rows: [...engine.instances({ service })], names };
   }
   const { ignoresCase = false } = engine.status();
@@ -36,7 +36,7 @@ export function findSubject(engine: Engine, typed: string, service?: string): Su
 }
 
 export function statesOf(presence: Presence, { names }: Subject): WhyFacts['stateOf'] {
-  const idOf = ({ key }: { readonly key: ServiceKey }) => withoutVersion(serviceKeyText(key));
+  const idOf = ({ key }: { readonly key: ServiceKey }) => versionlessKey(key);
   const byId = Map.groupBy(presence.services, idOf);
   return (rows) => {
     const ids = new Set(rows.map(idOf));

@@ -8,7 +8,7 @@ import type {
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { commandOf } from '../../../proto/status/why-command.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { versionlessKey } from '../../model/service.ts';
 import { isReachable } from '../../monitor/explain/answer.ts';
 import { tryChains } from '../../monitor/explain/calls.ts';
 import { chooseProbe, viewOf } from '../../monitor/explain/consumers.ts';
@@ -164,7 +164,7 @@ async function judgeFrameworks(
 ): Promise<FrameworkFinding[]> {
   const services = new Map<string, InstanceRow['key']>();
   for (const { key } of rows) {
-    if (services.set(withoutVersion(serviceKeyText(key)), key).size === judgedServices) break;
+    if (services.set(versionlessKey(key), key).size === judgedServices) break;
   }
   const findings = Array.from(services, async ([service, key]) => {
     const facts = engine.frameworkFacts(key);

@@ -34,6 +34,9 @@ export function viewOf(
   return { name: first?.name ?? '', differences: [...differences.values()] };
 }
 
+/** An application may have tens of thousands of instances. Beyond this many, only failures are of interest. */
+const maxLookedUp = 1_000;
+
 /** Returns the most telling attempt to connect to one of these instances. */
 export function chooseProbe(
   rows: readonly InstanceRow[],
@@ -41,7 +44,8 @@ export function chooseProbe(
   traces?: WhyFacts['traces'],
 ): Probe | undefined {
   let best: { row: InstanceRow; probe: InstanceRow['probe']; rank: number } | undefined;
-  for (const row of rows) {
+  for (const [at, row] of rows.entries()) {
+    if (at >= maxLookedUp && row.unreachable === undefined) continue;
     const probe = traces?.get(row)?.tried ?? row.probe;
     if (probe === undefined && row.state !== 'native') continue;
     const rank = probe === undefined ? results.length : results.indexOf(probe.result);

@@ -11,6 +11,7 @@ import type { Move, SiteService } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { pageOf } from '../../api/control/page-request.ts';
 import { takePage } from '../../api/control/page.ts';
+import { finish } from '../../support/steps.ts';
 import { tellsCallers } from './caller-index.ts';
 import { failingCallers } from './calls.ts';
 import { clientFinder } from './clients.ts';
@@ -78,7 +79,9 @@ export function buildReport(
       (request.states.length === 0 || request.states.includes(state)) &&
       (name.toLowerCase().includes(text) || app.toLowerCase().includes(text)),
   );
-  const page = takePage(wanted, inOrder, pageOf({ ...request, sortBy: '', descending: false }));
+  const page = finish(
+    takePage(wanted, inOrder, pageOf({ ...request, sortBy: '', descending: false })),
+  );
   return {
     from,
     to,

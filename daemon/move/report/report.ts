@@ -13,7 +13,7 @@ import type { Move } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { ControlBackend } from '../../api/control/ports.ts';
-import type { InTurn } from '../../api/control/serve.ts';
+import type { InTurn } from '../../api/control/scheduler.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-index.ts';
 import { resolveHosts, withResolvedHosts } from './host-names.ts';

@@ -183,6 +183,10 @@ export class LocalView {
   keysWithCopiesOf(site: string): Iterable<string> {
     return this.#copies.get(site)?.keys() ?? [];
   }
+  /** By site, and then by `keyText`. */
+  get copyCounts(): ReadonlyMap<string, ReadonlyMap<string, number>> {
+    return this.#copies;
+  }
   copiesOf(site: string): number {
     return this.#totals.get(site) ?? 0;
   }

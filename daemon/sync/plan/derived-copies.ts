@@ -6,6 +6,7 @@ import { RecordError } from '../../model/record-codec.ts';
 import type { Instance } from '../../model/service.ts';
 import { readInstanceStamp, stampKeys } from '../../model/stamp.ts';
 import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
+import { memoised } from '../../support/memoised.ts';
 import type { LocalView } from '../local/local-view.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
 import { leaseSecondsFor } from '../rules/absence.ts';
@@ -22,12 +23,13 @@ import {
 import { copiedStatus, outOfServiceAt } from '../rules/copy-status.ts';
 import { routed, type Route } from '../rules/routed-copy.ts';
 import { choiceFor } from '../rules/rules.ts';
+import type { RuleVerdict } from '../rules/verdict.ts';
 import type { Contribution, DesiredInstance } from './desired.ts';
 import { isIdFree, needsOwnId } from './kept-ids.ts';
 import { protocolsOf } from './protocols.ts';
 
 /**
- * What follows from the record of a peer's instance, cached with it until its contribution or its route changes. While
+ * What follows from the record of a peer's instance, cached with it until its rules or its route change it. While
  * nothing is wrong with the instance, all plans use this very object as its desired copy.
  */
 export interface Derived extends DesiredInstance {
@@ -36,6 +38,7 @@ export interface Derived extends DesiredInstance {
   /** `protocolsOf` its original. */
   readonly protocols: readonly string[];
   readonly problem: Problem | undefined;
+  readonly minLeaseSeconds: number;
 }
 
 interface Problem {
@@ -53,6 +56,8 @@ export interface DerivedOptions {
   /** Copies get at least this lease, even if their policy is shorter. */
   readonly minLeaseSeconds: number;
   readonly view: Pick<LocalView, 'addresses' | 'adopted' | 'byKey'>;
+  /** The rules are only tried out, so they leave the cached copies of the rules in force alone. */
+  readonly isPreview?: boolean;
 }
 
 export class DerivedCopies {
@@ -61,11 +66,12 @@ export class DerivedCopies {
   readonly #normalise: DerivedOptions['normalise'];
   readonly #minLeaseSeconds: number;
   readonly #view: DerivedOptions['view'];
-  /** An instance has room for one `Derived` only. */
-  readonly #ofAliases = new WeakMap<Contribution, WeakMap<PeerInstance, Derived>>();
+  readonly #isPreview: boolean;
+  /** Those of aliases and previews: an instance has room for one `Derived` only. */
+  readonly #aside = new WeakMap<Contribution, WeakMap<PeerInstance, Derived>>();
 
   constructor(
-    { kind, normalise, minLeaseSeconds, view }: DerivedOptions,
+    { kind, normalise, minLeaseSeconds, view, isPreview = false }: DerivedOptions,
     contributionsTo: (keyText: string) => Iterable<Contribution>,
   ) {
     this.#kind = kind;
@@ -73,6 +79,7 @@ export class DerivedCopies {
     this.#normalise = normalise;
     this.#minLeaseSeconds = minLeaseSeconds;
     this.#view = view;
+    this.#isPreview = isPreview;
   }
 
   /** Returns the id under which the registry has or had the copy. A new address changes it later, in `readdressed`. */
@@ -142,9 +149,13 @@ export class DerivedCopies {
   }
 
   #known(contribution: Contribution, source: PeerInstance): Derived | undefined {
-    return contribution.aliasOf === undefined
-      ? (source.derived as Derived | undefined)
-      : this.#ofAliases.get(contribution)?.get(source);
+    const own = source.derived as Derived | undefined;
+    if (this.#isCachedInSource(contribution)) return own;
+    return this.#aside.get(contribution)?.get(source) ?? (contribution.aliasOf ? undefined : own);
+  }
+
+  #isCachedInSource({ aliasOf }: Contribution): boolean {
+    return aliasOf === undefined && !this.#isPreview;
   }
 
   cached(
@@ -153,24 +164,47 @@ export class DerivedCopies {
     quarantined: boolean,
     route?: Route,
   ): Derived {
-    const known = this.#known(contribution, source);
+    const last = this.#known(contribution, source);
+    const known = last && this.#hasId(last, contribution) ? last : undefined;
     const isCurrent =
-      known?.contribution === contribution &&
-      known.quarantined === quarantined &&
+      known?.quarantined === quarantined &&
       known.route?.contentKey === route?.contentKey &&
-      known.originKind === contribution.peer.registryKind &&
-      known.copyId === this.#latestId(contribution, known.copyId) &&
-      known.adopted === this.#adoptedOf(contribution, source) &&
-      (known.adopted !== undefined ||
-        (known.copyId === source.instanceId) === this.#keepsId(contribution, source));
-    if (isCurrent) return known;
-    const derived = this.read(contribution, source, quarantined, route);
-    if (contribution.aliasOf === undefined) source.derived = derived;
+      known.originKind === contribution.peer.registryKind;
+    if (isCurrent && known.contribution === contribution) return known;
+    const derived =
+      isCurrent && this.#derivesAlike(known, contribution)
+        ? { ...known, contribution }
+        : this.read(contribution, source, quarantined, route, known?.copyId);
+    if (this.#isCachedInSource(contribution)) source.derived = derived;
     else {
-      const ofAlias = this.#ofAliases.get(contribution) ?? new WeakMap<PeerInstance, Derived>();
-      this.#ofAliases.set(contribution, ofAlias.set(source, derived));
+      const aside = this.#aside.get(contribution) ?? new WeakMap<PeerInstance, Derived>();
+      this.#aside.set(contribution, aside.set(source, derived));
     }
     return derived;
+  }
+
+  /** Whether `copyId` would still return the id of a known copy. */
+  #hasId({ copyId, adopted, source }: Derived, contribution: Contribution): boolean {
+    return (
+      copyId === this.#latestId(contribution, copyId) &&
+      adopted === this.#adoptedOf(contribution, source) &&
+      (adopted !== undefined ||
+        (copyId === source.instanceId) === this.#keepsId(contribution, source))
+    );
+  }
+
+  /** Whether other rules lead to the same copy. Most do, and deriving 150,000 again takes seconds. */
+  #derivesAlike(
+    { contribution: before, problem, minLeaseSeconds }: Derived,
+    after: Contribution,
+  ): boolean {
+    return (
+      // A problem may name its rule.
+      problem === undefined &&
+      minLeaseSeconds === this.#minLeaseSeconds &&
+      before.exported === after.exported &&
+      copyingOf(before.verdict) === copyingOf(after.verdict)
+    );
   }
 
   read(
@@ -202,6 +236,7 @@ export class DerivedCopies {
       originKind: contribution.peer.registryKind,
       protocols: original === undefined ? [] : protocolsOf(original),
       problem,
+      minLeaseSeconds: this.#minLeaseSeconds,
     };
   }
 
@@ -243,12 +278,19 @@ export class DerivedCopies {
   }
 }
 
+/** All that `importable` and `copyOf` read of a verdict. */
+const copyingOf = memoised(({ included, choose, sources, endpoints, absence }: RuleVerdict) =>
+  JSON.stringify([included, choose && sources, endpoints, leaseSecondsFor(absence)]),
+);
+
 /** Returns the instance as its peer exports it, or why it can have no copy. */
 function importable(
   { verdict, exported }: Contribution,
   source: PeerInstance,
 ): { readonly original?: Instance; readonly problem?: Problem } {
   const unusable = (code: Problem['code'], reason: Reason) => ({ problem: { code, reason } });
+  if (!verdict.included)
+    return unusable('import-rule', because('excluded', { rule: verdict.ruleName }));
   try {
     const original = originalOf(source);
     if (original.instanceId !== source.instanceId) {

@@ -160,10 +160,14 @@ export class SyncState {
   get desired(): DesiredState {
     return this.#desired;
   }
-  /** Returns a desired state for other rules, which knows no service yet. */
-  emptyDesired(rules: CompiledRules): DesiredState {
+  /** Returns a desired state for rules that are only tried out. It knows no service yet. */
+  previewDesired(rules: CompiledRules): DesiredState {
+    return this.#emptyDesired(rules, true);
+  }
+  #emptyDesired(rules: CompiledRules, isPreview: boolean): DesiredState {
     const { driver, clock, addressFacts, routeOf } = this.#options;
     return new DesiredState(rules, {
+      isPreview,
       clock,
       cluster: this.cluster,
       driver,
@@ -182,7 +186,7 @@ export class SyncState {
     });
   }
   #desiredUnder(rules: CompiledRules): DesiredState {
-    const desired = this.emptyDesired(rules);
+    const desired = this.#emptyDesired(rules, false);
     for (const peer of this.peers.all.values()) {
       for (const service of peer.services()) desired.refresh(peer, service);
     }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { defaultRules, type Rule, type Rules } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
 import { compilePattern } from './patterns.ts';
-import { choiceFor, compileRules } from './rules.ts';
+import { choiceFor, compileMatch, compileRules } from './rules.ts';
 
 const key: ServiceKey = {
   domain: 'default',
@@ -240,4 +240,31 @@ it.each([
   const rule: Rule = { match: {}, action: 'include', rename: { app } };
   const { rename } = compileRules({ ...defaultRules, import: [rule] }).importVerdict(service, 'b');
   expect(rename?.(service, 'b').properties['dubbo-registry-group']).toBe(group);
+});
+
+it('finds the first matching rule among many', () => {
+  const part = fc.constantFrom('order', 's-api', 'shop', '-', 'x');
+  const name = fc.string({ unit: part, minLength: 1, maxLength: 3 });
+  const pattern = fc.string({
+    unit: fc.oneof(part, part, fc.constantFrom('*', '?')),
+    minLength: 2,
+    maxLength: 4,
+  });
+  const match = fc.record({ service: pattern, app: pattern }, { requiredKeys: ['service'] });
+  fc.assert(
+    fc.property(
+      fc.array(match, { minLength: 40, maxLength: 60 }),
+      name,
+      name,
+      (matches, service, app) => {
+        const rules = compileRules({
+          ...defaultRules,
+          import: matches.map((one) => ({ match: one, action: 'exclude' })),
+        });
+        const asked = { ...key, name: service, app };
+        const first = matches.findIndex((one) => compileMatch(one)(asked, 'b'));
+        expect(rules.importVerdict(asked, 'b').position ?? -1).toBe(first);
+      },
+    ),
+  );
 });

@@ -18,6 +18,7 @@ import { isDubbo, namesInRules, type Named } from './dubbo-names.ts';
 import { FormerIndex } from './former-names.ts';
 import { directWithinMove, exportingMoved, importingMoved } from './moved-services.ts';
 import { compilePattern } from './patterns.ts';
+import { indexMatches } from './rule-index.ts';
 import type { PlacedChoice, RuleVerdict, ServiceNamer, Tagged } from './verdict.ts';
 
 export interface CompiledRules {
@@ -130,7 +131,7 @@ export function isOfferedTo(site: string, patterns: readonly string[] | undefine
 }
 
 interface CompiledRule {
-  readonly service: ServiceMatch['service'];
+  readonly match: ServiceMatch;
   readonly matches: (service: Tagged, site: string) => boolean;
   readonly matchesSite: (site: string) => boolean;
   /** Whether the rule may have given a service of `cluster` this name. */
@@ -147,13 +148,15 @@ interface CompiledRule {
 function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
   /** One object per combination, because verdicts are compared by identity. */
   const combined = new Map<string, RuleVerdict>();
+  const candidatesFor = indexMatches(rules.map(({ match }) => match));
   return (service: Tagged, site: string, registered?: Tagged): RuleVerdict => {
     const choosing: CompiledRule[] = [];
     /** Positions instead of names, because two rules may have the same name. */
     const positions: number[] = [];
     let verdict = otherwise;
-    for (const [position, rule] of rules.entries()) {
-      const isExact = registered !== undefined && rule.service === registered.name;
+    for (const position of candidatesFor(registered ? [service, registered] : [service])) {
+      const rule = rules[position] as CompiledRule;
+      const isExact = registered !== undefined && rule.match.service === registered.name;
       if (!rule.matches(service, site) && !(isExact && rule.matches(registered, site))) continue;
       positions.push(position);
       if (rule.fits === undefined) {
@@ -194,7 +197,7 @@ function compileRule(
       : (service: Given, site: string) => judge(service, inherited.get(site) ?? site);
   const rename = compileRename(rule);
   return {
-    service: rule.match.service,
+    match: rule.match,
     matches: bySite(compileMatch(rule.match, rule.action)),
     matchesSite: (site) =>
       compilePattern(rule.match.cluster ?? '*')(inherited?.get(site) ?? site) !== undefined,

@@ -2,6 +2,7 @@
 
 import type { AbsencePolicy, EndpointRewrite, Rule, UnreachablePolicy } from '../../model/rules.ts';
 import type { Instance, Service, ServiceKey } from '../../model/service.ts';
+import { memoised } from '../../support/memoised.ts';
 
 /** Renames a service; `site` is its origin, empty for our own. */
 export type ServiceNamer = (service: Service, site: string) => Service;
@@ -36,6 +37,15 @@ export interface RuleVerdict {
   /** Set if rules on single instances apply. Then `included` only means that some instances may cross. */
   readonly choose: ((instance: Instance, service: Tagged) => PlacedChoice) | undefined;
 }
+
+/** Equal for verdicts of two sets of rules that do the same, apart from their names and from whom they offer to. */
+export const contentOf = memoised(({ sources, absence, unreachable }: RuleVerdict) =>
+  JSON.stringify([
+    sources.map(({ name: _name, to: _to, except: _except, calls: _calls, ...rest }) => rest),
+    absence,
+    unreachable,
+  ]),
+);
 
 /** The verdict on one instance. */
 export type Choice = Pick<RuleVerdict, 'included' | 'ruleName'>;

@@ -15,7 +15,9 @@ export function* listDifferences(
   sources: RowSources,
   site: string | undefined,
 ): Iterable<Difference> {
-  for (const summary of sources.plans.all()) {
+  for (const keyText of [...sources.plans.keys()]) {
+    const summary = sources.plans.of(keyText);
+    if (summary === undefined) continue;
     for (const found of differencesIn(sources, summary)) {
       if (site === undefined || found.row.originCluster === site) yield found;
     }

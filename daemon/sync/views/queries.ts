@@ -21,6 +21,7 @@ import type { Reachability } from '../reach/reachability.ts';
 import type { ReadBack } from '../measure/read-back.ts';
 import type { PeerState } from '../peers/peer-state.ts';
 import type { Prober } from '../peers/prober.ts';
+import type { DirtySet } from '../plan/dirty-set.ts';
 import { differenceFigures } from '../plan/plan-counts.ts';
 import type { WriteVerifier } from '../apply/write-verifier.ts';
 import type { Plans } from '../plan/plans.ts';
@@ -53,6 +54,7 @@ import { countUnreadable } from './unplanned.ts';
 export interface QueryDependencies extends CallSources {
   readonly state: SyncState;
   readonly plans: Plans;
+  readonly dirty: Pick<DirtySet, 'has'>;
   readonly verifier: Pick<WriteVerifier, 'unconfirmedRemovals'>;
   readonly merges: Merges;
   readonly visibility: Visibility;

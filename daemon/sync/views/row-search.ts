@@ -11,7 +11,7 @@ export interface RowBlock {
   readonly of: object;
   /** Grows when the rows change. */
   readonly revision: number;
-  readonly rows: () => Iterable<InstanceRow>;
+  readonly rows: () => readonly InstanceRow[];
 }
 
 /** Consecutive rows of one service. */
@@ -44,7 +44,7 @@ export class RowSearch {
   }
 
   /** Returns a function that picks the rows of a block with `text` in a name, id or address, ignoring case. */
-  picking(text: string): (block: RowBlock) => Iterable<InstanceRow> {
+  picking(text: string): (block: RowBlock) => readonly InstanceRow[] {
     this.#forgetting?.cancel();
     this.#forgetting = this.#clock.after(keptMs, () => (this.#cached = new WeakMap()));
     if (text === '') {
@@ -87,22 +87,9 @@ export class RowSearch {
   }
 }
 
-/** Yields the rows at these positions, which must be ascending. */
-function* pick(
-  rows: () => Iterable<InstanceRow>,
-  positions: readonly number[],
-): Iterable<InstanceRow> {
-  if (positions.length === 0) return;
-  let position = 0;
-  let next = 0;
-  for (const row of rows()) {
-    if (position === positions[next]) {
-      yield row;
-      next += 1;
-      if (next === positions.length) return;
-    }
-    position += 1;
-  }
+function pick(rows: RowBlock['rows'], positions: readonly number[]): readonly InstanceRow[] {
+  const all = positions.length === 0 ? [] : rows();
+  return positions.flatMap((position) => all[position] ?? []);
 }
 
 function positionsOf(wanted: string, runs: readonly Run[]): readonly number[] {

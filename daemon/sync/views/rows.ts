@@ -46,18 +46,22 @@ export interface RowSources {
 }
 
 export function* serviceRows({ view, peers }: SyncState): Iterable<ServiceRow> {
-  for (const { service, madeBy, natives, copies } of view.services()) {
-    const foreign: Record<string, number> = {};
-    for (const { stamp } of copies.values()) {
-      const site = peers.presentNameOf(stamp.originCluster);
-      foreign[site] = (foreign[site] ?? 0) + 1;
+  const foreign = new Map<string, Record<string, number>>();
+  for (const [origin, counts] of view.copyCounts) {
+    const site = peers.presentNameOf(origin);
+    for (const [keyText, count] of counts) {
+      const bySite = foreign.get(keyText) ?? {};
+      bySite[site] = (bySite[site] ?? 0) + count;
+      foreign.set(keyText, bySite);
     }
+  }
+  for (const { service, keyText, madeBy, natives } of view.services()) {
     yield {
       ...keyOf(service),
       serviceId: service.serviceId,
       madeBy: madeBy ?? 'native',
       nativeInstances: natives.size,
-      foreignInstances: foreign,
+      foreignInstances: foreign.get(keyText) ?? {},
     };
   }
 }
@@ -95,7 +99,7 @@ export function* knownServices({
 
 /**
  * Yields the rows that match the filter. There may be hundreds of thousands, so costly fields are only worked out
- * when they are read: read them before anything else happens.
+ * when they are read. Other work may run meanwhile: each service is listed as it is when its turn comes.
  */
 export function* instanceRows(
   sources: RowSources,
@@ -108,13 +112,14 @@ export function* instanceRows(
   const areNativesWanted =
     (cluster === undefined || cluster === state.cluster) &&
     (wantedState === undefined || wantedState === 'native');
-  for (const local of areNativesWanted ? state.view.services() : []) {
+  for (const local of areNativesWanted ? [...state.view.services()] : []) {
     const { revision, keyText } = local;
     if (isOther(keyText)) continue;
     yield* pick({ of: local, revision, rows: () => nativeRows(sources, local) });
   }
-  for (const { plan } of plans.all()) {
-    if (isOther(plan.keyText)) continue;
+  for (const keyText of [...plans.keys()]) {
+    const plan = isOther(keyText) ? undefined : plans.of(keyText)?.plan;
+    if (plan === undefined) continue;
     for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
       const isOfSite = cluster === undefined || row.originCluster === cluster;
       if (isOfSite && isInState(row, wantedState)) yield row;
@@ -127,24 +132,22 @@ function isInState(row: InstanceRow, state: InstanceFilter['state']): boolean {
   return state === undefined || row.state === state;
 }
 
-function* nativeRows(
-  sources: RowSources,
-  { service, natives }: LocalService,
-): Iterable<InstanceRow> {
-  for (const instance of natives.values()) yield new NativeRow(sources, service, instance);
+function nativeRows(sources: RowSources, { service, natives }: LocalService): InstanceRow[] {
+  return Array.from(natives.values(), (instance) => new NativeRow(sources, service, instance));
 }
 
-function* foreignRows(sources: RowSources, plan: ServicePlan): Iterable<InstanceRow> {
-  for (const wanted of plan.adds) yield new WantedRow(sources, wanted, undefined);
-  for (const { wanted, actual } of plan.updates) yield new WantedRow(sources, wanted, actual);
+function foreignRows(sources: RowSources, plan: ServicePlan): InstanceRow[] {
   const local = sources.state.view.byKey(plan.keyText);
+  const rows: InstanceRow[] = plan.adds.map((wanted) => new WantedRow(sources, wanted, undefined));
+  for (const { wanted, actual } of plan.updates) rows.push(new WantedRow(sources, wanted, actual));
   for (const wanted of plan.unchanged)
-    yield new WantedRow(sources, wanted, local?.copies.get(wanted.copyId));
-  for (const leftOut of plan.desired.leftOut) yield leftOutRow(leftOut);
+    rows.push(new WantedRow(sources, wanted, local?.copies.get(wanted.copyId)));
+  for (const leftOut of plan.desired.leftOut) rows.push(leftOutRow(leftOut));
   for (const unwanted of plan.unwanted) {
     const home = local ?? unwanted.parked?.local;
-    if (home !== undefined) yield unwantedRow(sources, home, unwanted);
+    if (home !== undefined) rows.push(unwantedRow(sources, home, unwanted));
   }
+  return rows;
 }
 
 class NativeRow implements InstanceRow {

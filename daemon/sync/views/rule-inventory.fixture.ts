@@ -19,8 +19,7 @@ export function inventoryOf({
   sites = [],
   unknownSites = [],
 }: Partial<RuleInventory>): RuleInventory {
-  const compareCopies = (other: Rules, changed: readonly RuleSubject[]) => {
-    if (changed.length === 0) return [];
+  const compareCopies = (other: Rules) => {
     type Copies = Map<string, Copy>;
     const all = new Map<
       string,

@@ -1,6 +1,5 @@
 // Reads from the state of the engine what rules apply to, and which copies other rules would lead to.
 
-import { isDeepStrictEqual } from 'node:util';
 import { RecordError } from '../../model/record-codec.ts';
 import type {
   Copy,
@@ -9,16 +8,25 @@ import type {
   RuleSubject,
 } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
-import { serviceKeyText, type Instance } from '../../model/service.ts';
+import type { Instance } from '../../model/service.ts';
 import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
-import { computePlan, type ServicePlan } from '../plan/plan.ts';
-import { inAllSpellings } from '../plan/spellings.ts';
+import type { DesiredState } from '../plan/desired-state.ts';
+import { computePlan } from '../plan/plan.ts';
+import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import { endpointKeys, firstIdOf } from '../rules/copy.ts';
-import { nameUnder } from '../rules/rules.ts';
+import { roughName } from '../rules/dubbo-names.ts';
+import { namesakesIn, underRules } from './other-rules.ts';
 
-export function ruleInventory(state: SyncState, visibility: Visibility): RuleInventory {
+interface InventorySources {
+  readonly state: SyncState;
+  readonly plans: Plans;
+  readonly visibility: Visibility;
+}
+
+export function ruleInventory(sources: InventorySources): RuleInventory {
+  const { state } = sources;
   const subjects: RuleSubject[] = [];
   for (const { service, natives } of state.view.services()) {
     if (natives.size === 0) continue;
@@ -45,58 +53,22 @@ export function ruleInventory(state: SyncState, visibility: Visibility): RuleInv
     sites: [...peers.map(({ cluster }) => cluster), ...state.peers.remembered].sort(),
     unknownSites: [...(state.viewed && state.isAnswering ? [] : [state.cluster]), ...unheard],
     subjects,
-    compareCopies: (rules, changed) =>
-      compareCopies({ state, visibility }, rules, changed, new Set(unheard)),
+    compareCopies: (rules) => compareCopies(sources, rules),
   };
 }
 
-/**
- * Plans only the affected services. Planning all of them would decode every instance, and evict what the present rules
- * have cached. Yields `undefined` where other work may run.
- */
 function* compareCopies(
-  { state, visibility }: { readonly state: SyncState; readonly visibility: Visibility },
+  { state, plans, visibility }: InventorySources,
   rules: Rules,
-  changed: readonly RuleSubject[],
-  unheard: ReadonlySet<string>,
 ): Iterable<CopyComparison | undefined> {
-  const [present, other] = [state.rules, state.compile(rules)];
-  const affected = new Set<string>();
-  for (const { service, cluster } of changed) {
-    for (const each of [present, other]) {
-      affected.add(inAllSpellings(serviceKeyText(nameUnder(each, service, cluster))));
-    }
-    yield;
-  }
-  const locals = [...state.view.services()];
+  const { desired, touched } = yield* underRules(state, state.compile(rules));
+  if (desired === state.desired) return;
   // An absence policy also decides about copies whose originals are unknown.
-  if (
-    unheard.size > 0 &&
-    !isDeepStrictEqual({ ...other.source, export: [] }, { ...present.source, export: [] })
-  ) {
-    for (const { keyText, copies } of locals) {
-      const isUnheard = [...copies.values()].some(({ stamp }) => unheard.has(stamp.originCluster));
-      if (isUnheard) affected.add(inAllSpellings(keyText));
-    }
-  }
-  if (affected.size === 0) return;
-  const isAffected = (keyText: string): boolean => affected.has(inAllSpellings(keyText));
-  const desired = state.emptyDesired(other);
-  for (const peer of state.peers.all.values()) {
-    for (const source of peer.services()) {
-      yield;
-      const service = source.record?.service;
-      if (service === undefined) continue;
-      const names = [present, other].map((each) => nameUnder(each, service, peer.cluster));
-      if (names.map(serviceKeyText).some(isAffected)) desired.refresh(peer, source);
-    }
-  }
-  const keys = [
-    ...state.desired.keys(),
-    ...desired.keys(),
-    ...locals.map(({ keyText }) => keyText),
-  ];
-  for (const keyText of new Set(keys.filter(isAffected))) {
+  const withUnwanted = [...plans.all()].flatMap(({ plan: { keyText, unwanted } }) => {
+    const local = unwanted.length === 0 ? undefined : state.view.byKey(keyText);
+    return local === undefined ? [] : roughName(local.service);
+  });
+  for (const keyText of new Set([...touched, ...namesakesIn([desired], withUnwanted)])) {
     const local = state.view.byKey(keyText);
     const [source] = [...desired.withAliases(keyText), ...state.desired.withAliases(keyText)];
     const service = (local ?? source)?.service;
@@ -105,14 +77,27 @@ function* compareCopies(
       service,
       natives: local?.natives.size ?? 0,
       isInvisible: visibility.hides(keyText),
-      before: copiesAfter(computePlan(state, keyText)),
-      after: copiesAfter(computePlan(state, keyText, desired)),
+      before: copiesAfter(state, keyText, state.desired),
+      after: copiesAfter(state, keyText, desired),
     };
   }
 }
 
 /** Returns the copies that exist once a plan has been carried out. */
-function copiesAfter({ desired, unwanted }: ServicePlan): ReadonlyMap<string, Copy> {
+function copiesAfter(
+  state: SyncState,
+  keyText: string,
+  under: DesiredState,
+): ReadonlyMap<string, Copy> {
+  const { desired, unwanted } = computePlan(state, keyText, under);
+  const awaited = new Set(
+    unwanted.flatMap(({ cause }) => (cause.kind === 'unproven' && cause.awaitedKey) || []),
+  );
+  const leftOutThere = new Set(
+    [...awaited].flatMap((key) =>
+      under.desired(key, state.view).leftOut.map(({ copyId }) => firstIdOf(copyId)),
+    ),
+  );
   const copies = new Map<string, Copy>();
   for (const wanted of desired.instances) {
     const { copyId, contribution, quarantined } = wanted;
@@ -124,9 +109,11 @@ function copiesAfter({ desired, unwanted }: ServicePlan): ReadonlyMap<string, Co
     });
   }
   for (const { copy, cause } of unwanted) {
-    // A copy that moves to another service is unproven until its replacement exists.
-    if (cause.kind !== 'unproven' || cause.awaitedKey !== undefined) continue;
     const { instance, stamp } = copy;
+    if (cause.kind !== 'unproven') continue;
+    // A copy that moves to another service stays until its replacement exists.
+    if (cause.awaitedKey !== undefined && !leftOutThere.has(firstIdOf(instance.instanceId)))
+      continue;
     const endpoints = endpointKeys(instance);
     copies.set(firstIdOf(instance.instanceId), {
       origin: stamp.originCluster,

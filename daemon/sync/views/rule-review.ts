@@ -20,12 +20,13 @@ import {
   withoutVersion,
   type ServiceKey,
 } from '../../model/service.ts';
+import { memoised } from '../../support/memoised.ts';
 import type { Steps } from '../../support/steps.ts';
 import { admits } from '../rules/audience.ts';
 import { endpointKeys } from '../rules/copy.ts';
 import { rewriteEndpoints } from '../rules/rewrites.ts';
 import { choiceFor, compileRules, isOfferedTo, verdictOn } from '../rules/rules.ts';
-import type { RuleVerdict } from '../rules/verdict.ts';
+import { contentOf, type RuleVerdict } from '../rules/verdict.ts';
 import { ruleUses, ruleWarnings } from './rule-uses.ts';
 
 /** The longest list in an effect. */
@@ -46,13 +47,6 @@ interface Judged {
 export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<RuleEffects> {
   const present = compileRules(inventory.rules);
   const other = compileRules({ ...rules, moves: inventory.rules.moves });
-  const contentOf = memoised(({ sources, absence, unreachable }: RuleVerdict) =>
-    JSON.stringify([
-      sources.map(({ name: _name, to: _to, except: _except, calls: _calls, ...rest }) => rest),
-      absence,
-      unreachable,
-    ]),
-  );
   const own: Judged[] = [];
   const foreign: Judged[] = [];
   for (const subject of inventory.subjects) {
@@ -66,7 +60,7 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
     (cluster === '' ? own : foreign).push({ subject, before, after, differs });
   }
   const changed = foreign.filter(({ differs }) => differs).map(({ subject }) => subject);
-  const here = yield* summarise(inventory.compareCopies(rules, changed), new Set());
+  const here = yield* summarise(inventory.compareCopies(rules), new Set());
   const changes = [
     ...(yield* effectsElsewhere(inventory, own, foreign)),
     { ...here, sites: [inventory.cluster], here: true },
@@ -345,12 +339,3 @@ function nameKey(service: ServiceKey): string {
 const namesOf = memoised(({ subject: { service }, before, after }: Judged) =>
   [before, after].map(({ rename }) => nameKey(rename?.(service, '') ?? service)),
 );
-
-function memoised<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, Value>();
-  return (key) => {
-    const value = known.get(key) ?? compute(key);
-    known.set(key, value);
-    return value;
-  };
-}

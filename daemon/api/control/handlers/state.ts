@@ -14,6 +14,7 @@ import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
 import { viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
+import { inSlices } from '../scheduler.ts';
 import { type Serve } from '../serve.ts';
 import { listServices } from '../services/service-list.ts';
 import { serviceMatrix } from '../services/service-matrix.ts';
@@ -37,8 +38,11 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       serviceIds: await requestedBy(backend, site),
     })),
     getTopology: serve.unary(async () => deriveTopology(await viewSiteState(backend))),
-    listServices: serve.unary((request) => {
-      const { rows, total } = listServices(engine, presenceOf(backend), request);
+    listServices: serve.unary(async (request, _signal, _by, inTurn) => {
+      const { rows, total } = await inSlices(
+        listServices(engine, presenceOf(backend), request),
+        inTurn,
+      );
       return { rows: rows.map(viewService), total };
     }),
     getServiceMatrix: serve.unary((request) => {
@@ -54,9 +58,14 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       }
       return matrix;
     }),
-    listInstances: serve.unary((request) => {
-      const { rows, total, notUp } = listInstances(engine, request);
-      return { rows: rows.map(viewInstance), total, notUp, nowMs: backend.clock.nowMs() };
+    listInstances: serve.unary(async (request, _signal, _by, inTurn) => {
+      const { rows, total, notUp } = await inSlices(listInstances(engine, request), inTurn);
+      return inTurn(() => ({
+        rows: rows.map(viewInstance),
+        total,
+        notUp,
+        nowMs: backend.clock.nowMs(),
+      }));
     }),
     getInstance: serve.unary((request) =>
       viewInstanceDetail(findInstance(engine, request.instanceId, request.serviceId)),
@@ -71,7 +80,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       requireText('subject', request.subject.trim());
       return why(backend, request.subject, request);
     }),
-    getImpact: serve.unary(async (request, signal) => {
+    getImpact: serve.unary(async (request, signal, _by, inTurn) => {
       requireRegistry(backend);
       // Not forwarded as a whole, because the leader asks no other replica on behalf of one.
       const { replicaCalls } = backend;
@@ -80,7 +89,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
         leader === undefined
           ? undefined
           : await replicaCalls?.call(leader, 'getImpact', request).catch(() => undefined);
-      const impact = leading ?? (await assessImpact(backend, request, signal));
+      const impact = leading ?? (await assessImpact(backend, request, { signal, inTurn }));
       return { ...impact, openCalls: await openCallsWith(backend, request.cluster) };
     }),
     getServiceUse: serve.unary(({ id }, signal) => {
@@ -96,7 +105,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     listDifferences: serve.unary(async (request, _signal, _by, inTurn) => {
       requireRegistry(backend);
       while (await inTurn(() => engine.prepareDifferences())) await setImmediate();
-      return inTurn(() => compareSites(backend, request));
+      return inSlices(compareSites(backend, request), inTurn);
     }),
     listActivity: serve.unary((request) => listActivity(backend, request)),
     listIncidents: serve.unary((request) => listIncidents(backend, request)),

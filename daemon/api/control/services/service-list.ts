@@ -6,6 +6,8 @@ import {
   type Found,
   type Presence,
 } from '../../../model/service-presence.ts';
+import { compareStrings } from '../../../support/compare-strings.ts';
+import type { Steps } from '../../../support/steps.ts';
 import type { ServiceRow, SyncEngine } from '../../../sync/types.ts';
 import type { TakenPage } from '../page.ts';
 import { takeSortedPage, type Columns, type PageRequest } from '../page-request.ts';
@@ -31,7 +33,7 @@ function foreignCount(row: Pick<ServiceRow, 'foreignInstances'>): number {
 }
 
 /** Returns one page, and the number of all matching rows. */
-export function listServices(
+export function* listServices(
   engine: Pick<SyncEngine, 'services'>,
   presence: Presence,
   request: {
@@ -39,14 +41,14 @@ export function listServices(
     readonly cluster: string;
     readonly page: PageRequest | undefined;
   },
-): TakenPage<ListedService> {
+): Steps<TakenPage<ListedService>> {
   const text = request.text.toLowerCase();
   const origins = new Map(presence.services.map((each) => [each.serviceId, each.origins]));
   const rows = engine
     .services()
     .filter((row) => matchesText(row, text) && matchesSite(row, request.cluster, presence.site))
     .map((row) => ({ ...row, found: foundHere(origins.get(row.serviceId) ?? [], presence) }));
-  return takeSortedPage(rows, request.page, columns, byIdentity);
+  return yield* takeSortedPage(rows, request.page, columns, byIdentity);
 }
 
 function matchesText(row: ServiceRow, text: string): boolean {
@@ -61,7 +63,11 @@ function matchesSite(row: ServiceRow, site: string, own: string): boolean {
 }
 
 function byIdentity(left: ServiceRow, right: ServiceRow): number {
-  const a = `${left.name}|${left.app}|${left.environment}|${left.version}|${left.serviceId}`;
-  const b = `${right.name}|${right.app}|${right.environment}|${right.version}|${right.serviceId}`;
-  return a < b ? -1 : a > b ? 1 : 0;
+  return (
+    compareStrings(left.name, right.name) ||
+    compareStrings(left.app, right.app) ||
+    compareStrings(left.environment, right.environment) ||
+    compareStrings(left.version, right.version) ||
+    compareStrings(left.serviceId, right.serviceId)
+  );
 }

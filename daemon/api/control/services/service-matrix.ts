@@ -11,7 +11,7 @@ import type {
   ServiceMatrix,
   ServiceMatrixRequest,
 } from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
-import { serviceKeyText, withoutVersion, type ServiceKey } from '../../../model/service.ts';
+import { versionlessKey, type ServiceKey } from '../../../model/service.ts';
 import {
   foundHere,
   serviceHealths,
@@ -21,6 +21,7 @@ import {
   type ServicePresence,
 } from '../../../model/service-presence.ts';
 import { compareStrings } from '../../../support/compare-strings.ts';
+import { finish } from '../../../support/steps.ts';
 import { takePage } from '../page.ts';
 import { pageOf, takeSortedPage, type Columns } from '../page-request.ts';
 import { ServiceCells } from './service-cells.ts';
@@ -48,8 +49,6 @@ interface Overview extends Pick<ServiceMatrix, 'healths' | 'sites' | 'hasEnviron
 
 const namesShown = 3;
 const attentionRanks = serviceHealths.indexOf('empty');
-/** Building the id of each service anew would take most of the time of a request. */
-const ids = new WeakMap<ServicePresence, string>();
 /** Somebody who types a filter asks many times between two changes. Weak, because nobody may ask again. */
 let last: WeakRef<Overview> | undefined;
 
@@ -81,10 +80,11 @@ export function serviceMatrix(
   const { all, sites, healths, hasEnvironments, apps } = buildOverview(presence);
   const matching = all.filter(filterOf(request, cells));
   const shown = matching.filter(view[1]);
-  const { rows } =
+  const { rows } = finish(
     sortBy === ''
       ? takePage(shown, worstFirst, page)
-      : takeSortedPage(shown, page, columns, worstFirst);
+      : takeSortedPage(shown, page, columns, worstFirst),
+  );
   return {
     rows: rows.map((row) => ({
       ...viewRow(row, sites, cells, request),
@@ -166,10 +166,8 @@ function rowOf(id: string, versions: readonly ServicePresence[], presence: Prese
   };
 }
 
-function idOf(service: ServicePresence): string {
-  let id = ids.get(service);
-  if (id === undefined) ids.set(service, (id = withoutVersion(serviceKeyText(service.key))));
-  return id;
+function idOf({ key }: ServicePresence): string {
+  return versionlessKey(key);
 }
 
 function filterOf(request: ServiceMatrixRequest, cells: ServiceCells): (row: Row) => boolean {
@@ -206,7 +204,7 @@ function countHealths(rows: readonly Row[]): HealthCount[] {
   const groups = Map.groupBy(rows, ({ found }) => found.health);
   return serviceHealths.flatMap((health) => {
     const group = groups.get(health) ?? [];
-    const first = takePage(group, worstFirst, { offset: 0, limit: namesShown });
+    const first = finish(takePage(group, worstFirst, { offset: 0, limit: namesShown }));
     const names = first.rows.map(({ key }) => key.name);
     const unconfirmed = health === 'unknown' ? group.flatMap(({ origins }) => origins) : [];
     const sites = new Set(unconfirmed.filter(({ foundUp }) => foundUp > 0).map(({ site }) => site));
