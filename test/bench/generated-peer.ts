@@ -8,6 +8,8 @@ export interface PeerOrder {
   readonly cluster: string;
   readonly services: number;
   readonly instancesPerService: number;
+  /** Of a property of each instance. Missing: 150. */
+  readonly noteLength?: number;
   /**
    * How many clusters there are, each with as many services of its own (`NAME-0`, `NAME-1`, …; a single one is `NAME`).
    * They also import from the daemons in the pool. Missing: one, which only exports.

@@ -47,12 +47,8 @@ const benches: Readonly<Record<string, Entry>> = {
     run: async (context) => (await import('./idle/sites.ts')).runSitesBench(context),
     hasQuick: true,
   },
-  cli: {
-    run: async (context) => (await import('./cli/run.ts')).runCliBench(context),
-    hasQuick: true,
-  },
-  paging: {
-    run: async (context) => (await import('./paging/run.ts')).runPagingBench(context),
+  answers: {
+    run: async (context) => (await import('./answers/run.ts')).runAnswersBench(context),
     hasQuick: true,
   },
   page: {

@@ -37,6 +37,8 @@ export async function startRegistry(
   place: {
     readonly clock?: TestClock;
     readonly host?: string;
+    /** Of a lab. The default is that of a ServiceCenter. */
+    readonly maxInstances?: number;
     readonly wrap?: (command: readonly string[]) => readonly string[];
   } = {},
 ): Promise<TestRegistry> {
@@ -46,6 +48,7 @@ export async function startRegistry(
 async function startLab(place: Parameters<typeof startRegistry>[1] = {}): Promise<TestRegistry> {
   const { clock = realTime } = place;
   const command = [process.execPath, testProgram('lab-process.ts'), place.host ?? '127.0.0.1'];
+  if (place.maxInstances !== undefined) command.push(String(place.maxInstances));
   const [file = '', ...args] = place.wrap?.(command) ?? command;
   const child = spawn(file, args, {
     env: { ...process.env, TEST_CLOCK: clock.module },

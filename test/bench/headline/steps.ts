@@ -47,8 +47,8 @@ export const steps: Readonly<Record<string, StepEntry>> = {
     runs: 'alone',
   },
   cli: {
-    load: async () => (await import('../cli/run.ts')).cliStep,
-    limitSeconds: 60,
+    load: async () => (await import('../answers/run.ts')).commandsStep,
+    limitSeconds: 120,
     runs: 'alone',
   },
   'go-syncer': {
