@@ -21,6 +21,7 @@ import { isWorkstation } from '../../../proto/status/workstation.ts';
 const defaultLimit = 100;
 /** The most instances of one site. */
 const largestLimit = 5_000;
+const directTimeoutMs = 2_000;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
@@ -62,6 +63,18 @@ export async function runQuery(
     const isRefused = link !== 'connected' && linkReason === notAdmitted;
     if (isRefused && heard.get(cluster)?.response === undefined) heard.delete(cluster);
   }
+  // Gossip loses edges with their relay, although their streams to this site go on.
+  const direct = status.peers.filter((one) => one.link === 'connected' && !heard.has(one.cluster));
+  await Promise.all(
+    direct.map(async ({ cluster }) => {
+      const question = { ...request, pageToken: '', pageSize: 0 };
+      const response = await backend
+        .lookup(cluster, question, request.timeoutMs || directTimeoutMs)
+        .catch(() => undefined);
+      const node = members.find(({ info }) => info?.cluster === cluster)?.name ?? '';
+      if (response !== undefined) heard.set(cluster, { node, response });
+    }),
+  );
   const answers = await Promise.all(
     Array.from(heard, async ([site, reply]) => {
       const answer = await completeAnswer(backend, site, reply, request, limit);
@@ -71,18 +84,19 @@ export async function runQuery(
   const running = members.flatMap((one) =>
     one.status === 'alive' && one.info ? one.info.cluster : [],
   );
+  const onlyDirect = direct.map(({ cluster }) => cluster).filter((site) => !running.includes(site));
   const known = [
     ...running,
     ...(isWorkstation(status) ? backend.poolAdmin.view().sites : expectedSites(status)),
   ];
   const silent = [...new Set(known)].filter((site) => !heard.has(site)).sort();
   return {
-    asked: outcome.asked,
+    asked: outcome.asked + onlyDirect.length,
     answers: answers
       .filter(({ total, error }) => total > 0 || error !== '')
       .sort((left, right) => compareStrings(left.cluster, right.cluster)),
     silent,
-    unasked: silent.filter((site) => !running.includes(site)),
+    unasked: silent.filter((site) => !running.includes(site) && !onlyDirect.includes(site)),
     answered: [...heard.keys()].filter((site) => site !== own || !isWorkstation(status)).sort(),
   };
 }
