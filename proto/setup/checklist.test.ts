@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { State, type DeepPartial } from '../gen/syncer/control/v1/control.ts';
+import { State, type DeepPartial, type Peer } from '../gen/syncer/control/v1/control.ts';
 import { textOf } from '../status/health.ts';
 import { createTranslator } from '../text/translate.ts';
 import { checklist, judgeChecklist, type ChecklistFacts } from './checklist.ts';
@@ -130,4 +130,19 @@ it('ticks off a replica once it sees another syncer of its site', () => {
 it('is only in sync once the other site reads from this one', () => {
   const links = { links: [{ from: 'beijing', to: 'shanghai', state: 'connecting' }] };
   expect(listOf({ links }).verdict).toBe('joined');
+});
+
+it('is in sync beside a site that is away on purpose, but not beside a paused one', () => {
+  const beside = (lab: DeepPartial<Peer>, code: string) =>
+    listOf({
+      summary: { overall: 'paused', conditions: [{ code, severity: 'info', subject: 'lab' }] },
+      peers: {
+        peers: [
+          { ...shanghai, originHealth: 'healthy' },
+          { cluster: 'lab', ...lab },
+        ],
+      },
+    }).verdict;
+  expect(beside({ link: 'left', awayUntilMs: 1 }, 'peer-away')).toBe('in-sync');
+  expect(beside({ link: 'silent', paused: true }, 'peer-paused')).toBe('joined');
 });

@@ -170,7 +170,11 @@ export function judgeChecklist(
   if (state === undefined || ticks.some(({ tone }) => tone === 'busy')) return 'starting';
   if (role === 'replica') return 'replica';
   if (connectedNames(state).length === 0) return 'alone';
-  return state.summary?.overall === 'in-sync' && unreadBy(state).length === 0
+  const { overall } = state.summary ?? {};
+  // The verdict is about the connected sites, so one that is away on purpose does not count.
+  const isOnlyAway =
+    overall === 'paused' && siteStates(state).every(({ tone }) => ['good', 'off'].includes(tone));
+  return (overall === 'in-sync' || isOnlyAway) && unreadBy(state).length === 0
     ? 'in-sync'
     : 'joined';
 }

@@ -29,7 +29,9 @@ type Effect =
   /** Removals wait for a person. */
   | 'holds'
   /** Changes arrive late, which ends by itself. */
-  | 'delays';
+  | 'delays'
+  /** The warning is about something else, so `summary.overall` stays as it is. */
+  | 'spares';
 
 type Clause<Key = MessageKey> = Key extends `health.clause.${infer Name}` ? Name : never;
 

@@ -140,7 +140,7 @@ export const conditionTable = {
     'calls-failing':     ['warning', _,          'differs',       _,       'calls', ['site', 'services']],
     'calls-blocked':     ['warning', _,          'differs',       _,       'calls', ['site', 'services']],
     'calls-no-ports':    ['warning', _,          'differs',       _,       'calls', [{ key: 'calls.ports' }]],
-    'calls-few-ports':   ['warning', _,          _,               _,       'calls', [{ key: 'calls.ports' }]],
+    'calls-few-ports':   ['warning', 'spares',   _,               _,       'calls', [{ key: 'calls.ports' }]],
     'calls-unbound':     ['warning', _,          _,               _,       'calls', [{ key: 'calls.advertise' }], { isOfMachine: true }],
     'calls-loopback':    ['warning', _,          _,               _,       'calls', [{ key: 'calls.advertise' }]],
     'calls-unlisted':    ['warning', _,          'differs-there', _,       'calls', ['allow-calls']],
@@ -175,7 +175,7 @@ export const conditionTable = {
     'pool-refused-merge':  ['warning', _,          _,         _,       _,     ['diagnose']],
     'pool-flood':          ['warning', _,          _,         _,       _,     ['diagnose']],
     'member-waits':        ['warning', _,          _,         _,       'own', ['accept-key'], { needsPerson: true }],
-    'member-cloned':       ['warning', _,          _,         _,       _,     ['sites']],
+    'member-cloned':       ['warning', 'spares',   _,         _,       _,     ['sites']],
     'takeover-waits':      ['warning', _,          _,         _,       _,     ['diagnose']],
     'no-recovery-file':    ['info',    _,          _,         _,       _,     [_, 'recovery']],
     'pool-local':          ['info',    _,          _,         _,       _,     [_, 'sites'], { listing: 'usual' }],
@@ -211,7 +211,7 @@ export const conditionTable = {
     'certificate-early':  ['error',   _,          _,        _,       'own', ['diagnose'], { headline: 'certificate' }],
     'state-lost':         ['warning', _,          _,        _,       'own', ['diagnose']],
     'access-suspended':   ['warning', _,          _,        _,       'own', ['accept', { section: 'people' }]],
-    'mapping-not-in-etcd': ['warning', _,         _,        _,       _,     [{ key: 'cluster.etcd' }]],
+    'mapping-not-in-etcd': ['warning', 'spares',  _,        _,       _,     [{ key: 'cluster.etcd' }]],
     'certificate-ending': ['warning', _,          _,        _,       'own', ['diagnose']],
     'state-restored':     ['info',    _,          _,        _,       _,     [_, { section: 'people' }, 'sites']],
   }),
@@ -228,34 +228,34 @@ export const conditionTable = {
 
   // Webhooks.
   ...area('notify', {}, {
-    //                 severity   effect siteState incident clause actions
-    'notify-failing': ['warning', _,     _,        _,       'own', [{ section: 'alerts' }]],
+    //                 severity   effect    siteState incident clause actions
+    'notify-failing': ['warning', 'spares', _,        _,       'own', [{ section: 'alerts' }]],
   }),
 
   // The configuration file.
   ...area('config', { listing: 'pinned' }, {
-    //                       severity   effect siteState incident clause actions
-    'config-mistake':       ['warning', _,     _,        _,       _,     ['settings']],
-    'config-waits':         ['warning', _,     _,        _,       _,     ['settings']],
-    'config-undone':        ['warning', _,     _,        _,       _,     ['settings', 'dismiss-trial']],
-    'config-sites-missing': ['warning', _,     _,        _,       _,     ['settings', 'dismiss-trial']],
-    'config-restart':       ['info',    _,     _,        _,       _,     []],
+    //                       severity   effect    siteState incident clause actions
+    'config-mistake':       ['warning', 'spares', _,        _,       _,     ['settings']],
+    'config-waits':         ['warning', 'spares', _,        _,       _,     ['settings']],
+    'config-undone':        ['warning', 'spares', _,        _,       _,     ['settings', 'dismiss-trial']],
+    'config-sites-missing': ['warning', 'spares', _,        _,       _,     ['settings', 'dismiss-trial']],
+    'config-restart':       ['info',    _,        _,        _,       _,     []],
   }),
 
   // An upgrade from afar.
   ...area('machine', { isOfMachine: true }, {
-    //                 severity   effect siteState incident clause actions
-    'upgrade-undone': ['warning', _,     _,        _,       _,     ['dismiss-trial']],
-    'upgrade-trial':  ['info',    _,     _,        _,       _,     []],
+    //                 severity   effect    siteState incident clause actions
+    'upgrade-undone': ['warning', 'spares', _,        _,       _,     ['dismiss-trial']],
+    'upgrade-trial':  ['info',    _,        _,        _,       _,     []],
   }),
 
   // The rules that the replicas of this site share.
   ...area('rules', {}, {
     //                       severity   effect      siteState incident clause actions
     'config-too-new':       ['error',   _,          _,        _,       'own', ['settings']],
-    'config-doubted':       ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
-    'config-unshared':      ['warning', _,          _,        _,       _,     ['settings', 'syncers'], { listing: 'pinned' }],
-    'config-withheld':      ['warning', _,          _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
+    'config-doubted':       ['warning', 'spares',   _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
+    'config-unshared':      ['warning', 'spares',   _,        _,       _,     ['settings', 'syncers'], { listing: 'pinned' }],
+    'config-withheld':      ['warning', 'spares',   _,        _,       _,     ['settings', 'rules', 'confirm-rules'], { listing: 'pinned' }],
     'config-differs':       ['info',    _,          _,        _,       _,     [_, 'rules']],
     'config-differs-there': ['info',    _,          _,        _,       _,     []],
   }),

@@ -6,7 +6,7 @@ import { fleetIncidents, groupIncidents } from './incidents.ts';
 import { holding, managedOf, missing, registryDown } from './fleet.fixture.ts';
 import { failuresOf, fleetSites, judgeFleet } from './fleet.ts';
 import { renderText } from './health.ts';
-import { asAway } from './site-report.ts';
+import { asAway, siteReport } from './site-report.ts';
 import { statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
@@ -139,4 +139,47 @@ it.each([
   const state = stateOf({ peers: [peerOf('hub'), peerOf('lab')] });
   const status = statusOf(state, fleetSites([managedOf('lab', lab)], state));
   expect(status).toMatchObject({ overall, incidents: [], openElsewhere: open });
+});
+
+it.each([
+  ['notify-failing', 'in-sync'],
+  ['config-mistake', 'in-sync'],
+  ['renewals-failing', 'degraded'],
+] as const)('warns of %s, here or at a managed site, with the word %s', (code, overall) => {
+  const peers = [peerOf('hub'), peerOf('lab')];
+  const conditions = [conditionOf(code)];
+  const warned = { overall, verdict: { tone: 'warn' } };
+  expect(statusOf(stateOf({ peers, conditions }))).toMatchObject(warned);
+  const state = stateOf({ peers });
+  const fleet = fleetSites([managedOf('lab', { conditions })], state);
+  expect(statusOf(state, fleet)).toMatchObject(warned);
+});
+
+it('does not let a warning about something else hide the trouble of a managed site', () => {
+  const peers = [peerOf('hub'), peerOf('lab')];
+  const state = stateOf({ peers, conditions: [conditionOf('notify-failing')] });
+  expect(statusOf(state, fleetSites([managedOf('lab', holding)], state)).overall).toBe('holding');
+});
+
+it.each([
+  ['peer-away', 'paused'],
+  ['peer-left', 'degraded'],
+] as const)('has a word for a stop with and without an announced end: %s', (code, overall) => {
+  const awayUntilMs = code === 'peer-away' ? nowMs + 60_000 : undefined;
+  const peers = [peerOf('hub'), peerOf('lab', { link: 'left', awayUntilMs })];
+  const state = stateOf({ peers, conditions: [conditionOf(code, 'lab')] });
+  expect(statusOf(state).overall).toBe(overall);
+  const fleet = fleetSites([managedOf('hub'), away('lab')], state);
+  expect(statusOf(state, fleet).overall).toBe(overall);
+});
+
+it('calls a site affected that names a lost one while it still tries to connect to it', () => {
+  const seen = stateOf({
+    peers: [peerOf('hub'), peerOf('lab-1', { link: 'connecting' })],
+    members: [{ cluster: 'lab-1', status: 'left' }],
+  });
+  const report = siteReport(seen, statusOf(seen).own);
+  expect(say(report.verdict!.headline!)).toMatch(/^lab-1 was stopped/);
+  const sites = fleetSites([{ ...managedOf('lab-2'), report }, managedOf('hub', missing('lab-1'))]);
+  expect(say(sites.find(({ name }) => name === 'lab-2')!.text)).toBe('Healthy, affected by lab-1');
 });

@@ -13,7 +13,7 @@ import { findCauses } from './causes.ts';
 import { factsOf, isAbsence } from './conditions.ts';
 import { describeCause, isAbout, type Failure } from './failures.ts';
 import { standings, type FleetSite } from './fleet-site.ts';
-import { textOf } from './health.ts';
+import { textArgument, textOf } from './health.ts';
 import { failureGroups, type Group } from './incidents.ts';
 import { compareTones, type SiteTone } from './site-kinds.ts';
 import { asAway, siteReport } from './site-report.ts';
@@ -289,11 +289,20 @@ function judgeReport(report: SiteReport, { problems, own, cause }: SiteFacts): J
   if (said.tone === 'paused' && (report.paused || !isPausedThere))
     return { standing: 'paused', ...said };
   if (isAffected || said.tone === 'paused') {
-    const text = cause?.site ? textOf('fleet.affected', { site: cause.site }) : said.text;
+    const site = cause?.site ?? lostIn(said.text);
+    const text = site ? textOf('fleet.affected', { site }) : said.text;
     return { standing: 'affected', tone: 'off', text };
   }
   if (said.tone === 'unknown') return { standing: 'unknown', ...said };
   return { standing: said.tone === 'good' || said.tone === 'off' ? 'well' : 'busy', ...said };
+}
+
+/** Returns the lost site that a headline names. A site may tell of it before its own stream from there counts as silent. */
+function lostIn(headline: Text): string | undefined {
+  const inner = headline.arguments.find(({ name }) => name === 'title')?.value;
+  const title = inner?.$case === 'inner' ? inner.inner : headline;
+  const isLost = /^fleet\.failure\.(?:offline|stopped)\./.test(title.key);
+  return isLost ? textArgument(title, 'site') : undefined;
 }
 
 function judgeSilence({ name, isHeard, managed, own: [failure], cause }: SiteFacts): Judgement {

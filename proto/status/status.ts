@@ -2,6 +2,7 @@
 // the tray, notifications, webhooks and commands show this result, and derive none of their own.
 
 import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
+import { having } from './conditions.ts';
 import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
 import { failuresOf, fleetSites, judgeFailures, judgeFleet } from './fleet.ts';
 import type { FleetSite } from './fleet-site.ts';
@@ -23,7 +24,7 @@ export interface Status {
   readonly own: StatusVerdict;
   /** The same, or that on all sites if only another one needs this manager. So it is only good if nothing needs a person. */
   readonly verdict: StatusVerdict;
-  /** The verdict in one word, for scripts. */
+  /** The verdict in one word, for scripts. It leaves out the warnings that are not about synchronisation. */
   readonly overall: Overall;
   readonly sites: readonly SiteState[];
   /** One for each failure, and one for each condition that no failure explains. */
@@ -60,17 +61,26 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
   };
   const byName = new Map(isOutdated ? [] : fleet.map((one) => [one.name, one]));
 
-  const own = judgeStatus(state, observed, judgeFailures(failures));
   const isManager = fleet.some(({ isOwn, managed }) => !isOwn && managed !== undefined);
-  const whole = isManager && (isWorkstation(state) || byName.get(here)?.isOwn) && judgeFleet(fleet);
-  const isFineHere = isWorkstation(state)
-    ? unexplained.every(({ severity }) => severity === 'info')
-    : !hasProblem(own) && !isStarting(state);
-  const verdict = whole && isFineHere && (isWorkstation(state) || hasProblem(whole)) ? whole : own;
+  const judgesAll = isManager && (isWorkstation(state) || byName.get(here)?.isOwn === true);
+  const judge = (judged: State, listed: readonly FleetSite[]) => {
+    const own = judgeStatus(judged, observed, judgeFailures(failures));
+    const whole = judgesAll && judgeFleet(listed);
+    const isFineHere = isWorkstation(state)
+      ? unexplained.every(({ severity }) => severity === 'info')
+      : !hasProblem(own) && !isStarting(state);
+    const isOfAll = whole && isFineHere && (isWorkstation(state) || hasProblem(whole));
+    return { own, verdict: isOfAll ? whole : own };
+  };
+  const { own, verdict } = judge(state, fleet);
+  const ofSync =
+    verdict.tone === 'warn'
+      ? judge(withoutSparing(state), fleet.filter(mattersToSync)).verdict
+      : verdict;
   return {
     own,
     verdict,
-    overall: overallOf(state, verdict, observed),
+    overall: overallOf(state, ofSync, observed),
     sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
     incidents: [
       ...failures.map(incidentOf),
@@ -82,6 +92,19 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
     openElsewhere:
       verdict === own ? 0 : groupIncidents(fleetIncidents(fleet, failuresOf(fleet))).length,
   };
+}
+
+const sparesSync = having('effect', 'spares');
+
+function withoutSparing(state: State): State {
+  const { summary } = state;
+  const conditions = summary?.conditions.filter((one) => !sparesSync(one)) ?? [];
+  return { ...state, summary: summary && { ...summary, conditions } };
+}
+
+function mattersToSync({ tone, failures, problems }: FleetSite): boolean {
+  const isOnlyWarned = tone === 'warn' && problems.length > 0 && problems.every(sparesSync);
+  return !isOnlyWarned || failures.length > 0;
 }
 
 function overallOf(state: State, { tone }: StatusVerdict, sites: readonly SiteState[]): Overall {
@@ -100,6 +123,8 @@ const overallByTone: Partial<Record<SiteTone, Overall>> = {
   busy: 'catching-up',
   held: 'holding',
   paused: 'paused',
+  // A site is away for an announced time, which must not alarm a script.
+  off: 'paused',
 };
 
 /** Gives a site the state that the list of all sites has for it, wherever that says more than the stream from it. */

@@ -85,6 +85,8 @@ const cases: readonly Case[] = [
     async also() {
       for (const site of [pool.manager, pool.edge])
         expect(await said(site, 'query payments')).toContain('shanghai was stopped at');
+      const found = JSON.parse(await run(pool.manager, 'query payments --json'));
+      expect(found).toMatchObject({ answers: [{ cluster: 'lab-2' }], silent: ['shanghai'] });
       const advice = await said(pool.edge, 'doctor peers relays');
       expect(advice).not.toContain('TLS');
     },

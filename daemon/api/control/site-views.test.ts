@@ -2,6 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { renderSentence, renderText } from '../../../proto/status/health.ts';
+import { managedOf } from '../../../proto/status/fleet.fixture.ts';
+import { peerOf } from '../../../proto/status/state.fixture.ts';
 import { ownRouteText, siteStates } from '../../../proto/status/site-state.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { judgeStatus } from '../../../proto/status/verdict.ts';
@@ -16,10 +18,11 @@ import type { PeerStatus } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
 import { finish } from '../../support/steps.ts';
 import { compareSites } from './difference-list.ts';
+import type { ControlBackend } from './ports.ts';
 import { runQuery } from './query.ts';
 import { instanceRow, peerStatus, poolMember, syncStatus } from './samples.fixture.ts';
 import { createSiteViews } from './site-views.ts';
-import { explainedConditions, viewState } from './state-view.ts';
+import { explainedConditions, statusAt, viewState } from './state-view.ts';
 import { why } from './why.ts';
 import { withHeardPeers } from './heard-peers.ts';
 
@@ -262,4 +265,27 @@ it('shows a pause during a withdrawal only where it is not about instances', () 
   const { sites } = start({ withdrawn: true, peers: [{ suspendedPause: { sinceMs: 7 } }] }).backend;
   expect(sites.status().peers).toMatchObject([{ paused: true, pausedSinceMs: 7 }]);
   expect(withHeardPeers(sites.status()).peers).toMatchObject([{ paused: false }]);
+});
+
+it('tells of a managed site that requests do not reach in the verdict, the JSON and the alerts', () => {
+  const { backend: plain, clock, say } = start({ expected: ['shanghai'] });
+  const requestFailure = { cause: 'refused', detail: 'no route', sinceMs: clock.nowMs() };
+  const list = () => [{ ...managedOf('shanghai', { peers: [peerOf('beijing')] }), requestFailure }];
+  const backend = { ...plain, fleet: { sites: { list } } as unknown as ControlBackend['fleet'] };
+  expect(viewState(plain).summary?.overall).toBe('in-sync');
+
+  const state = viewState(backend);
+  const { verdict, incidents, sites } = statusAt(backend, state);
+  const cause = 'shanghai sends its reports, but requests do not reach it';
+  expect([verdict.tone, sites[0]?.tone, state.summary?.overall]).toEqual([
+    'bad',
+    'bad',
+    'degraded',
+  ]);
+  expect(say(verdict.headline)).toContain(cause);
+  expect(say(state.summary?.sentence[0])).not.toContain('In sync');
+  expect(incidents).toMatchObject([{ failure: { kind: 'requests', site: 'shanghai' } }]);
+  const alerts = explainedConditions(backend).filter(({ severity }) => severity !== 'info');
+  expect(alerts).toMatchObject([{ code: 'pool-failure', subject: 'shanghai' }]);
+  expect(say(alerts[0]?.text)).toContain(cause);
 });

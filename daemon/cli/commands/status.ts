@@ -6,7 +6,6 @@ import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import { factsOf } from '../../../proto/status/conditions.ts';
 import { fleetSites } from '../../../proto/status/fleet.ts';
-import { hasProblem } from '../../../proto/status/site-state.ts';
 import { statusOf, withFailure, type Status } from '../../../proto/status/status.ts';
 import type { CommandSpec } from '../command.ts';
 import { openScreen } from '../screen.ts';
@@ -68,7 +67,7 @@ export async function fetchStatus(
 }
 
 /** One code for each thing that a script can do: nothing, call a person, try again later. */
-function checkCode({ summary }: State, { overall, verdict }: Status): number {
+function checkCode({ summary }: State, { overall }: Status): number {
   const conditions = summary?.conditions ?? [];
   const needsPerson = conditions.some((one) => {
     const facts = factsOf(one);
@@ -76,8 +75,7 @@ function checkCode({ summary }: State, { overall, verdict }: Status): number {
   });
   if (needsPerson || overall === 'holding') return exitCodes.failure;
   const isUnsettled =
-    overall === 'starting' ||
-    (hasProblem(verdict) && overall !== 'paused') ||
+    ['starting', 'degraded', 'unknown'].includes(overall) ||
     conditions.some(({ severity }) => severity === 'warning');
   return isUnsettled ? exitCodes.temporary : exitCodes.ok;
 }
