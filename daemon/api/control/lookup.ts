@@ -45,28 +45,30 @@ export function answerLookup(
 ): Uint8Array | undefined {
   const request = parse(() => LookupRequest.decode(query.payload));
   if (request === undefined || request.service === '') return undefined;
+  const hits = hitsFor(engine, request);
+  const total = hits.reduce((sum, { instances }) => sum + 1 + instances.length, 0);
   const records: LookupRecord[] = [];
-  let total = 0;
   let bytes = 0;
-  let fits = !needsCaller;
-  for (const record of exportedRecords(engine, request)) {
-    total += 1;
+  for (const record of needsCaller ? [] : recordsOf(hits)) {
     // Tag and length of a record take up to 4 bytes.
     bytes += LookupRecord.encode(record).finish().length + 4;
-    // Stop at the first record that does not fit, because an instance is useless without its
-    // service.
-    fits &&= bytes <= answerBudgetBytes;
-    if (fits) records.push(record);
+    // No smaller record may follow, because an instance is useless without its service.
+    if (bytes > answerBudgetBytes) break;
+    records.push(record);
   }
   return LookupResponse.encode({ records, nextPageToken: '', total, keptBack: false }).finish();
 }
 
-/** Yields what this site exports of a service, or of one of its instances. Services come first. */
-export function* exportedRecords(
+/** Returns what this site exports of a service, or of one of its instances. */
+export function hitsFor(
   engine: Pick<SyncEngine, 'lookup'>,
   { service, instance }: Pick<LookupRequest, 'service' | 'instance'>,
-): Generator<LookupRecord> {
-  const hits = [...engine.lookup(service, instance === '' ? undefined : instance)];
+): readonly LookupHit[] {
+  return [...engine.lookup(service, instance === '' ? undefined : instance)];
+}
+
+/** Services come first. */
+export function* recordsOf(hits: readonly LookupHit[]): Generator<LookupRecord> {
   for (const hit of hits) yield briefRecord(hit.service);
   for (const each of hits.flatMap(({ instances }) => instances)) {
     const payload = encodeInstance({ ...each, properties: {} });

@@ -39,7 +39,7 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
 const largestLookup = 5_000;
 const defaultTimeoutMs = 10_000;
 
-/** Asks a peer what it exports, and returns everything in one page for the control API. */
+/** Asks a peer what it exports, and returns up to `pageSize` records in one page for the control API. */
 export async function lookupAtPeer(
   replication: Replication,
   site: string,
@@ -50,7 +50,7 @@ export async function lookupAtPeer(
   const { records, total, keptBack } = await replication.lookup(
     site,
     { service, instance },
-    largestLookup,
+    Math.min(request.pageSize || largestLookup, largestLookup),
     timeoutMs,
   );
   // Services first: an instance is useless without its service.

@@ -14,13 +14,15 @@ import { Kind, type LookupResponse } from '../../../proto/gen/syncer/replication
 import { SyncerError, wrongArgument } from '../../../proto/errors.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { grpcReason } from '../../support/grpc-reason.ts';
-import { decodeAnswer, encodeLookup, exportedRecords, hitsOf, lookupQuery } from './lookup.ts';
+import { decodeAnswer, encodeLookup, hitsFor, hitsOf, lookupQuery, recordsOf } from './lookup.ts';
 import type { ControlBackend } from './ports.ts';
 import { isWorkstation } from '../../../proto/status/workstation.ts';
 
 const defaultLimit = 100;
 /** The most instances of one site. */
 const largestLimit = 5_000;
+/** The records of all versions of a service come before those of their instances. */
+const roomForServices = 900;
 const directTimeoutMs = 2_000;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
@@ -67,7 +69,7 @@ export async function runQuery(
   const direct = status.peers.filter((one) => one.link === 'connected' && !heard.has(one.cluster));
   await Promise.all(
     direct.map(async ({ cluster }) => {
-      const question = { ...request, pageToken: '', pageSize: 0 };
+      const question = { ...request, pageToken: '', pageSize: limit + roomForServices };
       const response = await backend
         .lookup(cluster, question, request.timeoutMs || directTimeoutMs)
         .catch(() => undefined);
@@ -154,8 +156,14 @@ async function completeAnswer(
       // We are no peer of ourselves.
       records =
         cluster === backend.identity.cluster
-          ? [...exportedRecords(backend.engine, request)]
-          : (await backend.lookup(cluster, { ...request, pageToken: '', pageSize: 0 })).records;
+          ? [...recordsOf(hitsFor(backend.engine, request))]
+          : (
+              await backend.lookup(cluster, {
+                ...request,
+                pageToken: '',
+                pageSize: limit + roomForServices,
+              })
+            ).records;
     } catch (thrown) {
       // The reason of the system, which each reader gets in their language.
       error = grpcReason((thrown as Error).cause ?? thrown);

@@ -61,7 +61,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   const ruleChange = rules.changeOf(settings, editedKeys);
   const triedKeysFrom = (former: string | undefined): readonly string[] =>
-    requester === undefined
+    requester === undefined || former === candidate
       ? []
       : changedKeys(file.load(former), after).filter((key) => !isLive(key));
   const isLocal = !isManager(requester?.by);
