@@ -6,7 +6,8 @@ import {
   answerLookup,
   decodeAnswer,
   encodeLookup,
-  exportedRecords,
+  hitsFor,
+  recordsOf,
   lookupQuery,
 } from './lookup.ts';
 import type { PoolAccess } from './ports.ts';
@@ -88,7 +89,7 @@ it('asks a site that gossip has lost over its connection', async () => {
   const status = one.sites.status();
   const peers = ['lab-1', 'lab-2'].map((cluster) => ({ ...status.peers[0]!, cluster }));
   const sites = { ...one.sites, status: () => ({ ...status, peers }) };
-  const records = [...exportedRecords(one.engine, request)];
+  const records = [...recordsOf(hitsFor(one.engine, request))];
   const lookup = async (site: string) => {
     if (site === 'lab-2') throw new Error('no member answered');
     return { records, total: records.length, nextPageToken: '', keptBack: false };

@@ -71,7 +71,7 @@ export async function apiQuestionsAt(site: AskedSite): Promise<readonly ApiQuest
     suggest: { text: 'or' },
     'plan with rules': { rules: site.rulesText },
     previewRules: { rules: site.rulesText },
-    planCalls: { action: 'cancel', site: site.other, services: [service], serve: [] },
+    planCalls: { action: 'cancel', site: site.other, services: [], serve: [] },
     differences: { cluster: '', except: [], limit: 200 },
     held: { cluster: '' },
     reviewHeld: held,
