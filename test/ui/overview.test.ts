@@ -97,7 +97,10 @@ it('lists a service with nothing up as open, although its copies are right', asy
 
 it('offers what a remedy advises as a button', async ({ open }) => {
   const { page } = await open('loaded', 'overview');
-  const row = page.getByRole('listitem').filter({ hasText: 'retiring it removes its copies' }).first();
+  const row = page
+    .getByRole('listitem')
+    .filter({ hasText: 'retiring it removes its copies' })
+    .first();
   await row.locator('summary').press('Enter');
   await row.getByRole('button', { name: 'Retire' }).press('Enter');
   await page.getByRole('dialog', { name: /^Retire/ }).waitFor();

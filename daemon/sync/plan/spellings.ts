@@ -136,7 +136,7 @@ export class Spellings {
 }
 
 /** Returns the part of a key that all versions and spellings of a service have in common. */
-export function inAllSpellings(keyText: string): string {
+function inAllSpellings(keyText: string): string {
   return withoutVersion(keyText).toLowerCase();
 }
 

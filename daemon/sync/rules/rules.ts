@@ -155,7 +155,8 @@ function verdicts(rules: readonly CompiledRule[], otherwise: RuleVerdict) {
     const positions: number[] = [];
     let verdict = otherwise;
     for (const position of candidatesFor(registered ? [service, registered] : [service])) {
-      const rule = rules[position] as CompiledRule;
+      const rule = rules[position];
+      if (rule === undefined) continue;
       const isExact = registered !== undefined && rule.match.service === registered.name;
       if (!rule.matches(service, site) && !(isExact && rule.matches(registered, site))) continue;
       positions.push(position);

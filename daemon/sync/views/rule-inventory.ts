@@ -91,7 +91,7 @@ function copiesAfter(
 ): ReadonlyMap<string, Copy> {
   const { desired, unwanted } = computePlan(state, keyText, under);
   const awaited = new Set(
-    unwanted.flatMap(({ cause }) => (cause.kind === 'unproven' && cause.awaitedKey) || []),
+    unwanted.flatMap(({ cause }) => (cause.kind === 'unproven' ? (cause.awaitedKey ?? []) : [])),
   );
   const leftOutThere = new Set(
     [...awaited].flatMap((key) =>

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { devNull } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -35,7 +36,7 @@ export async function timeCommand(
 ): Promise<Timing & { readonly emptyMs: number }> {
   const empty: number[] = [];
   const timing = await timed(site, turns, async () => {
-    empty.push(await wallMs(['--eval', ''], {}));
+    empty.push(await wallMs([devNull], {}));
     return wallMs(
       [launcher, ...words],
       words.includes('--url') ? { SYNCER_TOKEN: site.token } : {},
