@@ -24,7 +24,7 @@ import {
 } from '../command.ts';
 import { configInput } from '../config-options.ts';
 import { configOptions } from './flags.ts';
-import { printLosses } from '../losses.ts';
+import { printLosses } from './losses.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { printValues, warnOfMissing } from '../recorded-change.ts';
 import { printEffects } from '../rule-effects.ts';

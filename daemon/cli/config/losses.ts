@@ -1,7 +1,7 @@
 // Prints which copies a command removes at once, before a person confirms it.
 
-import type { RuleLoss } from '../../proto/gen/syncer/control/v1/control.ts';
-import type { Session } from './session.ts';
+import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
+import type { Session } from '../session.ts';
 
 /** Services that the table names; the others are counted. */
 const shownServices = 20;
