@@ -86,7 +86,7 @@ const cases: readonly Case[] = [
       for (const site of [pool.manager, pool.edge])
         expect(await said(site, 'query payments')).toContain('shanghai was stopped at');
       const found = JSON.parse(await run(pool.manager, 'query payments --json'));
-      expect(found).toMatchObject({ answers: [{ cluster: 'lab-2' }], silent: ['shanghai'] });
+      expect(found).toMatchObject({ answers: [{ cluster: 'edge-2' }], silent: ['shanghai'] });
       const advice = await said(pool.edge, 'doctor peers relays');
       expect(advice).not.toContain('TLS');
     },

@@ -2,17 +2,10 @@ import { expect, it } from 'vitest';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
-import {
-  answerLookup,
-  decodeAnswer,
-  encodeLookup,
-  hitsFor,
-  recordsOf,
-  lookupQuery,
-} from './lookup.ts';
+import { answerLookup, decodeAnswer, encodeLookup, lookupQuery } from './lookup.ts';
 import type { PoolAccess } from './ports.ts';
 import { runQuery } from './query.ts';
-import { instanceRow } from './samples.fixture.ts';
+import { instanceRow, peerStatus } from './samples.fixture.ts';
 
 /** Returns a backend of beijing. `from` answers its queries, with more instances than fit into one answer. */
 function backend(from: string, isForSomeSites = false) {
@@ -84,20 +77,20 @@ it('names the sites that were not asked, even one that was stopped on purpose', 
   });
 });
 
-it('asks a site that gossip has lost over its connection', async () => {
-  const one = backend('sh-1');
-  const status = one.sites.status();
-  const peers = ['lab-1', 'lab-2'].map((cluster) => ({ ...status.peers[0]!, cluster }));
-  const sites = { ...one.sites, status: () => ({ ...status, peers }) };
-  const records = [...recordsOf(hitsFor(one.engine, request))];
-  const lookup = async (site: string) => {
-    if (site === 'lab-2') throw new Error('no member answered');
-    return { records, total: records.length, nextPageToken: '', keptBack: false };
-  };
-  const result = await runQuery({ ...one, sites, lookup }, request);
-  expect(result).toMatchObject({ asked: 3, silent: ['lab-2'], unasked: [] });
-  expect(result.answers[0]).toMatchObject({ cluster: 'lab-1', instances: 40, truncated: false });
-});
+it.each([
+  [{}, [{ cluster: 'shanghai', instances: 40 }], []],
+  [{ provenEqualMs: 1 }, [], ['shanghai']],
+  [{ link: 'silent' }, [], ['shanghai']],
+] as const)(
+  'answers for a site that gossip has lost only from its present export: %o',
+  async (peer, answers, silent) => {
+    const one = backend('sh-1');
+    const status = { ...one.sites.status(), peers: [peerStatus(peer)] };
+    const pool = { ...one.pool!, query: async () => ({ asked: 0, acks: [], responses: [] }) };
+    const sites = { ...one.sites, status: () => status };
+    expect(await runQuery({ ...one, pool, sites }, request)).toMatchObject({ answers, silent });
+  },
+);
 
 it('passes on why a site did not answer, for the reader to get in words', async () => {
   const cause = new Error(

@@ -3,7 +3,7 @@
 
 import { notAdmitted } from '../../model/not-admitted.ts';
 import { isRetired } from '../../monitor/health/peer-conditions.ts';
-import type { LookupHit, SyncStatus } from '../../sync/types.ts';
+import type { LookupHit, PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type {
   ClusterAnswer,
   QueryHit,
@@ -23,7 +23,6 @@ const defaultLimit = 100;
 const largestLimit = 5_000;
 /** The records of all versions of a service come before those of their instances. */
 const roomForServices = 900;
-const directTimeoutMs = 2_000;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
@@ -65,18 +64,11 @@ export async function runQuery(
     const isRefused = link !== 'connected' && linkReason === notAdmitted;
     if (isRefused && heard.get(cluster)?.response === undefined) heard.delete(cluster);
   }
-  // Gossip loses edges with their relay, although their streams to this site go on.
-  const direct = status.peers.filter((one) => one.link === 'connected' && !heard.has(one.cluster));
-  await Promise.all(
-    direct.map(async ({ cluster }) => {
-      const question = { ...request, pageToken: '', pageSize: limit + roomForServices };
-      const response = await backend
-        .lookup(cluster, question, request.timeoutMs || directTimeoutMs)
-        .catch(() => undefined);
-      const node = members.find(({ info }) => info?.cluster === cluster)?.name ?? '';
-      if (response !== undefined) heard.set(cluster, { node, response });
-    }),
-  );
+  // Without their relay, edges cannot be asked, but they may still push their export here. `withOffered` reads that.
+  for (const { cluster } of status.peers.filter(isUpToDate)) {
+    const node = members.find(({ info }) => info?.cluster === cluster)?.name ?? '';
+    if (!heard.has(cluster)) heard.set(cluster, { node });
+  }
   const answers = await Promise.all(
     Array.from(heard, async ([site, reply]) => {
       const answer = await completeAnswer(backend, site, reply, request, limit);
@@ -86,21 +78,26 @@ export async function runQuery(
   const running = members.flatMap((one) =>
     one.status === 'alive' && one.info ? one.info.cluster : [],
   );
-  const onlyDirect = direct.map(({ cluster }) => cluster).filter((site) => !running.includes(site));
   const known = [
     ...running,
     ...(isWorkstation(status) ? backend.poolAdmin.view().sites : expectedSites(status)),
   ];
   const silent = [...new Set(known)].filter((site) => !heard.has(site)).sort();
   return {
-    asked: outcome.asked + onlyDirect.length,
+    asked: outcome.asked,
     answers: answers
       .filter(({ total, error }) => total > 0 || error !== '')
       .sort((left, right) => compareStrings(left.cluster, right.cluster)),
     silent,
-    unasked: silent.filter((site) => !running.includes(site) && !onlyDirect.includes(site)),
+    unasked: silent.filter((site) => !running.includes(site)),
     answered: [...heard.keys()].filter((site) => site !== own || !isWorkstation(status)).sort(),
   };
+}
+
+/** Whether we hold all that the site exports now. */
+function isUpToDate({ link, originHealth, provenEqualMs = 0, sinceMs, ...peer }: PeerStatus) {
+  const isArriving = link === 'connected' && !peer.paused && peer.excess === undefined;
+  return isArriving && originHealth === 'healthy' && provenEqualMs >= sinceMs;
 }
 
 /** Returns the sites that may have instances, even if they have stopped. Gossip may not list them. */
