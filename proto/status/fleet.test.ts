@@ -183,3 +183,22 @@ it('calls a site affected that names a lost one while it still tries to connect 
   const sites = fleetSites([{ ...managedOf('lab-2'), report }, managedOf('hub', missing('lab-1'))]);
   expect(say(sites.find(({ name }) => name === 'lab-2')!.text)).toBe('Healthy, affected by lab-1');
 });
+
+it('needs a person for a broken registry wherever it is seen, but not for a lost site', () => {
+  const atManager = (site: ManagedSite) =>
+    statusOf(workstation, fleetSites([managedOf('hub'), site], workstation));
+  const broken = [
+    statusOf(stateOf(registryDown)),
+    statusOf(stateOf(seesRegistryDown)),
+    atManager(managedOf('b', registryDown)),
+    atManager(managedOf('b', { conditions: [conditionOf('no-leader')] })),
+  ];
+  expect(broken.map(({ needsPerson }) => needsPerson)).toEqual([true, true, true, true]);
+  const waiting = peerOf('b', { originHealth: 'unknown', originReason: 'waiting-for-owners' });
+  const passing = [
+    statusOf(stateOf(missing('b'))),
+    statusOf(stateOf({ peers: [waiting] })),
+    atManager(managedOf('a', missing('b'))),
+  ];
+  expect(passing.map(({ needsPerson }) => needsPerson)).toEqual([false, false, false]);
+});

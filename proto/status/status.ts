@@ -2,7 +2,7 @@
 // the tray, notifications, webhooks and commands show this result, and derive none of their own.
 
 import type { Condition, State } from '../gen/syncer/control/v1/control.ts';
-import { having } from './conditions.ts';
+import { factsOf, having } from './conditions.ts';
 import { failureBehind, isAbout, isLoss, isOfCopies, type Failure } from './failures.ts';
 import { failuresOf, fleetSites, judgeFailures, judgeFleet } from './fleet.ts';
 import type { FleetSite } from './fleet-site.ts';
@@ -26,6 +26,8 @@ export interface Status {
   readonly verdict: StatusVerdict;
   /** The verdict in one word, for scripts. It leaves out the warnings that are not about synchronisation. */
   readonly overall: Overall;
+  /** Whether something is broken or waits for a decision, here or at another site. A lost site may come back by itself. */
+  readonly needsPerson: boolean;
   readonly sites: readonly SiteState[];
   /** One for each failure, and one for each condition that no failure explains. */
   readonly incidents: readonly OpenIncident[];
@@ -77,10 +79,16 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
     verdict.tone === 'warn'
       ? judge(withoutSparing(state), fleet.filter(mattersToSync)).verdict
       : verdict;
+  const overall = overallOf(state, ofSync, observed);
+  const reported = judgesAll ? fleet.flatMap(({ problems }) => problems) : [];
   return {
     own,
     verdict,
-    overall: overallOf(state, ofSync, observed),
+    overall,
+    needsPerson:
+      overall === 'holding' ||
+      [...conditions, ...reported].some(needsPerson) ||
+      failures.some(({ kind, tone }) => kind === 'registry' && tone === 'bad'),
     sites: observed.map((site) => withCause(site, byName.get(site.name), here, failures)),
     incidents: [
       ...failures.map(incidentOf),
@@ -92,6 +100,11 @@ export function statusOf(state: State, fleet = fleetSites([], state), isOutdated
     openElsewhere:
       verdict === own ? 0 : groupIncidents(fleetIncidents(fleet, failuresOf(fleet))).length,
   };
+}
+
+function needsPerson(condition: Condition): boolean {
+  const facts = factsOf(condition);
+  return condition.severity === 'error' || facts.effect === 'holds' || facts.needsPerson === true;
 }
 
 const sparesSync = having('effect', 'spares');

@@ -4,7 +4,6 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient } from '../../../proto/control/client.ts';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
-import { factsOf } from '../../../proto/status/conditions.ts';
 import { fleetSites } from '../../../proto/status/fleet.ts';
 import { statusOf, withFailure, type Status } from '../../../proto/status/status.ts';
 import type { CommandSpec } from '../command.ts';
@@ -67,13 +66,9 @@ export async function fetchStatus(
 }
 
 /** One code for each thing that a script can do: nothing, call a person, try again later. */
-function checkCode({ summary }: State, { overall }: Status): number {
+function checkCode({ summary }: State, { overall, needsPerson }: Status): number {
   const conditions = summary?.conditions ?? [];
-  const needsPerson = conditions.some((one) => {
-    const facts = factsOf(one);
-    return one.severity === 'error' || facts.effect === 'holds' || facts.needsPerson === true;
-  });
-  if (needsPerson || overall === 'holding') return exitCodes.failure;
+  if (needsPerson) return exitCodes.failure;
   const isUnsettled =
     ['starting', 'degraded', 'unknown'].includes(overall) ||
     conditions.some(({ severity }) => severity === 'warning');
