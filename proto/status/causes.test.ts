@@ -9,7 +9,7 @@ import {
   SiteReport,
   type DeepPartial,
 } from '../gen/syncer/control/v1/control.ts';
-import { findCauses } from './causes.ts';
+import { findCauses, PoolFacts } from './causes.ts';
 import { FailingPool, type Injected, type Shape } from './failing-pool.fixture.ts';
 import { firstStep, routeAt } from './actions.ts';
 import { reportedConditions } from './incidents.ts';
@@ -18,6 +18,7 @@ import { failureIsolating, failuresOf, fleetSites, judgeFleet } from './fleet.ts
 import type { FleetSite } from './fleet-site.ts';
 import { renderText, textOf } from './health.ts';
 import { asAway } from './site-report.ts';
+import { statusOf } from './status.ts';
 import { conditionOf, nowMs, peerOf, stateOf } from './state.fixture.ts';
 
 const t = createTranslator('en');
@@ -238,18 +239,21 @@ it.each([
 
 describe('a hub that was killed', () => {
   const causesOf = (hub: Partial<ManagedSite>, members: DeepPartial<Members>) =>
-    findCauses({
-      names: ['hub', 'lab'],
-      managed: new Map(
-        [hub, { name: 'lab', report: { dialsOut: true } }]
-          .map((site) => ManagedSite.fromPartial({ name: 'hub', seenMs: 1_000, ...site }))
-          .map((site) => [site.name, site]),
-      ),
-      own: undefined,
-      peers: new Map(),
-      members: Members.fromPartial(members),
-      isDialable: false,
-    });
+    findCauses(
+      new PoolFacts({
+        names: ['hub', 'lab'],
+        managed: new Map(
+          [hub, { name: 'lab', report: { dialsOut: true } }]
+            .map((site) => ManagedSite.fromPartial({ name: 'hub', seenMs: 1_000, ...site }))
+            .map((site) => [site.name, site]),
+        ),
+        own: undefined,
+        peers: new Map(),
+        members: Members.fromPartial(members),
+        isDialable: false,
+        nowMs,
+      }),
+    );
 
   it('refuses connections since it was lost, not since its last report', () => {
     const members = [{ cluster: 'hub', status: 'failed', sinceMs: 25_000 }];
@@ -293,4 +297,56 @@ describe('a failed handshake', () => {
     expect(failures.map((one) => say(one.headline).replace(/ since .*/, ''))).toEqual([headline]);
     expect(say(failures[0]!.remedy)).toContain(say(remedy));
   });
+});
+
+describe('a site that was last heard a moment ago', () => {
+  const lost = (agoMs: number, link = 'silent') => ({
+    peers: [peerOf('lab-1', { link, lastHeardMs: nowMs - agoMs })],
+    conditions:
+      link === 'silent' ? [{ ...conditionOf('peer-silent', 'lab-1'), sinceMs: nowMs - agoMs }] : [],
+  });
+  /** At beijing, with what the last heartbeat of shanghai says of lab-1. */
+  function stateAfter(agoMs: number, said: string, saidAgoMs = 0): State {
+    const { peers, conditions } = lost(agoMs);
+    const { links } = Peer.fromPartial({ links: { links: [{ from: 'lab-1', state: said }] } });
+    const witness = peerOf('shanghai', { links, lastHeardMs: nowMs - saidAgoMs });
+    const members = [{ cluster: 'lab-1', status: 'alive' }];
+    return stateOf({ peers: [...peers, witness], conditions, members });
+  }
+  const seenOf = (sites: readonly FleetSite[]) => sites.find(({ name }) => name === 'lab-1')?.seen;
+  const reported = asAway({ ...managedOf('lab-1'), seenMs: nowMs - 59_000 });
+
+  it.each([
+    [6_000, 'connected', 0, 'lab-1 is silent', nowMs - 6_000],
+    [6_000, 'connecting', 0, 'lab-1 is silent', nowMs - 6_000],
+    [12_000, 'connected', 4_000, 'lab-1 is silent', nowMs - 12_000],
+    [8_000, 'silent', 0, 'lab-1 is offline since 16:51', nowMs - 8_000],
+    [12_000, 'connected', 0, 'The connection between lab-1 and beijing is down since 16:51', 'now'],
+  ])('%i ms, and %s for a peer %i ms ago: %s', (agoMs, said, saidAgoMs, headline, seen) => {
+    const state = stateAfter(agoMs, said, saidAgoMs);
+    expect(say(statusOf(state).verdict.headline)).toBe(headline);
+    expect(seenOf(fleetSites([], state))).toBe(seen);
+  });
+
+  it('names both ends of a link to this site', () => {
+    const [lab] = statusOf(stateAfter(12_000, 'connected')).sites;
+    expect(say(lab!.text)).toBe('No connection between lab-1 and beijing');
+  });
+
+  it.each([
+    [6_000, []],
+    [12_000, ['link']],
+  ])('%i ms, and still in sync in the report of another site: %j', (agoMs, kinds) => {
+    const hearing = managedOf('b', { peers: [peerOf('lab-1')] });
+    const sites = fleetSites([managedOf('a', lost(agoMs)), hearing, reported]);
+    expect(failuresOf(sites).map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  it.each(['silent', 'connecting'])(
+    'is seen by a manager when a site last heard it: %s',
+    (link) => {
+      const others = [managedOf('a', lost(4_000, link)), managedOf('b', lost(3_000, link))];
+      expect(seenOf(fleetSites([...others, reported]))).toBe(nowMs - 3_000);
+    },
+  );
 });

@@ -59,6 +59,7 @@ export interface Evidence {
   readonly members: Members | undefined;
   /** Whether a site has been able to connect to the manager. An edge then tries that when it loses its relay. */
   readonly isDialable: boolean;
+  readonly nowMs: number;
 }
 
 type Sighting = 'running' | 'stopped' | 'missing' | 'ended';
@@ -82,22 +83,29 @@ function sightingOf({ state }: ReportedPeer): Sighting | undefined {
 const isAbsent = (peer: ReportedPeer): boolean =>
   sightingOf(peer) === 'missing' || sightingOf(peer) === 'stopped';
 
+const isRunning = (peer: ReportedPeer): boolean => sightingOf(peer) === 'running';
+
+const timesOf = (some: readonly ReportedPeer[]) => some.flatMap(({ sinceMs }) => sinceMs ?? []);
+
 /** Two witnesses of one failure may date it this far apart. */
 const toleranceMs = 2_000;
+/** For this long after a site was last heard, a witness may not have noticed its loss, or not have told of it. */
+const noticeMs = 10_000;
 
 /** What `by` says about a site. */
 interface Testimony extends ReportedPeer {
   readonly by: string;
   readonly isHandshake: boolean;
   readonly isPresent: boolean;
+  /** When it was last said. A site that reports tells of each change at once. */
+  readonly atMs: number;
 }
 
 /** A site with one of these conditions about another has had an answer from it, although no stream. */
 const refusals: ReadonlySet<string> = new Set(['clocks-apart', 'peer-not-admitting']);
 
 /** Returns the causes, the worst first, and among equals the one that isolates most sites. */
-export function findCauses(evidence: Evidence): readonly Cause[] {
-  const pool = new PoolFacts(evidence);
+export function findCauses(pool: PoolFacts): readonly Cause[] {
   const causes = [...findAbsences(pool), ...findBrokenLinks(pool), ...findLocalCauses(pool)];
   return causes.sort(
     (a, b) =>
@@ -108,7 +116,7 @@ export function findCauses(evidence: Evidence): readonly Cause[] {
 }
 
 /** The evidence, indexed by site. */
-class PoolFacts {
+export class PoolFacts {
   readonly evidence: Evidence;
   /** By the site that they are about, from present and from old reports. */
   readonly #testimonies = new Map<string, Testimony[]>();
@@ -121,7 +129,8 @@ class PoolFacts {
   constructor(evidence: Evidence) {
     this.evidence = evidence;
     for (const name of evidence.names) this.#testimonies.set(name, []);
-    for (const { name: by, report, connected: isPresent } of evidence.managed.values()) {
+    for (const { name: by, report, connected: isPresent, seenMs } of evidence.managed.values()) {
+      const atMs = isPresent ? evidence.nowMs : seenMs;
       const absences = report?.conditions.filter(isAbsence) ?? [];
       const refused = report?.conditions.filter(({ code }) => refusals.has(code)) ?? [];
       for (const peer of report?.peers ?? []) {
@@ -131,11 +140,15 @@ class PoolFacts {
         const isHandshake =
           absences.find(isSubject)?.remedy?.key === 'health.route-remedy.handshake';
         const state = refused.some(isSubject) ? 'warning' : peer.state;
-        this.#testimonies.get(peer.site)?.push({ ...peer, state, by, isHandshake, isPresent });
+        this.#testimonies
+          .get(peer.site)
+          ?.push({ ...peer, state, by, isHandshake, isPresent, atMs });
       }
     }
-    for (const { cluster: by, links } of evidence.peers.values()) {
+    for (const { cluster: by, links, lastHeardMs, clockOffsetMs = 0 } of evidence.peers.values()) {
       if (!this.hears(by) || this.reports(by)) continue;
+      // In whole seconds, so that a time does not change with each measurement.
+      const aheadMs = Math.round(clockOffsetMs / 1_000) * 1_000;
       for (const { from: site, state, sinceMs } of links?.links ?? []) {
         if (site === evidence.own || (state === 'connected' && this.hears(site))) continue;
         this.#testimonies.get(site)?.push({
@@ -144,9 +157,10 @@ class PoolFacts {
           relay: '',
           isHandshake: false,
           isPresent: true,
+          atMs: lastHeardMs ?? evidence.nowMs,
           state: state === 'connected' ? 'in-sync' : state,
           // A heartbeat only tells when a silence was noticed. The manager knows when its own began.
-          ...(this.hears(site) && { sinceMs }),
+          ...(this.hears(site) && { sinceMs: sinceMs - aheadMs }),
         });
       }
     }
@@ -171,6 +185,36 @@ class PoolFacts {
   about(site: string, from: 'present' | 'old' = 'present'): readonly Testimony[] {
     const all = this.#testimonies.get(site) ?? [];
     return all.filter(({ isPresent }) => isPresent === (from === 'present'));
+  }
+
+  /** Whether the site is known to have run after somebody lost it at `lostMs`. */
+  hasOutlived(site: string, lostMs: number): boolean {
+    const { own, peers, nowMs } = this.evidence;
+    const heardMs = peers.get(site)?.lastHeardMs ?? nowMs;
+    if (site === own || (this.hears(site) && heardMs > lostMs + toleranceMs)) return true;
+    const saidMs = latest(this.about(site).flatMap((one) => (isRunning(one) ? one.atMs : [])));
+    return (this.reports(site) ? nowMs : (saidMs ?? nowMs)) > lostMs + noticeMs;
+  }
+
+  /** The latest time at which anybody is known to have heard the site. */
+  lastHeardMs(site: string): number | undefined {
+    const { managed, peers } = this.evidence;
+    const all = this.#testimonies.get(site) ?? [];
+    const times = [
+      managed.get(site)?.seenMs,
+      peers.get(site)?.lastHeardMs,
+      ...timesOf(all.filter(({ state }) => state === 'silent' || state === 'connecting')),
+      // A witness that has started since may date the stop later.
+      earliest(timesOf(all.filter((one) => sightingOf(one) === 'stopped'))),
+    ];
+    return latest(times.flatMap((ms) => ms ?? []).filter((ms) => ms > 0));
+  }
+
+  /** Whether any site has a connection to it. */
+  isHeardByAny(site: string): boolean {
+    if (this.reports(site) || this.hears(site)) return true;
+    const lostMs = this.lastHeardMs(site) ?? -Infinity;
+    return this.about(site).some(isRunning) && this.hasOutlived(site, lostMs);
   }
 
   /** How the manager's own attempts to connect to it have failed. */
@@ -283,7 +327,6 @@ function findAbsences(pool: PoolFacts): readonly Cause[] {
   };
   const absenceOf = (site: string, testimonies: readonly Testimony[]): Cause => {
     const stops = testimonies.filter((one) => sightingOf(one) === 'stopped');
-    const timesOf = (some: readonly Testimony[]) => some.flatMap(({ sinceMs }) => sinceMs ?? []);
     if (stops.length > 0 || pool.stateOf(site) === 'stopped') {
       const isAnnounced = stops.some(({ state }) => state === 'away');
       const sinceMs = earliest(timesOf(stops)) ?? pool.lostMs(site);
@@ -366,7 +409,12 @@ function findBrokenLinks(pool: PoolFacts): readonly Cause[] {
       ? [site, by].every((edge) => pool.lostRelays.has(edge))
       : pool.stateOf(relay) !== 'running');
 
-  let broken = [...missedBy.values()].flat().filter((one) => !isEffect(one));
+  /** A site that has just died is still running for those that have not noticed yet. */
+  const isOfLink = ({ site, by, sinceMs }: Testimony): boolean =>
+    misses(site, by) ||
+    pool.hasOutlived(site, sinceMs ?? latest(timesOf(missedBy.get(site) ?? [])) ?? -Infinity);
+
+  let broken = [...missedBy.values()].flat().filter((one) => !isEffect(one) && isOfLink(one));
   const causes: Cause[] = [];
   while (broken.length > 0) {
     const partners = new Map<string, Set<string>>();

@@ -37,6 +37,7 @@ export function describeCause(
     other: others[0] ?? '',
     count: others.length,
     from: own ?? 'none',
+    isHere: String(others[0] === own),
     since: sinceMs === undefined ? '' : textOf('fleet.since', { time: { atMs: sinceMs } }),
     at: sinceMs === undefined ? '' : textOf('fleet.at', { time: { atMs: sinceMs } }),
     fault: fault === undefined || fault.code === 'registry-unreachable' ? 'down' : 'other',

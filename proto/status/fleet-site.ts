@@ -33,7 +33,7 @@ export interface FleetSite {
   readonly text: Text;
   /** Those that are mended here. A manager that is cut off has no site, so each one has that failure. */
   readonly failures: readonly Failure[];
-  /** `now` if it reports, or if its changes arrive here. */
+  /** When any site or the manager last heard it. `now` while one of them has a connection to it. */
   readonly seen: 'now' | number | undefined;
   /** Its present conditions, without those that have to be mended at another site. */
   readonly problems: readonly Condition[];

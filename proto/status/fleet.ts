@@ -9,7 +9,7 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { compareVersions } from '../versions.ts';
-import { findCauses } from './causes.ts';
+import { findCauses, PoolFacts } from './causes.ts';
 import { factsOf, isAbsence } from './conditions.ts';
 import { describeCause, isAbout, type Failure } from './failures.ts';
 import { standings, type FleetSite } from './fleet-site.ts';
@@ -47,10 +47,12 @@ export function fleetSites(
     peers,
     members: state?.members,
     isDialable: state?.identity?.dialsOut === false,
+    nowMs: Math.max(state?.nowMs ?? 0, ...all.map(({ seenMs }) => seenMs)),
   };
+  const pool = new PoolFacts(evidence);
   const conditions = state?.summary?.conditions ?? [];
   const isBlind = isOutdated || conditions.some(({ code }) => unheeded.includes(code));
-  const failures = (isBlind ? [] : findCauses(evidence)).map((cause, rank) =>
+  const failures = (isBlind ? [] : findCauses(pool)).map((cause, rank) =>
     describeCause(cause, rank, evidence, conditions),
   );
   const alive = state?.members?.members.filter(({ status }) => status === 'alive') ?? [];
@@ -77,10 +79,10 @@ export function fleetSites(
       const problems = report?.conditions.filter((one) => !isEffect(one)) ?? [];
       const peer = peers.get(name);
       const isHeard = !isOutdated && peer?.link === 'connected';
-      // A workstation has no streams, so only gossip tells it of a site that it does not manage.
-      const isSeen =
-        isHeard || (!isOutdated && !managed && !peer && alive.some((one) => one.cluster === name));
-      const seenMs = Math.max(managed?.seenMs ?? 0, peer?.lastHeardMs ?? 0) || undefined;
+      const heardMs = pool.lastHeardMs(name);
+      // Gossip notices a failure late, so it only counts if nobody has a time.
+      const isGossiped =
+        heardMs === undefined && !peer && alive.some((one) => one.cluster === name);
       const [here, cause] = [atSite.get(name) ?? [], worstAffecting.get(name)];
       const facts = { name, isHeard, managed, problems, own: here, cause };
       const { standing, tone, text } = report ? judgeReport(report, facts) : judgeSilence(facts);
@@ -96,7 +98,7 @@ export function fleetSites(
         tone,
         text: awaitsRestart ? textOf('fleet.awaits-restart', { text }) : text,
         failures: [...facts.own, ...(atSite.get('') ?? [])],
-        seen: isSeen || managed?.connected === true ? 'now' : seenMs,
+        seen: !isOutdated && (isGossiped || pool.isHeardByAny(name)) ? 'now' : heardMs,
         problems,
         version,
         isBehind: version !== '' && compareVersions(version, newest) < 0,

@@ -43,13 +43,12 @@ export function siteReport(state: State, verdict?: StatusVerdict): SiteReport {
     ...(identity?.startsAtBoot !== undefined && { startsAtBoot: identity.startsAtBoot }),
     ...(conditions.some(({ code }) => code === 'upgrade-trial') && { onTrial: true }),
     ...(conditions.some(({ code }) => code === 'config-restart') && { awaitsRestart: true }),
-    peers: sites.map(({ name, kind, relay = '', sinceMs, outward }) => ({
-      site: name,
-      state: kind,
-      relay,
-      receives: outward.flows,
-      ...(sinceMs !== undefined && { sinceMs }),
-    })),
+    peers: sites.map(({ name, kind, relay = '', peer, outward, ...site }) => {
+      // Like a silence, a lost connection begins with the last message.
+      const sinceMs = kind === 'connecting' ? peer?.lastHeardMs : site.sinceMs;
+      const observed = { site: name, state: kind, relay, receives: outward.flows };
+      return { ...observed, ...(sinceMs !== undefined && { sinceMs }) };
+    }),
   };
 }
 

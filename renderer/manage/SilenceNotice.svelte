@@ -10,6 +10,7 @@
   import { stateLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
   import { managedSites } from '../lib/managed-sites.svelte.ts';
+  import { fleet } from '../lib/status.svelte.ts';
   import { switchTo } from './choices.ts';
   import { describeSilence } from './silence.ts';
 
@@ -21,7 +22,8 @@
   const age = $derived.by(() => {
     if (daemonState.state !== undefined)
       return t('ui.manage.last-state', timeOf(daemonState.heardMs));
-    return site?.connected === false ? t('ui.manage.last-seen', timeOf(site.seenMs)) : '';
+    const seen = fleet.get(at.site)?.seen;
+    return typeof seen === 'number' ? t('ui.manage.last-seen', timeOf(seen)) : '';
   });
 </script>
 

@@ -17,7 +17,7 @@
   import { formatRoute } from '../lib/router.svelte.ts';
   import PauseMenu from '../site/PauseMenu.svelte';
   import Delay from '../topology/Delay.svelte';
-  import { registryText, versionOf } from './site-list.ts';
+  import { registryText, seenOf, versionOf } from './site-list.ts';
 
   const { sites }: { sites: readonly SiteState[] } = $props();
   const { t } = language;
@@ -79,7 +79,7 @@
           />
         </td>
         <td class="roomy">
-          <Seen at={known?.seen ?? peer?.lastHeardMs} />
+          <Seen at={seenOf({ name, peer })} />
         </td>
         <td class="numeric wide">{shown(countedHere(peer?.copies), formatCount)}</td>
         <td class="numeric roomy"><Delay of={inward} withAge /></td>

@@ -1,6 +1,7 @@
 // The list of the other sites: its headline, its filter, and the columns of its export.
 
 import { syncerVersions } from '../../proto/status/fleet.ts';
+import type { FleetSite } from '../../proto/status/fleet-site.ts';
 import { renderText } from '../../proto/status/health.ts';
 import {
   hasProblem,
@@ -26,6 +27,10 @@ export function registryText(kind = '', version = ''): string {
 
 export function versionOf(site: string): string {
   return fleet.get(site)?.version ?? syncerVersions(daemonState.state).get(site) ?? '';
+}
+
+export function seenOf({ name, peer }: Pick<SiteState, 'name' | 'peer'>): FleetSite['seen'] {
+  return fleet.get(name)?.seen ?? peer?.lastHeardMs;
 }
 
 export function headlineOf(sites: readonly SiteState[]): string {
@@ -54,8 +59,10 @@ export function listed(sites: readonly SiteState[], text: string): readonly Site
   return sorted(worstFirst(matching), {
     ...keys,
     version: ({ name }) => versionOf(name),
-    // The last contact of connected sites changes all the time.
-    lastHeard: ({ peer }) => (peer?.link === 'connected' ? Infinity : peer?.lastHeardMs),
+    lastHeard: (site) => {
+      const seen = seenOf(site);
+      return seen === 'now' ? Infinity : seen;
+    },
   });
 }
 
