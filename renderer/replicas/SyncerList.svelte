@@ -10,6 +10,8 @@
   import Failed from '../components/Failed.svelte';
   import Loading from '../components/Loading.svelte';
   import StateBadge from '../components/StateBadge.svelte';
+  import SortButton from '../components/table/SortButton.svelte';
+  import { sorted } from '../components/table/sorting.ts';
   import { getHost } from '../lib/context.ts';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { language } from '../lib/language.svelte.ts';
@@ -23,6 +25,18 @@
   const resource = $derived(syncers.resource);
   const cluster = $derived(resource.value?.cluster);
   const quorum = $derived(cluster && syncers.isCurrent ? quorumOf(cluster) : 'unknown');
+  const rows = $derived(
+    sorted(
+      syncers.rows,
+      {
+        node: ({ node }) => node,
+        role: ({ role }) => t(`ui.replicas.role.${role}`),
+        address: ({ address }) => address || undefined,
+        version: ({ version }) => version || undefined,
+      },
+      'syncers',
+    ),
+  );
   const notes = $derived.by(() => {
     if (cluster === undefined || !syncers.isCurrent) return [];
     const { trouble, oneMayFail, oneMayFailText, etcd } = cluster;
@@ -76,14 +90,22 @@
     <table>
       <thead>
         <tr>
-          <th scope="col">{t('ui.replicas.column.node')}</th>
-          <th scope="col">{t('ui.replicas.column.role')}</th>
-          <th scope="col" class="wide">{t('ui.replicas.column.address')}</th>
-          <th scope="col" class="wide">{t('ui.replicas.column.version')}</th>
+          <th scope="col">
+            <SortButton by="node" list="syncers" text={t('ui.replicas.column.node')} />
+          </th>
+          <th scope="col">
+            <SortButton by="role" list="syncers" text={t('ui.replicas.column.role')} />
+          </th>
+          <th scope="col" class="wide">
+            <SortButton by="address" list="syncers" text={t('ui.replicas.column.address')} />
+          </th>
+          <th scope="col" class="wide">
+            <SortButton by="version" list="syncers" text={t('ui.replicas.column.version')} />
+          </th>
         </tr>
       </thead>
       <tbody>
-        {#each syncers.rows as { node, isSelf, role, address, version } (node)}
+        {#each rows as { node, isSelf, role, address, version } (node)}
           <tr>
             <th scope="row">
               {node}

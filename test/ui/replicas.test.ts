@@ -51,6 +51,14 @@ it('guides from one syncer to three, with the switch last, and hands over the le
   await eventually(() => page.getByRole('row', { name: /Leads/ }).innerText()).toContain(
     'beijing-2',
   );
+  const table = page.getByRole('region', { name: 'Syncers of this site' });
+  const byName = table.getByRole('columnheader').first().getByRole('button');
+  await byName.click();
+  await byName.click();
+  await eventually(() => table.getByRole('rowheader').allInnerTexts()).toEqual(
+    ['beijing-3', 'beijing-2', 'beijing-1'].map((name) => expect.stringContaining(name)),
+  );
+  expect(page.url()).toContain('syncers=-node');
   expect(await axeFindings(page)).toEqual([]);
   expect(complaints).toEqual([]);
 });
