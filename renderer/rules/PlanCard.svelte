@@ -53,7 +53,8 @@
       ),
     ),
   );
-  const effects = $derived(isUnfinished ? undefined : value?.effects);
+  /** The plan for an earlier text would read as the answer for this one. */
+  const effects = $derived(isCurrent && !isUnfinished ? value?.effects : undefined);
   const confirmation = $derived.by(() => {
     if (effects === undefined) return undefined;
     const [before, after] = [rulesDraft.baseRules, rulesDraft.rules].map((rules) =>
@@ -66,8 +67,7 @@
     );
   });
   const isReady = $derived(
-    isCurrent &&
-      effects !== undefined &&
+    effects !== undefined &&
       !rulesDraft.isOutdated &&
       !busy &&
       (confirmation === undefined || isConfirmed),
@@ -154,7 +154,7 @@
       </div>
     {:else if isUnfinished}
       <p class="message quiet">{t('ui.rules.plan.unfinished')}</p>
-    {:else if value === undefined}
+    {:else if !isCurrent}
       <p class="message quiet">{t('ui.rules.planning')}</p>
     {:else if effects === undefined}
       <div class="message">
