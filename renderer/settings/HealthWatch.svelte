@@ -31,10 +31,9 @@
   /** How long a syncer may take after a start to find the others. Until then, nothing counts as worse. */
   const settledSeconds = 10;
   const left = $derived(changeWatch.left);
+  const isSettled = $derived(left <= watchedSeconds - settledSeconds);
   const whole = $derived(overallState());
-  const isRestarting = $derived(
-    daemonState.connection.state !== 'connected' || whole === 'starting',
-  );
+  const isAway = $derived(daemonState.connection.state !== 'connected' || whole === 'starting');
 
   const verdict = $derived(judgeChange(before, healthNow()));
 
@@ -53,8 +52,10 @@
     const worse = (reason: string) =>
       ({ tone: 'bad', text: t('ui.watch.worse', { reason }) }) as const;
     if (whole === 'failed') return worse(state);
-    if (isRestarting && left > 0) return { tone: 'busy', text: t('ui.watch.restarting') };
-    if (left <= watchedSeconds - settledSeconds) {
+    const unknown = { tone: 'unknown', text: t('ui.watch.unknown', { state }) } as const;
+    if (isAway)
+      return changeWatch.isRestarting ? { tone: 'busy', text: t('ui.watch.restarting') } : unknown;
+    if (isSettled) {
       if (verdict.kind === 'sites-lost') {
         return worse(
           t('ui.watch.sites-lost', { sites: verdict.sites.join(t('ui.app.list-separator')) }),
@@ -67,8 +68,7 @@
     }
     if (heldBack.length > 0) return { tone: 'warn', text: [done, ...heldBack].join(' ') };
     if (left > 0) return { tone: 'good', text: done };
-    if (verdict.kind !== 'no-worse')
-      return { tone: 'unknown', text: t('ui.watch.unknown', { state }) };
+    if (verdict.kind !== 'no-worse') return unknown;
     return verdict.remaining === 0
       ? { tone: 'good', text: t('ui.watch.well', { state }) }
       : { tone: 'warn', text: t('ui.watch.as-before', { count: verdict.remaining }) };
@@ -83,14 +83,19 @@
     });
   });
 
+  let wasAway = false;
+  $effect(() => {
+    if (isAway) wasAway = true;
+    // A quick restart may be over before this notice is shown.
+    else if (wasAway || isSettled) changeWatch.isRestarting = false;
+  });
+
   // A managed site may come back without the change. Then nothing is applied, and nothing is left to undo.
-  let hasRestarted = false;
   $effect(() => {
     const undone = daemonState.state?.summary?.conditions.find(
       ({ code }) => code === 'config-undone',
     )?.text;
-    if (isRestarting) hasRestarted = true;
-    else if (hasRestarted && undone !== undefined) {
+    if (!isAway && wasAway && undone !== undefined) {
       untrack(() => {
         toasts.failed(renderText(undone, t, clock.daemonMs), '');
         changeWatch.end();
@@ -104,7 +109,7 @@
 
   onMount(() => {
     const timer = setInterval(() => {
-      if (left > 0 && !isRestarting && earlier === undefined) changeWatch.left -= 1;
+      if (left > 0 && !isAway && earlier === undefined) changeWatch.left -= 1;
     }, 1_000);
     return () => clearInterval(timer);
   });

@@ -41,6 +41,8 @@ class ChangeWatch {
   version: Promise<string | undefined> = Promise.resolve(undefined);
   /** Set if a restart is watched: the values that it has brought into force, as far as they are known. */
   restarted = $state.raw<ValueChange[] | undefined>();
+  /** From the order to restart until the syncer is back. At any other time, a syncer that is away has failed. */
+  isRestarting = $state(false);
 
   /** A change has come into force, or is about to. */
   begin(effects?: RuleEffects, version?: string): void {
@@ -48,6 +50,7 @@ class ChangeWatch {
     this.version =
       version === undefined ? versionNow(daemonAt(shownMachine())) : Promise.resolve(version);
     this.restarted = undefined;
+    this.isRestarting = false;
     this.before = healthNow();
     this.left = watchedSeconds;
     this.made += 1;
@@ -55,6 +58,7 @@ class ChangeWatch {
 
   end(): void {
     this.before = undefined;
+    this.isRestarting = false;
     this.made += 1;
   }
 }
@@ -80,6 +84,7 @@ export async function restart({ daemon, desktop }: Host): Promise<boolean> {
   ]);
   changeWatch.begin(undefined, fingerprint(waiting) === fingerprint(last) ? undefined : '');
   changeWatch.restarted = reversed(waiting).map((value) => ({ ...value, wasDefault: false }));
+  changeWatch.isRestarting = true;
   await changeWatch.version;
   const done = await (isOurs
     ? carryOut(desktop.restart({}), t, () => t('ui.watch.restarting'))

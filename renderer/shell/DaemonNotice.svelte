@@ -39,7 +39,7 @@
   });
   /** The page says already that it restarts, and that it was asked to. */
   const isOrdered = $derived(
-    (isBrief && changeWatch.before !== undefined) ||
+    (isBrief && changeWatch.isRestarting) ||
       (daemonState.expectsRestart &&
         connection.state === 'lost' &&
         !isSessionOver(connection.error)),
