@@ -95,6 +95,33 @@ it('reports an error at the line that was typed, and notices a change made elsew
   await eventually(() => field.inputValue()).toContain('# new');
 });
 
+it('shows no plan for an earlier text, and claims no restart if the daemon dies after a change', async ({
+  open,
+}) => {
+  const { page, cut } = await open('calm', 'rules?tab=yaml');
+  const field = page.locator('textarea');
+  const plan = page.getByRole('group', { name: 'Plan' });
+  const harmless = `# harmless\n${await field.inputValue()}`;
+  await field.fill(harmless);
+  await plan.getByText('No site gains or loses an instance').waitFor();
+  const answer = Promise.withResolvers<undefined>();
+  await page.route('**/api/previewRules', (route) => answer.promise.then(() => route.continue()));
+  await field.fill('export: []\n');
+  expect(await plan.innerText()).toBe('Working out the plan …');
+  answer.resolve(undefined);
+  await plan.getByText('lab-1 gains 2 services').waitFor();
+
+  await field.fill(harmless);
+  await button(page, /^Apply/).click();
+  await button(page, 'Undo').waitFor();
+  await page.route('**/api/*', (route) => route.abort());
+  cut();
+  await page.getByText('No connection to the daemon since').waitFor();
+  const notes = await page.locator('main').innerText();
+  expect(notes).toContain('Applied, but it is not known whether anything has become worse');
+  expect(notes).not.toContain('restarting');
+});
+
 it('applies no rules whose effects have grown since the page showed them', async ({ open }) => {
   const { page } = await open('calm', 'rules?tab=yaml');
   // Until the click, the daemon seems to have no service that the rules concern.
