@@ -52,7 +52,7 @@
     const worse = (reason: string) =>
       ({ tone: 'bad', text: t('ui.watch.worse', { reason }) }) as const;
     if (whole === 'failed') return worse(state);
-    const unknown = { tone: 'unknown', text: t('ui.watch.unknown', { state }) } as const;
+    const unknown = { tone: 'unknown', text: t('ui.watch.unknown') } as const;
     if (isAway)
       return changeWatch.isRestarting ? { tone: 'busy', text: t('ui.watch.restarting') } : unknown;
     if (isSettled) {
