@@ -54,7 +54,7 @@ export function* takeSortedPage<Row>(
     withCells(),
     (left, right) => {
       if (left.cell === right.cell) return byIdentity(left.row, right.row);
-      if (typeof left.cell === 'number') return left.cell < right.cell ? -sign : sign;
+      if (typeof left.cell === 'number') return left.cell < Number(right.cell) ? -sign : sign;
       return sign * compareNames(left.cell, String(right.cell));
     },
     page,
