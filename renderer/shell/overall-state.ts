@@ -50,7 +50,7 @@ export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word
     busy: overall === 'starting' ? overall : 'catching-up',
     paused: 'paused',
     unknown: 'unknown',
-    off: status.sites.length === 0 ? 'alone' : 'degraded',
+    off: overall === 'alone' ? overall : 'paused',
   };
   return { tone, word: stateLabel(words[tone] ?? 'degraded') };
 }
