@@ -2,6 +2,15 @@
 
 import type { ServiceKey } from './service.ts';
 
+/** What has become of held removals, the most urgent first. */
+const decisions = ['waiting', 'keep', 'approved'] as const;
+export type Decision = (typeof decisions)[number];
+
+/** Returns the one that stands for several removals: a single one that waits still needs a person. */
+export function decisionOf(all: readonly (string | undefined)[]): Decision | undefined {
+  return decisions.find((each) => all.includes(each));
+}
+
 /** The instances that one site has of one version of a service. */
 export interface OriginCounts {
   readonly site: string;
@@ -15,6 +24,8 @@ export interface OriginCounts {
   readonly foundUp: number;
   /** Of `foundUp`: copies that the site no longer lists as UP. */
   readonly outdated: number;
+  /** Set if removals of its copies were held, and are not carried out yet. */
+  readonly decision?: Decision | undefined;
   /** Of `foundUp`: copies that cannot be reached. */
   readonly unreachable: number;
   /** Of `foundUp`: copies that consumers cannot call as at their site. */
@@ -80,6 +91,8 @@ export const serviceHealths = [
   'differs',
   /** Some instances are UP, and some are not. */
   'partial',
+  /** A person keeps the copies that their site no longer lists, and nothing else is wrong. */
+  'kept',
   /** No site has instances. Many registries keep such services for ever. */
   'empty',
   'well',
@@ -109,12 +122,15 @@ export function foundHere(
 ): Found {
   let [total, up, kept, unreachable, registered, leftOut] = [0, 0, 0, 0, 0, 0];
   let isDoubtful = false;
+  /** Of `kept`: by the decision of a person. */
+  let chosen = 0;
   for (const origin of origins) {
     const confirmed = current.has(origin.site) ? origin.foundUp - origin.outdated : 0;
     total += origin.found;
     up += confirmed;
     kept += origin.foundUp - confirmed;
-    isDoubtful ||= origin.foundUp > confirmed && doubted?.has(origin.site) === true;
+    if (origin.decision === 'keep' && current.has(origin.site)) chosen += origin.outdated;
+    else isDoubtful ||= origin.foundUp > confirmed && doubted?.has(origin.site) === true;
     unreachable += Math.min(confirmed, origin.unreachable);
     registered += origin.registered;
     leftOut += origin.leftOut + (origin.withheld ?? 0);
@@ -133,14 +149,14 @@ export function foundHere(
     if (total === 0 && origins.some(({ isLost }) => isLost === true)) return 'down';
     if (total === 0)
       return registered === 0 ? 'empty' : leftOut < registered ? 'missing' : 'left-out';
-    if (up === 0) return kept === 0 ? 'down' : 'unknown';
+    if (up === 0) return kept === 0 ? 'down' : kept === chosen ? 'kept' : 'unknown';
     if (unreachable === up) return 'unreachable';
     if (origins.every(isOutOfReach)) return 'private';
     if (isDoubtful) return 'doubtful';
     const differs = (origin: OriginCounts): boolean =>
       (origin.impaired ?? 0) > 0 || (origin.foundUp > 0 && isOutOfReach(origin));
     if (origins.some(differs)) return 'differs';
-    return up + kept < total ? 'partial' : 'well';
+    return up + kept < total ? 'partial' : chosen > 0 ? 'kept' : 'well';
   };
   return { health: health(), instances: total, up, kept };
 }

@@ -10,7 +10,10 @@ import type {
 export function compactCells(
   cells: readonly (readonly [site: string, cell: MatrixCell])[],
 ): Pick<MatrixRow, 'cells' | 'usual'> {
-  const alike = Map.groupBy(cells, ([, { kind, instances, up }]) => `${kind} ${instances} ${up}`);
+  const alike = Map.groupBy(
+    cells,
+    ([, { kind, instances, up, hasFallback }]) => `${kind} ${instances} ${up} ${hasFallback}`,
+  );
   const [most, ...others] = [...alike.values()].sort((left, right) => right.length - left.length);
   return { usual: most?.[0]?.[1], cells: Object.fromEntries(others.flat()) };
 }

@@ -12,6 +12,7 @@ const tones: Readonly<Record<string, HealthTone>> = {
   doubtful: 'warn',
   differs: 'warn',
   partial: 'warn',
+  kept: 'off',
   empty: 'off',
   well: 'good',
   'left-out': 'off',

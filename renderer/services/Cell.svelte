@@ -17,6 +17,12 @@
 <span class="cell small num" data-kind={kind} data-tone={kind === 'home' ? tone : undefined}>
   <CellSign {kind} {tone} />
   <span class="truncate">{cellText(cell, language.t)}</span>
+  {#if cell.hasFallback === true && kind !== 'left-out'}
+    {@const word = language.t('ui.services.source.left-out-fallback')}
+    <span class="row" title={word}>
+      <CellSign kind="left-out" /><span class="spoken">{word}</span>
+    </span>
+  {/if}
 </span>
 
 <style>

@@ -18,7 +18,7 @@
   );
 </script>
 
-{#if kind === 'home' || kind === 'kept'}
+{#if kind === 'home' || kind === 'kept' || kind.startsWith('held-')}
   <Sign tone={kind === 'home' ? tone : 'unknown'} />
 {:else if kind === 'held'}
   <Sign tone="held" />

@@ -19,6 +19,8 @@ export function cellText({ kind, instances: count, up }: MatrixCell, t: Translat
     case 'home':
     case 'kept':
     case 'held':
+    case 'held-kept':
+    case 'held-approved':
     case 'some-copies':
     case 'left-out':
     case 'none':

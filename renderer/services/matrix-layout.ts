@@ -15,7 +15,7 @@ const namedHomesWidth = 124;
 const goodNameWidth = 260;
 const [minSiteWidth, maxSiteWidth] = [108, 168];
 
-type GroupName = 'attention' | 'empty' | 'well' | 'left-out';
+type GroupName = 'attention' | 'kept' | 'empty' | 'well' | 'left-out';
 
 export interface Group {
   readonly name: GroupName;
@@ -27,7 +27,9 @@ export interface Group {
 /** Joins all kinds of problems into one group. `healths` are in the order of the rows. */
 export function groupsOf(healths: readonly Pick<HealthCount, 'health' | 'count'>[]): Group[] {
   const nameOf = ({ health }: Pick<HealthCount, 'health'>): GroupName =>
-    health === 'empty' || health === 'well' || health === 'left-out' ? health : 'attention';
+    health === 'kept' || health === 'empty' || health === 'well' || health === 'left-out'
+      ? health
+      : 'attention';
   let end = 0;
   return Array.from(Map.groupBy(healths, nameOf), ([name, parts]) => {
     const first = end;

@@ -66,7 +66,7 @@ it('says at one site what happened to the services of the other', async () => {
   );
   await applications.remove(payments, instance);
   expect(await ask('payments', 'gone')).toMatch(
-    /^shanghai offered payments until .+, and no site offers it here now\.$/,
+    /^No site offers payments here now\. Its last copy from shanghai was removed at .+\.$/,
   );
   const { code, out } = await askSyncer(beijing.dataDir, ['why', 'payments']);
   expect(out).toContain('Show what happened: syncer activity --service payments');

@@ -314,8 +314,19 @@ it('counts a return at the same address, and shows what else a wiped registry ha
   expect(invoices(lines())).toBe('none, held 3/3, held 3/3');
   expect(invoices(lines('', (report) => ({ ...report, held: undefined })))).toBe('none, ?, ?');
 
-  for (const site of ['b', 'c'] as const)
-    await Promise.all([engines[site].approve({ all: true }), settle()]);
+  const own = (site: Site) => {
+    const request = { offset: 0, limit: 0, text: 'invoices', app: '', site: '', view: '', id: '' };
+    return serviceMatrix(engines[site].presence(), [], request).rows[0]?.cells[site]?.kind;
+  };
+  expect([own('b'), own('c')]).toEqual(['held', 'held']);
+  engines.c.pause('a');
+  const decided = [engines.b.keep({ all: true }, undefined), engines.c.approve({ all: true })];
+  await Promise.all([...decided, settle()]);
+  expect(invoices(lines())).toBe('none, held-kept 3/3, held-approved 3/3');
+  expect([own('b'), own('c')]).toEqual(['held-kept', 'held-approved']);
+
+  engines.c.resume('a');
+  await Promise.all([engines.b.approve({ all: true, kept: true }), settle(20_000)]);
   expect(missing()).toBeUndefined();
   expect(invoices(lines())).toBe('none, none, none');
 });

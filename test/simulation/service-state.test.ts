@@ -12,7 +12,7 @@ import { serviceKeyText } from '../../daemon/model/service.ts';
 import type { ProbeResult } from '../../daemon/sync/peers/prober.ts';
 import { finish } from '../../daemon/support/steps.ts';
 import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
-import { renderText } from '../../proto/status/health.ts';
+import { renderText, timeOfDay } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
 import { Application } from './application.ts';
 import { service, setUp } from './one-engine.ts';
@@ -35,10 +35,14 @@ async function site(count: number) {
     exportStatuses: () => [],
   } as unknown as ReturnType<typeof fixtureBackend>;
   const say = (text: Text | undefined) => renderText(text!, createTranslator('en'), clock.nowMs());
-  const matrixRow = (id = '') => {
+  const matrix = (id = '') => {
     const request = { offset: 0, limit: 0, text: '', app: '', site: '', view: '', id };
-    return serviceMatrix(presenceOf(backend), [], request).rows[0]!;
+    return serviceMatrix(presenceOf(backend), [], request);
   };
+  const matrixRow = (id = '') => matrix(id).rows[0]!;
+  const attention = () => matrix().views.attention;
+  const lines = async (subject = 'orders') =>
+    (await why(backend, subject)).sites.map(({ cluster, text }) => `${cluster} ${say(text)}`);
   /** Asks `why`, and fails if another view differs. */
   const ask = async (subject = 'orders') => {
     const { state, code, sentence, action, probe } = await why(backend, subject);
@@ -58,7 +62,7 @@ async function site(count: number) {
     new Application({ clock, registry, site: 0, service, instanceId: 'own', endpoint }).start();
     await clock.advanceAsync(3_000);
   };
-  return { ...world, engine, backend, network, ask, say, runHere };
+  return { ...world, engine, backend, network, ask, say, runHere, matrixRow, attention, lines };
 }
 
 it('tries the address first, and says at once that nothing listens', async () => {
@@ -141,9 +145,74 @@ it('names the loss first also after a person has kept the copies', async () => {
   await clock.advanceAsync(5_000);
   await Promise.all([engine.keep({ all: true }, undefined), clock.advanceAsync(1_000)]);
   expect(await ask()).toMatchObject({
-    health: 'doubtful',
-    sentence: expect.stringMatching(/^b no longer lists 9 instances/),
+    health: 'kept',
+    sources: ['1 copies', '9 held-kept'],
+    sentence: expect.stringMatching(/^b no longer lists 9 instances.+until b lists them again/),
   });
+});
+
+it('asks for no decision and no attention while a person keeps the copies, and again afterwards', async () => {
+  const { ask, snapshot, beat, engine, clock, lines, attention } = await site(10);
+  snapshot(engine, 0, 'e2');
+  await clock.advanceAsync(5_000);
+  expect([(await ask()).health, attention()]).toEqual(['unknown', 1]);
+  const untilMs = clock.nowMs() + 8_000;
+  await Promise.all([engine.keep({ all: true }, untilMs), clock.advanceAsync(1_000)]);
+  const until = timeOfDay(untilMs, createTranslator('en'), clock.nowMs());
+  expect(await ask()).toMatchObject({
+    health: 'kept',
+    code: 'held',
+    sentence: expect.stringContaining(`An operator keeps the copies until ${until}.`),
+    command: 'syncer instances orders',
+  });
+  expect(await lines()).toContain('b offers none; an operator keeps 10 here');
+  expect(attention()).toBe(0);
+  await clock.advanceAsync(8_000);
+  beat(engine, 'e2');
+  expect(await ask()).toMatchObject({ health: 'unknown', command: 'syncer held list --site b' });
+  expect(attention()).toBe(1);
+});
+
+it('says that a pause holds an approved removal back', async () => {
+  const { ask, snapshot, engine, clock, lines } = await site(10);
+  snapshot(engine, 0, 'e2');
+  await clock.advanceAsync(5_000);
+  engine.pause('b');
+  await Promise.all([engine.approve({ all: true }), clock.advanceAsync(2_000)]);
+  expect(await ask()).toMatchObject({
+    code: 'paused',
+    sources: ['10 held-approved'],
+    sentence: expect.stringContaining(
+      'is approved, but waits while synchronisation with b is paused',
+    ),
+    command: 'syncer resume b',
+  });
+  expect(await lines()).toContain('b offers none; 10 approved removals are not carried out yet');
+});
+
+it('counts the whole service at each site, also if it is asked about one instance', async () => {
+  const { lines, runHere } = await site(2);
+  await runHere('rest://10.1.0.1:80');
+  for (const subject of ['orders', '10.0.0.1:80', 'orders at 10.0.0.1', 'instance-1']) {
+    expect(await lines(subject)).toEqual([
+      'a 1 instance of its own, 1 UP',
+      'b offers 2 instances, 2 UP',
+    ]);
+  }
+});
+
+it('names what a rule with `reserve` leaves out as a fallback', async () => {
+  const { ask, lines, runHere, engine, clock, matrixRow } = await site(2);
+  await runHere('rest://10.1.0.1:80');
+  const rule = { match: {}, action: 'include', reserve: 1 } as const;
+  engine.setRules({ ...defaultRules, import: [rule] }, defaultGuardLimits);
+  await clock.advanceAsync(8_000);
+  expect((await ask()).sources).toEqual(['0 left-out-fallback']);
+  expect(matrixRow().cells.a).toMatchObject({ kind: 'home', hasFallback: true });
+  expect(matrixRow(matrixRow().id).rules?.decisions).toContainEqual(
+    expect.objectContaining({ direction: 'import', allowed: ['b'], denied: [] }),
+  );
+  expect(await lines()).toContain('b offers 2 instances, 2 UP; only a fallback here');
 });
 
 it('names the loss of another registry beside a working instance here', async () => {

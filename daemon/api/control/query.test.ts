@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { unansweredNotes } from '../../../proto/text/query-notes.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { fixtureBackend } from './backend.fixture.ts';
@@ -59,6 +60,31 @@ it.each([
   expect(answers).toMatchObject([{ cluster: site, node, instances: 40, truncated: true }]);
   expect(answers[0]?.hits[0]?.instances).toHaveLength(11);
 });
+
+it.each([
+  ['suspicious-loss', 'lost', 'has lost data'],
+  ['unreachable', 'away', 'cannot be read'],
+] as const)(
+  'marks an answer as last known while a registry is %s',
+  async (reason, cause, words) => {
+    const one = backend('sh-1');
+    const status = one.sites.status();
+    const ask = (more: Partial<typeof status>) =>
+      runQuery(
+        { ...one, sites: { ...one.sites, status: () => ({ ...status, ...more }) } },
+        request,
+      );
+    expect((await ask({})).lastKnown).toEqual([]);
+    const peer = { ...status.peers[0]!, originHealth: 'unknown', originReason: reason } as const;
+    const there = await ask({ peers: [peer] });
+    expect(there.lastKnown).toEqual([{ cluster: 'shanghai', cause }]);
+    expect(unansweredNotes(there, createTranslator('en'))).toContain(
+      `The answer of shanghai is only what it last knew: its registry ${words}.`,
+    );
+    const here = await ask({ condition: { state: 'unknown', reason, detail: '' } });
+    expect(here.lastKnown).toEqual([{ cluster: 'beijing', cause }]);
+  },
+);
 
 it('answers for an unknown service too, so that nobody waits for the timeout', () => {
   const query = { name: lookupQuery, payload: encodeLookup('nothing', ''), from: 'sh-1' };

@@ -2,6 +2,7 @@
 // answer are listed too, because they may have some.
 
 import { notAdmitted } from '../../model/not-admitted.ts';
+import { lastKnownSites } from '../../monitor/explain/facts.ts';
 import { isRetired } from '../../monitor/health/peer-conditions.ts';
 import type { LookupHit, PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type {
@@ -83,6 +84,9 @@ export async function runQuery(
     ...(isWorkstation(status) ? backend.poolAdmin.view().sites : expectedSites(status)),
   ];
   const silent = [...new Set(known)].filter((site) => !heard.has(site)).sort();
+  const answered = [...heard.keys()]
+    .filter((site) => site !== own || !isWorkstation(status))
+    .sort();
   return {
     asked: outcome.asked,
     answers: answers
@@ -90,7 +94,8 @@ export async function runQuery(
       .sort((left, right) => compareStrings(left.cluster, right.cluster)),
     silent,
     unasked: silent.filter((site) => !running.includes(site)),
-    answered: [...heard.keys()].filter((site) => site !== own || !isWorkstation(status)).sort(),
+    answered,
+    lastKnown: lastKnownSites(status, answered),
   };
 }
 

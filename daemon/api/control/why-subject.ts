@@ -53,6 +53,17 @@ export function statesOf(presence: Presence, { names }: Subject): WhyFacts['stat
   };
 }
 
+/** Widens an address or an id to its service, which is what `statesOf` counts. */
+export function wholeService(engine: Engine, subject: Subject): Subject {
+  const { question, rows, names } = subject;
+  if (question.address === undefined && rows.every(({ key }) => names(key))) return subject;
+  const [service, other] = new Set(rows.map(({ key }) => versionlessKey(key)));
+  if (service === undefined || other !== undefined) return subject;
+  const all = [...engine.instances({ service })];
+  const named = all.filter(({ key }) => names(key));
+  return { ...subject, rows: named.length > 0 ? named : all };
+}
+
 /** Returns the instances that the question names by their id, here or at their origin. */
 export function rowsWithId({ rows, question: { name } }: Subject): readonly InstanceRow[] {
   return rows.filter((row) => row.originInstanceId === name || row.instance.instanceId === name);

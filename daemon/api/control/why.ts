@@ -26,7 +26,14 @@ import { viewActivity, viewInstance } from './row-view.ts';
 import { presenceOf } from './services/service-state.ts';
 import { sitesNotTaking } from './state-view.ts';
 import { withHeardPeers } from './heard-peers.ts';
-import { bareName, decisionsAbout, findSubject, statesOf, type Subject } from './why-subject.ts';
+import {
+  bareName,
+  decisionsAbout,
+  findSubject,
+  statesOf,
+  wholeService,
+  type Subject,
+} from './why-subject.ts';
 
 /** The parts of the backend that the answer needs. */
 export type WhySources = Pick<
@@ -99,6 +106,11 @@ export async function why(
   const blocked = isReachable(general.code) ? blockedFramework(frameworks) : undefined;
   const { sentence, action, code } = blocked ?? general;
   const listed = rows.filter((row) => facts.traces.get(row)?.lostMs === undefined);
+  const whole = wholeService(engine, subject);
+  const counted =
+    whole === subject
+      ? facts
+      : { ...facts, instances: whole.rows, traces: tracesOf(engine, whole, attempts) };
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
@@ -110,7 +122,7 @@ export async function why(
       label: textOf(`why.do.${action.verb}`, { target }),
       command: commandOf(action, question.name, facts.cluster),
     },
-    sites: misreadCodes.includes(code) ? [] : siteLines(facts),
+    sites: misreadCodes.includes(code) ? [] : siteLines(counted),
     instances: listed.slice(0, shownInstances).map(viewInstance),
     total: listed.length,
     history: facts.decisions.map(viewActivity),

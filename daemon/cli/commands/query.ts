@@ -43,11 +43,16 @@ export const queryCommand: CommandSpec = {
     const { t } = session;
     if (answer.answers.length === 0) session.line(t('cli.empty.query', { service }));
     else {
+      const outdated = new Set(answer.lastKnown.map(({ cluster }) => cluster));
       session.table(answer.answers.flatMap(rowsOf), [
         { title: t('cli.column.cluster'), cell: (row) => row.cluster },
         { title: t('cli.column.service'), cell: (row) => row.service },
         { title: t('cli.column.endpoint'), cell: (row) => endpointCell(session, row.endpoint) },
-        { title: t('cli.column.status'), cell: (row) => row.status },
+        {
+          title: t('cli.column.status'),
+          cell: ({ cluster, status }) =>
+            outdated.has(cluster) ? t('cli.say.query-status-then', { status }) : status,
+        },
         { title: t('cli.column.instance-id'), cell: (row) => row.id },
       ]);
     }

@@ -31,7 +31,7 @@ const situations: readonly Situation[] = [
     'no longer offered by a site that answers, which may be its rule',
     'payments',
     { decisions: [decided(because('tombstone'))] },
-    `shanghai offered payments to this site until ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}. It was deleted there, or an export rule there now keeps it from this site: ask at shanghai.`,
+    `shanghai no longer offers payments to this site, and its last copy here was removed at ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}. It is gone there, or an export rule there now keeps it from this site: ask at shanghai.`,
     'syncer activity --service payments',
   ],
   [
@@ -83,8 +83,22 @@ const situations: readonly Situation[] = [
     'gone an hour ago',
     'payments',
     { decisions: [decided(because('tombstone'))], services: [known('shanghai', { instances: 0 })] },
-    `shanghai offered payments until ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}, and no site offers it here now.`,
+    `No site offers payments here now. Its last copy from shanghai was removed at ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}.`,
     'syncer activity --service payments',
+  ],
+  [
+    'removed after an operator approved it',
+    'payments',
+    { decisions: [decided(because('person-approved'))] },
+    `shanghai no longer listed payments, and an operator approved the held removal of its copies here. The last was removed at ${timeOfDay(minutesAgo(60), say, nowMs, '-second')}.`,
+    'syncer activity --service payments',
+  ],
+  [
+    'without instances, for a reason that is not recorded',
+    'payments',
+    { stateOf: () => ({ health: 'down', instances: 0, up: 0, kept: 0 }) },
+    'Consumers here find no instance of payments: the last one has deregistered or expired, or its registry has lost it.',
+    'syncer services payments',
   ],
   [
     'never there',

@@ -126,6 +126,8 @@ function fromRecord({ question, decisions, sites, services }: WhyFacts): Answer 
   }
   const until = { atSecondMs: timeMs };
   const gone = answer('gone', { service, site, until }, 'show-activity', service);
+  if (reason.key === 'reason.person-approved')
+    return { ...gone, sentence: textOf('why.gone-approved', { service, site, until }) };
   // A site does not tell that it offers a service to other sites only. It stops offering the service as a whole.
   const isOffered = services.some((each) => each.cluster === site && each.name === service);
   if (isOffered || known?.link !== 'connected') return gone;

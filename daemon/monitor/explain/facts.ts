@@ -8,8 +8,15 @@ import type { Found } from '../../model/service-presence.ts';
 import type { RegistryCondition } from '../../registry/driver.ts';
 import type { ToolCopy } from '../../registry/other-writers.ts';
 import type { AuditEntry } from '../../store/ports.ts';
-import { isLoss, isResponding } from '../../sync/local/condition.ts';
-import type { InstanceRow, KnownService, PeerStatus, Rewritten, Trace } from '../../sync/types.ts';
+import { isAway, isLoss, isResponding, mayHaveLostData } from '../../sync/local/condition.ts';
+import type {
+  InstanceRow,
+  KnownService,
+  PeerStatus,
+  Rewritten,
+  SyncStatus,
+  Trace,
+} from '../../sync/types.ts';
 import type { Question } from './question.ts';
 
 type SiteFacts = Partial<PeerStatus> &
@@ -75,4 +82,16 @@ export function registryProblem(site: Site | undefined): 'lost' | 'away' | 'paus
   if (code === 'paused') return code;
   if (isLoss(code)) return 'lost';
   return isResponding(code) || site.isWhole === false ? undefined : 'away';
+}
+
+/** Returns those of `sites` that can only tell what they last knew, with the cause. They may include this one. */
+export function lastKnownSites(status: SyncStatus, sites: Iterable<string>) {
+  const causes = new Map(status.peers.map((peer) => [peer.cluster, registryProblem(peer)]));
+  if (status.exportPaused === true) causes.set(status.cluster, 'paused');
+  else if (mayHaveLostData(status.condition)) causes.set(status.cluster, 'lost');
+  else if (isAway(status.condition)) causes.set(status.cluster, 'away');
+  return [...sites].sort().flatMap((cluster) => {
+    const cause = causes.get(cluster);
+    return cause === undefined ? [] : [{ cluster, cause }];
+  });
 }

@@ -28,6 +28,8 @@ const situations = [
   'own-address',
   'withheld',
   'held',
+  'kept',
+  'approved',
   'silent',
   'doubtful',
   'paused',
@@ -48,7 +50,7 @@ type Situation = (typeof situations)[number];
 
 const alwaysNamed = ['barred', 'unreachable', 'own-address'] as const;
 /** The situations of copies that callers get, although their site does not confirm them. */
-const doubts = ['held', 'unconfirmed', 'doubtful', 'silent'] as const;
+const doubts = ['held', 'kept', 'approved', 'unconfirmed', 'doubtful', 'silent'] as const;
 const besideHere = [...doubts, 'paused'] as const;
 
 export function answerFromInstances(facts: WhyFacts): Answer | undefined {
@@ -65,7 +67,8 @@ function judge(facts: WhyFacts, instances: readonly InstanceRow[]): Answer {
   );
   const likeliest = situations.find((each) => by.has(each)) ?? 'down';
   // Some calls go to copies that their site may have lost, so the working instances are not the answer.
-  const isDoubtful = likeliest === 'here' && facts.stateOf(instances)?.health === 'doubtful';
+  const isDoubtful =
+    likeliest === 'here' && ['doubtful', 'kept'].includes(facts.stateOf(instances)?.health ?? '');
   const situation = (isDoubtful ? doubts.find((each) => by.has(each)) : undefined) ?? likeliest;
   const main = answerFor(facts, situation, by.get(situation) ?? [], sites);
   // Whoever asks for a name may mean the service that has not got it, or wonder why only some calls fail.
@@ -103,13 +106,14 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
     case 'in-sync':
       break;
     case 'held':
-      return 'held';
+      return found.removal?.decision === 'keep' ? 'kept' : 'held';
     case 'quarantined':
       return unreachability(stateReason) ?? 'silent';
     case 'kept':
       return site?.link === 'connected' ? 'doubtful' : 'silent';
     case 'pending':
-      if (site?.paused === true) return 'paused';
+      if (site?.paused === true)
+        return found.removal?.decision === 'approved' ? 'approved' : 'paused';
       // Whatever else waits is a copy that should not be here any more.
       if (stateReason?.key.endsWith('not-written') !== true) return 'leaving';
       if (stateReason.key === 'reason.change-not-written') break;
@@ -227,9 +231,23 @@ function answerFor(
       const states = [...new Set(instances.map(({ instance }) => instance.status))].join(', ');
       return answer('down', { service, count, states }, 'show-instances', name);
     }
-    case 'held': {
+    case 'held':
+    case 'kept': {
       const listed = String(instances.every((row) => row.unreachable === undefined));
-      return answer('held', { service, site, count, listed }, 'decide', site);
+      const values = { service, site, count, listed };
+      if (situation === 'held') return answer('held', values, 'decide', site);
+      const atMs = instances.reduce(
+        (soonest, { removal }) => Math.min(soonest, removal?.keepUntilMs ?? Infinity),
+        Infinity,
+      );
+      const end = atMs === Infinity ? { ends: 'no', until: '' } : { ends: 'yes', until: { atMs } };
+      const sentence = textOf('why.kept', { ...values, ...end });
+      return { code: 'held', sentence, action: { verb: 'show-instances', target: name } };
+    }
+    case 'approved': {
+      const sentence = textOf('why.approved', { service, site, count });
+      const action = { verb: 'resume', target: facts.pausedAll ? '' : site } as const;
+      return { code: 'paused', sentence, action };
     }
     case 'silent':
     case 'expired': {

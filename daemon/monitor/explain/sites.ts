@@ -5,13 +5,23 @@ import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import type { UnexportedService } from '../../model/consumer-view.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
+import type { Decision } from '../../model/service-presence.ts';
+import { isReserve } from '../../sync/plan/offer.ts';
 import { isCalled } from './absent.ts';
 import { registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
 type SiteLine = WhySite & { readonly text: Text };
-type Counts = Readonly<Record<'count' | 'up' | 'leftOut' | 'held', number>>;
-const none: Counts = { count: 0, up: 0, leftOut: 0, held: 0 };
+type Counts = Readonly<Record<'count' | 'up' | 'leftOut' | 'fallbacks' | Decision, number>>;
+const none: Counts = {
+  count: 0,
+  up: 0,
+  leftOut: 0,
+  fallbacks: 0,
+  waiting: 0,
+  keep: 0,
+  approved: 0,
+};
 
 export function siteLines(facts: WhyFacts): SiteLine[] {
   const { cluster, sites, instances, traces, question, registry } = facts;
@@ -26,16 +36,20 @@ export function siteLines(facts: WhyFacts): SiteLine[] {
   let lost = 0;
   for (const row of instances) {
     const { originCluster, instance, state } = row;
-    if (row.hasLeft === true) continue;
+    const decision = row.removal?.decision ?? (state === 'held' ? 'waiting' : undefined);
+    if (row.hasLeft === true && decision === undefined) continue;
     if (state === 'native' && traces.get(row)?.lostMs !== undefined) {
       lost += 1;
       continue;
     }
-    const { count, up, leftOut, held } = counts.get(originCluster) ?? none;
+    const before = counts.get(originCluster) ?? none;
+    const { count, up, leftOut, fallbacks } = before;
     const isUp = instance.status === 'UP';
     counts.set(originCluster, {
+      ...before,
+      ...(decision !== undefined && { [decision]: before[decision] + 1 }),
       count: count + 1,
-      held: held + Number(state === 'held'),
+      fallbacks: fallbacks + Number(state === 'left-out' && isReserve(row.stateReason)),
       up: up + Number(isUp),
       leftOut: leftOut + Number(state === 'left-out' && !isRegisteredTwice(row.stateReason)),
     });
@@ -84,10 +98,12 @@ function lineOf(site: Site, counts: Counts, blocked = 0): Text | undefined {
   if (site.isWhole === false && how !== 'paused') return textOf('why.site.not-read');
   if (how !== undefined) return textOf('why.site.unsure', { ...counts, how });
   if (counts.count === 0) return undefined;
-  if (counts.held > 0)
-    return textOf('why.site.held', { count: counts.count - counts.held, held: counts.held });
+  const { waiting: held, keep: kept, approved } = counts;
+  const count = counts.count - held - kept - approved;
+  if (count < counts.count) return textOf('why.site.held', { count, held, kept, approved });
   if (site.paused) return textOf('why.site.paused', { ...counts });
   // The status of these copies is ours, and says nothing about their originals.
   if (blocked > 0) return textOf('why.site.uncallable', { count: counts.count, blocked });
+  if (counts.fallbacks === count) return textOf('why.site.fallback', { ...counts });
   return textOf(counts.leftOut > 0 ? 'why.site.left-out' : 'why.site.offers', { ...counts });
 }

@@ -97,6 +97,11 @@ export function offerOf(facts: CopyFacts): Offer {
   };
 }
 
+/** Whether an import rule with `reserve` leaves the instance out. Unlike an excluded one, it is a fallback. */
+export function isReserve(reason: Reason | undefined): boolean {
+  return reason?.key === 'reason.reserve';
+}
+
 /** Whether this is a reason of `withheldBeside`. */
 export function isWithheldReason(reason: Reason | undefined): boolean {
   return reason?.key === 'reason.withheld';

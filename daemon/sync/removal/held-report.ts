@@ -5,6 +5,7 @@ import type {
   HeldOfService,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { maxHeldServices, serviceDigest } from '../../model/import-report.ts';
+import { decisionOf } from '../../model/service-presence.ts';
 import { withoutVersion } from '../../model/service.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from './held-removals.ts';
@@ -50,16 +51,25 @@ export class HeldReport {
     const rows: HeldOfService[] = [];
     for (const [id, keys] of Map.groupBy(view.keysWithCopiesOf(site), withoutVersion)) {
       const row = { cluster: site, name: '', copies: 0, up: 0, listed: 0 };
+      const decisions = new Set<string | undefined>();
       for (const { service, copies } of keys.flatMap((key) => view.byKey(key) ?? [])) {
         row.name = `${service.app}/${service.name}`;
         for (const [copyId, { stamp, instance }] of copies) {
           if (stamp.originCluster !== site) continue;
-          const isHeld = this.#held.get(copyId) !== undefined;
+          const held = this.#held.get(copyId);
+          const isHeld = held !== undefined;
+          decisions.add(held?.decision);
           row[isHeld ? 'copies' : 'listed'] += 1;
           if (isHeld && instance.status === 'UP') row.up += 1;
         }
       }
-      if (row.copies > 0) rows.push({ ...row, service: serviceDigest(id) });
+      if (row.copies === 0) continue;
+      const decision = decisionOf([...decisions]);
+      rows.push({
+        ...row,
+        service: serviceDigest(id),
+        ...(decision !== 'waiting' && { decision }),
+      });
     }
     return rows
       .sort((a, b) => a.listed - b.listed || a.service - b.service)

@@ -86,6 +86,8 @@ export interface InstanceRow {
   readonly isTakenOut?: boolean;
   /** Its origin no longer has it, and its removal waits for no decision. */
   readonly hasLeft?: boolean;
+  /** Set if its removal was held, also after a person has decided. */
+  readonly removal?: Pick<HeldRemoval, 'decision' | 'keepUntilMs'> | undefined;
   /** `undefined` if the state needs no explanation. */
   readonly stateReason: Reason | undefined;
   /** End of the copy's lease as we last renewed it, milliseconds since 1970. */

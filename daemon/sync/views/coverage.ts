@@ -5,6 +5,7 @@ import { textArgument } from '../../../proto/status/health.ts';
 import { maxGaps, serviceDigest, type Coverage } from '../../model/import-report.ts';
 import type { ConsumerViews } from '../measure/consumer-views.ts';
 import type { PeerState } from '../peers/peer-state.ts';
+import { isReserve } from '../plan/offer.ts';
 import type { PlanIndex } from '../plan/plan-index.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { Plans, PlanSummary } from '../plan/plans.ts';
@@ -90,9 +91,10 @@ function gapsOfPlan(
     // Its twin is a native here, so nothing is lacking. At a third site, the reader must not count two copies.
     if (code === 'twin' && textArgument(reason, 'cluster') === here) continue;
     if (code === 'other-tool') continue;
-    const isLeftOut = code === 'import-rule' && !copied.has(contribution);
+    const isFallback = code === 'fallback' || isReserve(reason);
+    const isLeftOut = code === 'import-rule' && !isFallback && !copied.has(contribution);
     const gap = note(contribution.peer.cluster, contribution.source.serviceId, isLeftOut);
-    if (code !== 'fallback' || gap.rest !== undefined) continue;
+    if (!isFallback || gap.rest !== undefined) continue;
     const copies = copied.get(contribution) ?? [];
     gap.rest = { copies: copies.length, up: copies.filter(({ status }) => status === 'UP').length };
   }

@@ -4,10 +4,16 @@ import { affectsCalls } from '../../model/consumer-view.ts';
 import { serviceCenterKind } from '../../model/frameworks.ts';
 import { decodeHealthReason } from '../../model/health-reason.ts';
 import { type InstanceStatus, type ServiceKey } from '../../model/service.ts';
-import type { OriginCounts, Presence, ServicePresence } from '../../model/service-presence.ts';
+import {
+  decisionOf,
+  type OriginCounts,
+  type Presence,
+  type ServicePresence,
+} from '../../model/service-presence.ts';
 import { isLoss } from '../local/condition.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
+import { isReserve } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
@@ -67,7 +73,7 @@ export function computePresence(
       const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
       cache.set(plan ?? of, (cached = { local, revision, rules, isCompared, isHidden, presence }));
     }
-    services.push(cached.presence);
+    services.push(withDecisions(sources, cached.presence, local));
   };
   for (const local of view.services()) add(local, local.service, local);
   for (const { plan } of plans.all()) {
@@ -90,6 +96,25 @@ export function computePresence(
   ]);
   const sites = { peers: namesOf(peers), current, limited, holding, doubted };
   return { site: state.cluster, ...sites, services };
+}
+
+/** Not cached, because a decision, and its end, change neither the service nor its plan. */
+function withDecisions(
+  { state, held }: Sources,
+  presence: ServicePresence,
+  local: LocalService | undefined,
+): ServicePresence {
+  const hasUnlisted = ({ outdated, found, registered }: OriginCounts): boolean =>
+    outdated > 0 || found > registered;
+  if (held.size === 0 || local === undefined || !presence.origins.some(hasUnlisted))
+    return presence;
+  const removals = [...local.copies.keys()].flatMap((id) => held.get(id) ?? []);
+  const bySite = Map.groupBy(removals, ({ cluster }) => state.peers.presentNameOf(cluster));
+  const origins = presence.origins.map((origin) => ({
+    ...origin,
+    decision: decisionOf(bySite.get(origin.site)?.map(({ decision }) => decision) ?? []),
+  }));
+  return { ...presence, origins };
 }
 
 function countOrigins(
@@ -140,11 +165,11 @@ function countOrigins(
     }
   }
   for (const leftOut of plan?.desired.leftOut ?? []) {
-    const { code } = leftOut;
+    const { code, reason } = leftOut;
     const status = statusAtOrigin(leftOut);
     const counts = register(leftOut, status);
-    if (code === 'import-rule') counts.leftOut += 1;
-    if (code === 'fallback') counts.withheld = (counts.withheld ?? 0) + 1;
+    if (code === 'fallback' || isReserve(reason)) counts.withheld = (counts.withheld ?? 0) + 1;
+    else if (code === 'import-rule') counts.leftOut += 1;
     if ((code === 'twin' || code === 'other-tool') && status === 'UP') counts.twice += 1;
   }
   return [...origins.values()];

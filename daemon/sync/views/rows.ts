@@ -301,6 +301,7 @@ export function unwantedRow(
     originServiceId: copy.stamp.originService,
     originInstanceId: copy.stamp.originInstance,
     state: rowState,
+    removal: sources.held.get(copy.instance.instanceId),
     unreachable: held && parked?.withheld,
     hasLeft: held === undefined && (cause.kind === 'tombstone' || cause.kind === 'absence'),
     isTakenOut: isOut || isRouted(copy.instance),

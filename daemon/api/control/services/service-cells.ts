@@ -6,11 +6,23 @@ import type {
 } from '../../../../proto/gen/syncer/control/v1/service_matrix.ts';
 import type { HeldOfService } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
 import { serviceDigest, type Coverage, type ImportReport } from '../../../model/import-report.ts';
-import type { OriginCounts, Presence } from '../../../model/service-presence.ts';
+import {
+  decisionOf,
+  type Decision,
+  type OriginCounts,
+  type Presence,
+} from '../../../model/service-presence.ts';
 import { isOfferedTo } from '../../../sync/rules/rules.ts';
 import type { ExportStatus } from '../ports.ts';
 
 type Gaps = Omit<Coverage['origins'][number], 'cluster'>;
+
+/** The kind of a cell that only has copies whose removal was held. */
+const heldKinds: Readonly<Record<Decision, string>> = {
+  waiting: 'held',
+  keep: 'held-kept',
+  approved: 'held-approved',
+};
 
 /** Hashing is too slow to be repeated for every request. */
 const digests = new WeakMap<OriginCounts, readonly number[]>();
@@ -42,9 +54,10 @@ export class ServiceCells {
           cluster,
           Map.groupBy(report.held.services, ({ service }) => service),
         );
-      for (const [origin, { leftOut }] of gaps) {
-        if (leftOut.length === 0) continue;
-        this.#leftOut.set(origin, new Set([...(this.#leftOut.get(origin) ?? []), ...leftOut]));
+      for (const [origin, { leftOut, withheld }] of gaps) {
+        const absent = [...leftOut, ...withheld.map(({ service }) => service)];
+        if (absent.length === 0) continue;
+        this.#leftOut.set(origin, new Set([...(this.#leftOut.get(origin) ?? []), ...absent]));
       }
     }
   }
@@ -58,10 +71,11 @@ export class ServiceCells {
     return homes;
   }
 
-  /** Whether a rule is known to keep instances from some site. */
+  /** Whether instances are known to be kept from some site, by a rule or as fallbacks. */
   isLeftOutSomewhere(origins: readonly OriginCounts[]): boolean {
     return origins.some((origin) => {
-      if (origin.leftOut > 0 || this.#notOfferedTo(origin).size > 0) return true;
+      if (origin.leftOut + (origin.withheld ?? 0) > 0 || this.#notOfferedTo(origin).size > 0)
+        return true;
       const leftOut = this.#leftOut.get(origin.site);
       return leftOut !== undefined && digestsOf(origin).some((digest) => leftOut.has(digest));
     });
@@ -73,31 +87,47 @@ export class ServiceCells {
     const sources = origins
       .filter((origin) => origin.site !== site && (isHere || this.#registered(origin) > 0))
       .flatMap((origin) => (isHere ? this.#sourcesHere(origin) : this.#sourcesAt(site, origin)));
-    for (const { cluster, copies, up, listed } of this.#held.get(site)?.get(serviceDigest(id)) ??
-      []) {
+    const reported = this.#held.get(site)?.get(serviceDigest(id)) ?? [];
+    for (const { cluster, copies, up, listed, decision } of reported) {
       const at = sources.findIndex((each) => each.site === cluster);
       // Beside held copies, it is not known how many of the others are up.
       const others = withoutCopies({ site: cluster, rule: sources[at]?.rule ?? '' }, 'unknown');
-      const held = { site: cluster, rule: '', kind: 'kept', instances: copies, up };
+      const held = {
+        site: cluster,
+        rule: '',
+        kind: unconfirmedKind(decision),
+        instances: copies,
+        up,
+      };
       sources.splice(at, at === -1 ? 0 : 1, ...(listed > 0 ? [held, others] : [held]));
     }
     const isCurrent = this.#presence.current.has(site);
     const own = origins.filter((origin) => origin.site === site);
     const instances = sum(own, (origin) => this.#registered(origin));
     const up = sum(own, ({ registeredUp }) => registeredUp);
-    if (instances > 0) return { kind: isCurrent ? 'home' : 'kept', instances, up, sources };
+    const rest = {
+      sources,
+      ...(sources.some(({ kind }) => kind === 'left-out-fallback') && { hasFallback: true }),
+    };
+    if (instances > 0) return { kind: isCurrent ? 'home' : 'kept', instances, up, ...rest };
     const copies = {
       instances: sum(sources, (each) => each.instances),
       up: sum(sources, (each) => each.up),
     };
-    if (!isHere && sources.length > 0 && sources.every(({ kind }) => kind === 'kept')) {
-      return { kind: 'held', ...copies, sources };
+    const decision = decisionOf(
+      isHere
+        ? origins.map((each) => each.decision)
+        : reported.map((each) => each.decision ?? 'waiting'),
+    );
+    const isUnconfirmed = ({ kind }: MatrixSource) => kind === 'kept' || kind.startsWith('held');
+    if (decision !== undefined && sources.length > 0 && sources.every(isUnconfirmed)) {
+      return { kind: heldKinds[decision], ...copies, sources };
     }
     const kind = kindOf(sources, copies.instances, isCurrent);
     return {
       kind: kind === 'none' && !isHere && this.#mayHaveOthers(site) ? 'unknown' : kind,
       ...copies,
-      sources,
+      ...rest,
     };
   }
 
@@ -136,7 +166,9 @@ export class ServiceCells {
       ...(found > kept
         ? [{ site, rule, kind: 'copies', instances: found - kept, up: foundUp - keptUp }]
         : []),
-      ...(kept > 0 ? [{ site, rule, kind: 'kept', instances: kept, up: keptUp }] : []),
+      ...(kept > 0
+        ? [{ site, rule, kind: unconfirmedKind(origin.decision), instances: kept, up: keptUp }]
+        : []),
       ...(withheld > 0 ? [withoutCopies(origin, 'left-out-fallback')] : []),
     ];
   }
@@ -204,6 +236,11 @@ function kindOf(sources: readonly MatrixSource[], copies: number, isCurrent: boo
   if (sources.length > 0 && sources.every(({ kind }) => kind.startsWith('left-out')))
     return 'left-out';
   return isUncertain || !isCurrent ? 'unknown' : 'none';
+}
+
+/** Returns the kind of a source whose site does not confirm its copies. */
+function unconfirmedKind(decision: string | undefined): string {
+  return decision === 'keep' || decision === 'approved' ? heldKinds[decision] : 'kept';
 }
 
 function withoutCopies(

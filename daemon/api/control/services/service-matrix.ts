@@ -48,7 +48,7 @@ interface Overview extends Pick<ServiceMatrix, 'healths' | 'sites' | 'hasEnviron
 }
 
 const namesShown = 3;
-const attentionRanks = serviceHealths.indexOf('empty');
+const attentionRanks = serviceHealths.indexOf('kept');
 /** Somebody who types a filter asks many times between two changes. Weak, because nobody may ask again. */
 let last: WeakRef<Overview> | undefined;
 

@@ -1416,6 +1416,14 @@ export interface QueryResponse {
   unasked: string[];
   /** All sites that answered, with or without the service. */
   answered: string[];
+  /** Those of `answered` whose answer is only what they last knew. */
+  lastKnown: LastKnown[];
+}
+
+export interface LastKnown {
+  cluster: string;
+  /** `lost` (its registry has lost data), `away` (its registry cannot be read), `paused` (its export). */
+  cause: string;
 }
 
 export interface ClusterAnswer {
@@ -14061,7 +14069,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
 };
 
 function createBaseQueryResponse(): QueryResponse {
-  return { asked: 0, answers: [], silent: [], unasked: [], answered: [] };
+  return { asked: 0, answers: [], silent: [], unasked: [], answered: [], lastKnown: [] };
 }
 
 export const QueryResponse: MessageFns<QueryResponse> = {
@@ -14080,6 +14088,9 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     }
     for (const v of message.answered) {
       writer.uint32(42).string(v!);
+    }
+    for (const v of message.lastKnown) {
+      LastKnown.encode(v!, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -14137,6 +14148,14 @@ export const QueryResponse: MessageFns<QueryResponse> = {
             message.answered.push(reader.string());
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.lastKnown.push(LastKnown.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -14159,6 +14178,74 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     message.silent = object.silent?.map((e) => e) || [];
     message.unasked = object.unasked?.map((e) => e) || [];
     message.answered = object.answered?.map((e) => e) || [];
+    message.lastKnown = object.lastKnown?.map((e) => LastKnown.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseLastKnown(): LastKnown {
+  return { cluster: "", cause: "" };
+}
+
+export const LastKnown: MessageFns<LastKnown> = {
+  encode(message: LastKnown, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cluster !== "") {
+      writer.uint32(10).string(message.cluster);
+    }
+    if (message.cause !== "") {
+      writer.uint32(18).string(message.cause);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LastKnown {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLastKnown();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cluster = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.cause = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<LastKnown>): LastKnown {
+    return LastKnown.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LastKnown>): LastKnown {
+    const message = createBaseLastKnown();
+    message.cluster = object.cluster ?? "";
+    message.cause = object.cause ?? "";
     return message;
   },
 };

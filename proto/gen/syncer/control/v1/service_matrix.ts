@@ -98,7 +98,7 @@ export interface MatrixRow {
   versions: MatrixVersion[];
   /**
    * For consumers here: `down` (nothing up), `missing` (no instance has arrived), `unknown`, `unreachable`, `partial`,
-   * `doubtful` (they also get copies that their site may have lost),
+   * `doubtful` (they also get copies that their site may have lost), `kept` (a person keeps such copies),
    * `private` (probably unreachable), `differs` (some copies are not called as at their origin), `empty` (no instances anywhere), `well`,
    * `left-out` (by a rule).
    */
@@ -172,20 +172,23 @@ export interface RuleDecision {
 export interface MatrixCell {
   /**
    * `home` (registered there), `kept` (the same, as last known), `copies`, `some-copies` (there may be more),
-   * `held` (copies at another site whose removal is held), `left-out` (by a rule), `none`, `unknown`.
+   * `held` (copies whose removal waits for a person), `held-kept` (a person keeps them), `held-approved` (their
+   * removal is approved, and not carried out yet), `left-out` (by a rule), `none`, `unknown`.
    */
   kind: string;
   instances: number;
   up: number;
   /** What the site has from each of the other homes. */
   sources: MatrixSource[];
+  /** Some source is `left-out-fallback`. Also set in lists, whose cells have no sources. */
+  hasFallback?: boolean | undefined;
 }
 
 export interface MatrixSource {
   site: string;
   /**
    * `copies`, `kept` (copies that their site does not confirm), `left-out` (by a rule here), `left-out-there`,
-   * `left-out-fallback` (callers have a better instance), `none`, `unknown`.
+   * `left-out-fallback` (callers have a better instance), `held-kept`, `held-approved`, `none`, `unknown`.
    */
   kind: string;
   instances: number;
@@ -1559,7 +1562,7 @@ export const RuleDecision: MessageFns<RuleDecision> = {
 };
 
 function createBaseMatrixCell(): MatrixCell {
-  return { kind: "", instances: 0, up: 0, sources: [] };
+  return { kind: "", instances: 0, up: 0, sources: [], hasFallback: undefined };
 }
 
 export const MatrixCell: MessageFns<MatrixCell> = {
@@ -1575,6 +1578,9 @@ export const MatrixCell: MessageFns<MatrixCell> = {
     }
     for (const v of message.sources) {
       MatrixSource.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.hasFallback !== undefined) {
+      writer.uint32(40).bool(message.hasFallback);
     }
     return writer;
   },
@@ -1624,6 +1630,14 @@ export const MatrixCell: MessageFns<MatrixCell> = {
             message.sources.push(MatrixSource.decode(reader, reader.uint32()));
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hasFallback = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1645,6 +1659,7 @@ export const MatrixCell: MessageFns<MatrixCell> = {
     message.instances = object.instances ?? 0;
     message.up = object.up ?? 0;
     message.sources = object.sources?.map((e) => MatrixSource.fromPartial(e)) || [];
+    message.hasFallback = object.hasFallback ?? undefined;
     return message;
   },
 };

@@ -226,6 +226,8 @@ export interface HeldOfService {
   up: number;
   /** The other copies from that origin. */
   listed: number;
+  /** `keep` or `approved`, once none of `copies` waits for a person. */
+  decision?: string | undefined;
 }
 
 /** The sites of which the importer has every copy, apart from the services that it names. */
@@ -2008,7 +2010,7 @@ export const HeldCopies: MessageFns<HeldCopies> = {
 };
 
 function createBaseHeldOfService(): HeldOfService {
-  return { cluster: "", service: 0, name: "", copies: 0, up: 0, listed: 0 };
+  return { cluster: "", service: 0, name: "", copies: 0, up: 0, listed: 0, decision: undefined };
 }
 
 export const HeldOfService: MessageFns<HeldOfService> = {
@@ -2030,6 +2032,9 @@ export const HeldOfService: MessageFns<HeldOfService> = {
     }
     if (message.listed !== 0) {
       writer.uint32(48).uint32(message.listed);
+    }
+    if (message.decision !== undefined) {
+      writer.uint32(58).string(message.decision);
     }
     return writer;
   },
@@ -2095,6 +2100,14 @@ export const HeldOfService: MessageFns<HeldOfService> = {
             message.listed = reader.uint32();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.decision = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2118,6 +2131,7 @@ export const HeldOfService: MessageFns<HeldOfService> = {
     message.copies = object.copies ?? 0;
     message.up = object.up ?? 0;
     message.listed = object.listed ?? 0;
+    message.decision = object.decision ?? undefined;
     return message;
   },
 };
