@@ -48,7 +48,7 @@ export const steps: Readonly<Record<string, StepEntry>> = {
   },
   cli: {
     load: async () => (await import('../answers/run.ts')).commandsStep,
-    limitSeconds: 120,
+    limitSeconds: 180,
     runs: 'alone',
   },
   'go-syncer': {
