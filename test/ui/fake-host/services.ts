@@ -64,7 +64,8 @@ export function* knownServices(rows: readonly InstanceRow[]): Iterable<KnownServ
 /** Labs only report on this site, as all sites of a large pool do. The first site leaves out one service. */
 export function coverageAt(site: Site, sites: readonly Site[]): Pick<ImportReport, 'coverage'> {
   const leftOut = site === sites[0] ? [serviceDigest('s-sessions-1.1.0')] : [];
-  const others = sites.length > 24 || site.name.startsWith('lab') ? [] : sites.map(({ name }) => name);
+  const others =
+    sites.length > 24 || site.name.startsWith('lab') ? [] : sites.map(({ name }) => name);
   const origins = [ownSiteName, ...others].map((siteName) => ({
     cluster: siteName,
     leftOut,
