@@ -2,9 +2,8 @@
 
 import type { RegistryAccess } from './access.ts';
 import { BackgroundWrites } from './background-writes.ts';
-import type { Service, ServiceKey } from '../model/service.ts';
+import type { ServiceKey } from '../model/service.ts';
 import type {
-  Consumer,
   DriverEnvironment,
   InstanceRef,
   RegistryDriver,
@@ -62,8 +61,7 @@ export interface DriverParts<Raw, Data = undefined> extends Partial<
   readonly keepsAccessLists?: BuiltInFeatures['keepsAccessLists'];
   readonly scopeOf?: BuiltInFeatures['scopeOf'];
   readonly otherContent?: BuiltInFeatures['otherContent'];
-  /** Returns `undefined` if the registry does not tell who asks for this service. */
-  consumersOf?(service: Service, signal: AbortSignal): Promise<readonly Consumer[] | undefined>;
+  readonly consumersOf?: BuiltInFeatures['consumersOf'];
   /** Closes the connections, which also ends the requests in flight. */
   close?(): Promise<void> | void;
 }
@@ -180,10 +178,7 @@ export function assembleDriver<Raw, Data = undefined>(
         const found = (await parts.otherContent?.(signal)) ?? [];
         return found.toSorted((one, other) => one.name.localeCompare(other.name, 'en'));
       },
-      async consumersOf(ref, signal) {
-        const service = informer.context.cacheOf(ref).service(ref.serviceId);
-        return service && (await parts.consumersOf?.(service, signal));
-      },
+      consumersOf: async (ref, signal) => parts.consumersOf?.(ref, signal),
     },
   };
 }

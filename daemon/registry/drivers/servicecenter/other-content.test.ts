@@ -53,3 +53,12 @@ it('tells an empty registry from a dump that is refused, useless or failing', as
   expect(await foundIn(refused(403))).toEqual(unreadable);
   await expect(foundIn(refused(503))).rejects.toThrow('HTTP 503');
 });
+
+it('asks for the callers of a service that was created since the last read', async () => {
+  const consumers = [{ serviceId: 'c', serviceName: 'checkout' }];
+  const { driver } = driverWith(() => ok({ consumers }));
+  const ref = { domain: 'default', project: 'default', serviceId: 'new' };
+  expect(await driver.builtIn!.consumersOf(ref, new AbortController().signal)).toEqual([
+    { serviceId: 'c', name: 'checkout' },
+  ]);
+});

@@ -85,7 +85,10 @@ function create(options: OptionValues, environment: BuiltInEnvironment): BuiltIn
           unreadable: source.deniedSample(),
           unexported: applicationIndex.unexported,
         }),
-        consumersOf: (service, signal) => readConsumers(context, service, signal),
+        async consumersOf(ref, signal) {
+          const service = informer.cacheOf(ref).service(ref.serviceId);
+          return service && readConsumers(context, service, signal);
+        },
         otherContent: (signal) => otherContent(settings, tools, signal),
         close: () => session.close(),
       };
