@@ -1,6 +1,6 @@
 // A service of which consumers here find no instance that is UP, although it has or had some.
 
-import { serviceKeyText, withoutVersion, type ServiceKey } from './service.ts';
+import { versionlessKey, withoutVersion, type ServiceKey } from './service.ts';
 import type { OriginCounts, Presence, ServicePresence } from './service-presence.ts';
 
 /** What one site had of a service shortly before its last instance went. */
@@ -40,7 +40,7 @@ export function withLostServices(presence: Presence, outages: readonly Outage[])
   const names = new Set(outages.map(({ key }) => key.name));
   const services = presence.services.map((service): ServicePresence => {
     if (!names.has(service.key.name)) return service;
-    const outage = lost.get(withoutVersion(serviceKeyText(service.key)));
+    const outage = lost.get(versionlessKey(service.key));
     if (outage === undefined) return service;
     lost.delete(outage.id);
     return { ...service, origins: [...service.origins, lastOrigin(outage)] };

@@ -47,7 +47,7 @@ export interface Queries {
   status(): SyncStatus;
   services(): readonly ServiceRow[];
   /** The instances of every service, counted by site and status. */
-  presence(): Presence;
+  presence(isMeant?: (key: InstanceRow['key']) => boolean): Presence;
   /** The services that have had nothing up for some time and are not dismissed, the oldest first; `undefined` likewise. */
   outages(): readonly Outage[] | undefined;
   /**
@@ -60,21 +60,17 @@ export interface Queries {
   /** Whether this site or another one names a move, even one that is over. Costs nothing, unlike `status`. */
   knowsMove(): boolean;
   /** What stays here of the services that this site exports: secrets, and those with access lists. */
-  keptAtHome(): Iterable<{
-    readonly service: InstanceRow['key'];
-    readonly difference: ViewDifference;
-  }>;
+  keptAtHome(): Steps<
+    readonly { readonly service: InstanceRow['key']; readonly difference: ViewDifference }[]
+  >;
   /** What other sync tools have written into the registry. */
   toolCopies(): Iterable<ToolCopy>;
   /** All rows that match the filter, unsorted; api/control sorts and pages them. */
   instances(filter: InstanceFilter): Iterable<InstanceRow>;
   /** Where consumers here see something different from consumers at the origin, for one site or for all. */
   differences(site: string | undefined): Iterable<Difference>;
-  /**
-   * Does about 10 ms of the work that `differences` would do at once, which takes seconds after a large import. Returns
-   * whether more is left.
-   */
-  prepareDifferences(): boolean;
+  /** Works out in steps what `presence`, a search in `instances`, or `differences` would otherwise work out at once. */
+  prepare(what: 'presence' | 'search' | 'differences'): Steps<void>;
   /** How an instance came here, or why it did not. */
   instanceSteps(row: InstanceRow): readonly ExplainStep[];
   /** The same for the services here and at peers that pass the test, by a key or an id. */

@@ -161,7 +161,7 @@ it('compares the rest without a pause for somebody who waits for the differences
   engine.peer('b').upsert(records, clock.nowMs());
   await pass(4_000);
   expect(engine.status().peers[0]).toMatchObject({ unchecked: 1 });
-  expect(engine.prepareDifferences()).toBe(false);
+  expect([...engine.prepare('differences')]).toEqual([]);
   expect(driver.calls).toBe(401);
   expect(engine.status().peers[0]).toMatchObject({ unchecked: 0 });
 });

@@ -78,6 +78,7 @@ export function* compareSites(
     throw wrongArgument('except', wrong, expected);
   }
   const { engine, sites, clock, poolView } = sources;
+  yield* engine.prepare('differences');
   const status = sites.status();
   const peers = status.peers.filter((peer) => cluster === '' || peer.cluster === cluster);
   const { unexported = [] } = status;
@@ -85,7 +86,7 @@ export function* compareSites(
   const ownRows = isOwnAsked
     ? [
         ...unexported.map((service) => unexportedRow(status.cluster, service)),
-        ...Array.from(engine.keptAtHome(), ({ service, difference }) =>
+        ...(yield* engine.keptAtHome()).map(({ service, difference }) =>
           serviceRow(status.cluster, service, difference),
         ),
       ]

@@ -87,7 +87,9 @@ export function engineOf(
         return { ...key, cluster: site, origin: key, instances: 2, included: true, rule: '' };
       }),
     differences: () => [],
-    prepareDifferences: () => false,
+    *prepare() {
+      yield;
+    },
     trace: () => ({}),
     frameworkFacts: () => undefined,
     rewrittenAt: () => [],
@@ -97,7 +99,10 @@ export function engineOf(
     callChains: () => [],
     callRequests: () => [],
     toolCopies: () => [],
-    keptAtHome: () => [],
+    *keptAtHome() {
+      yield;
+      return [];
+    },
     instances: ({ cluster, state, text }) =>
       backend().rows.filter(
         (row) =>

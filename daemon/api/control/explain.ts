@@ -5,6 +5,7 @@ import { whyNotes } from '../../../proto/text/why-notes.ts';
 import { because } from '../../model/reason.ts';
 import { serviceKeyText } from '../../model/service.ts';
 import { viewActivity } from './row-view.ts';
+import { atOnce, inSlices, type InTurn } from './scheduler.ts';
 import { decisionsAbout, findSubject, rowsWithId } from './why-subject.ts';
 import { why, type WhySources } from './why.ts';
 
@@ -14,10 +15,11 @@ const maxHistory = 50;
 export async function explain(
   sources: WhySources,
   { subject: typed, withoutVerdict = false }: ExplainRequest,
+  inTurn: InTurn = atOnce,
 ): Promise<Explanation> {
   const { engine } = sources;
-  const answer = withoutVerdict ? undefined : await why(sources, typed);
-  const subject = findSubject(engine, typed);
+  const answer = withoutVerdict ? undefined : await why(sources, typed, {}, inTurn);
+  const subject = await inSlices(findSubject(engine, typed), inTurn);
   const { name, address } = subject.question;
   const rows = address === undefined ? rowsWithId(subject) : subject.rows;
   const keys = new Set(subject.rows.map(({ key }) => serviceKeyText(key)));

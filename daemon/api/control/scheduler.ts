@@ -11,6 +11,9 @@ const sliceMs = 10;
 /** Runs more work of a read-only request in its caller's turn. */
 export type InTurn = <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
 
+/** For work that nobody has requested. */
+export const atOnce: InTurn = async (work) => work();
+
 export interface Turn {
   readonly signal: AbortSignal;
   readonly inTurn: InTurn;

@@ -1,7 +1,7 @@
 // What a question to `why` or `explain` is about: its instances, the state of their service, and what was decided.
 
 import { serviceKeyText, versionlessKey, type ServiceKey } from '../../model/service.ts';
-import { foundHere, type Presence } from '../../model/service-presence.ts';
+import { foundHere } from '../../model/service-presence.ts';
 import type { WhyFacts } from '../../monitor/explain/facts.ts';
 import {
   isAt,
@@ -11,9 +11,11 @@ import {
   type Question,
 } from '../../monitor/explain/question.ts';
 import type { AuditEntry, AuditLog } from '../../store/ports.ts';
+import type { Steps } from '../../support/steps.ts';
 import type { InstanceRow, Queries } from '../../sync/types.ts';
+import { presenceOf } from './services/service-state.ts';
 
-type Engine = Pick<Queries, 'status' | 'instances' | 'knownServices'>;
+type Engine = Pick<Queries, 'status' | 'instances' | 'knownServices' | 'prepare'>;
 
 export interface Subject {
   readonly question: Question;
@@ -23,7 +25,7 @@ export interface Subject {
 }
 
 /** `service` tells services of one name apart, as in `InstanceFilter`. */
-export function findSubject(engine: Engine, typed: string, service?: string): Subject {
+export function* findSubject(engine: Engine, typed: string, service?: string): Steps<Subject> {
   const question = questionOf(engine, typed.trim());
   if (service !== undefined) {
     const names = (key: ServiceKey): boolean => versionlessKey(key) === service;
@@ -32,11 +34,16 @@ export function findSubject(engine: Engine, typed: string, service?: string): Su
   const { ignoresCase = false } = engine.status();
   const names = (key: ServiceKey): boolean =>
     isNamed(question.name, key, ignoresCase) && isOfVersion(question, key);
-  return { question, rows: matchingInstances(engine, question, names), names };
+  return { question, rows: yield* matchingInstances(engine, question, names), names };
 }
 
-export function statesOf(presence: Presence, { names }: Subject): WhyFacts['stateOf'] {
+export function statesOf(
+  sources: Parameters<typeof presenceOf>[0],
+  { names, rows: ofSubject }: Subject,
+): WhyFacts['stateOf'] {
   const idOf = ({ key }: { readonly key: ServiceKey }) => versionlessKey(key);
+  const meant = new Set(ofSubject.map(idOf));
+  const presence = presenceOf(sources, (key) => names(key) || meant.has(idOf({ key })));
   const byId = Map.groupBy(presence.services, idOf);
   return (rows) => {
     const ids = new Set(rows.map(idOf));
@@ -98,26 +105,32 @@ function questionOf(engine: Engine, text: string): Question {
 }
 
 /** Returns the instances at the address, else those at its host, else those with the name. */
-function matchingInstances(
+function* matchingInstances(
   engine: Engine,
   question: Question,
   names: Subject['names'],
-): readonly InstanceRow[] {
+): Steps<readonly InstanceRow[]> {
   const { name, address } = question;
+  function* search(text: string, tests: Parameters<typeof firstOf>[1]) {
+    yield* engine.prepare('search');
+    return firstOf(engine.instances({ text }), tests);
+  }
   const there =
     address === undefined
       ? []
-      : firstOf(engine.instances({ text: address.host }), [
+      : yield* search(address.host, [
           (row) => isAt(row, address),
           (row) => isAt(row, address, 'any-port'),
         ]);
   if (there.length > 0 || name === '') return there;
-  const named = firstOf(engine.instances({ text: bareName(question) }), [
-    ({ key }) => names(key),
+  // A name is the usual question, and needs no look at the instances of other services.
+  const named = firstOf(engine.instances({ isMeant: names }), [({ key }) => names(key)]);
+  if (named.length > 0) return named;
+  const others = yield* search(bareName(question), [
     (row) => idsOf(row).includes(name),
     ({ key }) => key.app === name,
   ]);
-  return named.length > 0 ? named : renamedTo(engine, name);
+  return others.length > 0 ? others : renamedTo(engine, name);
 }
 
 /** Returns the copies that consumers get under this name, which is not that of their service. */

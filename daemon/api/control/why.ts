@@ -18,12 +18,13 @@ import { isAt, type Question } from '../../monitor/explain/question.ts';
 import { siteLines } from '../../monitor/explain/sites.ts';
 import { answerWhy } from '../../monitor/explain/why.ts';
 import { unheardAfterMs } from '../../monitor/health/peer-conditions.ts';
+import { isStepEnd, type Steps } from '../../support/steps.ts';
 import { calledEndpoints } from '../../sync/rules/address-scope.ts';
 import type { InstanceRow, Probe, Trace } from '../../sync/types.ts';
 import { askCallers } from './callers.ts';
 import type { ControlBackend } from './ports.ts';
 import { viewActivity, viewInstance } from './row-view.ts';
-import { presenceOf } from './services/service-state.ts';
+import { atOnce, inSlices, type InTurn } from './scheduler.ts';
 import { sitesNotTaking } from './state-view.ts';
 import { withHeardPeers } from './heard-peers.ts';
 import {
@@ -58,12 +59,15 @@ export async function why(
   sources: WhySources,
   typed: string,
   { service, repeated = false }: Omit<WhyRequest, 'subject'> = {},
+  inTurn: InTurn = atOnce,
 ): Promise<WhyAnswer> {
   const { engine, audit } = sources;
-  const before = findSubject(engine, typed, service);
+  const find = () => inSlices(findSubject(engine, typed, service), inTurn);
+  const before = await find();
   const attempts = await engine.tryInstances(rowsToTry(before), repeated);
   // An attempt takes time, and changes what is known of its instance.
-  const subject = attempts.size === 0 ? before : findSubject(engine, typed, service);
+  const subject = attempts.size === 0 ? before : await find();
+  const traces = await inSlices(tracesOf(engine, subject, attempts), inTurn);
   const { question, rows } = subject;
   const status = engine.status();
   const { ignoresCase = false, blindSpots } = status;
@@ -85,10 +89,10 @@ export async function why(
     waiting: status.queue.waiting + status.queue.inFlight,
     ...sitesNotTaking(sources.exportStatuses()),
     instances: rows,
-    stateOf: statesOf(presenceOf(sources), subject),
+    stateOf: statesOf(sources, subject),
     services: [...engine.knownServices()],
     toolCopies: [...engine.toolCopies()],
-    traces: tracesOf(engine, subject, attempts),
+    traces,
     rewritten: rewrittenTo(engine, question, rows),
     decisions: await decisionsAbout(audit, subject, shownDecisions),
     sites:
@@ -110,7 +114,11 @@ export async function why(
   const counted =
     whole === subject
       ? facts
-      : { ...facts, instances: whole.rows, traces: tracesOf(engine, whole, attempts) };
+      : {
+          ...facts,
+          instances: whole.rows,
+          traces: await inSlices(tracesOf(engine, whole, attempts), inTurn),
+        };
   const target = action.target === '' ? 'none' : action.target;
   return {
     subject: question.text,
@@ -144,13 +152,14 @@ function rowsToTry({ question: { address }, rows }: Subject): readonly InstanceR
 }
 
 /** Of the attempts for an instance, the best counts: at the address of the question, or else at those that callers use. */
-function tracesOf(
+function* tracesOf(
   engine: WhySources['engine'],
   { question: { address }, rows }: Subject,
   attempts: ReadonlyMap<string, Probe | undefined>,
-): WhyFacts['traces'] {
+): Steps<WhyFacts['traces']> {
   const traces = new Map<InstanceRow, Trace>();
-  for (const row of rows) {
+  for (const [at, row] of rows.entries()) {
+    if (isStepEnd(at + 1)) yield;
     const { hostName, endpoints } = row.instance;
     const isMeant = (one: string): boolean =>
       address === undefined

@@ -252,20 +252,25 @@ function listedOf(
     const version = versions.find(({ service }) => service.serviceId === instance.serviceId);
     const isCopy = state !== 'native';
     if (version === undefined || (isCopy && !version.copyIds.has(instance.instanceId))) return [];
-    const tried = row.probe?.result;
-    const isDead =
-      isCopy &&
-      (row.unreachable !== undefined ||
-        tried === 'refused' ||
-        tried === 'silent' ||
-        (tried !== 'open' &&
-          isPrivate(
-            row,
-            sites.find(({ cluster }) => cluster === originCluster),
-          )));
-    const offer = version.offers.find(({ site }) => site === originCluster);
-    return { row, version, offer, isCopy, isUp: instance.status === 'UP', isDead };
+    const site = sites.find(({ cluster }) => cluster === originCluster);
+    return {
+      row,
+      version,
+      offer: version.offers.find((each) => each.site === originCluster),
+      isCopy,
+      isUp: instance.status === 'UP',
+      // Looking up a probe is slow, and most findings stop at the first copy that works.
+      get isDead() {
+        return isCopy && isDeadCopy(row, site);
+      },
+    };
   });
+}
+
+function isDeadCopy(row: InstanceRow, site: Site | undefined): boolean {
+  const tried = row.probe?.result;
+  if (row.unreachable !== undefined || tried === 'refused' || tried === 'silent') return true;
+  return tried !== 'open' && isPrivate(row, site);
 }
 
 function certain(copy: Listed | undefined): Hit {

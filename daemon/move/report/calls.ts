@@ -5,7 +5,7 @@ import type {
   MoveCalls,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { CalledService, CallRequest } from '../../model/call-consent.ts';
-import { serviceKeyText, withoutVersion, type ServiceKey } from '../../model/service.ts';
+import { versionlessKey } from '../../model/service.ts';
 import { admits } from '../../sync/rules/audience.ts';
 import { compileRules } from '../../sync/rules/rules.ts';
 import { originDigest } from './content.ts';
@@ -17,8 +17,6 @@ interface CallSources extends Pick<FactSources, 'reportOf'> {
     'status' | 'siteServices' | 'callRequests' | 'ruleInventory'
   >;
 }
-
-const nameOf = (service: ServiceKey): string => withoutVersion(serviceKeyText(service));
 
 /** Returns `undefined` at a follower of the new site, because only the leader hears all requests. */
 export function moveCalls(
@@ -68,11 +66,11 @@ function expectedCalls(
   const inheritsRequests = rules.source.moves?.successor?.site === other;
   const moved = Array.from(engine.siteServices(other), ({ serviceId, here }) => ({
     origin: originDigest(other, serviceId),
-    name: nameOf(here),
+    name: versionlessKey(here),
     verdict: rules.exportVerdict(here),
   }));
   return requests.map(({ site, services }) => {
-    const listed = Map.groupBy(services, ({ service }) => nameOf(service));
+    const listed = Map.groupBy(services, ({ service }) => versionlessKey(service));
     const isCaller = services.some(isAgreed);
     const wanted = moved.filter(({ name, verdict: { calls = [], offeredTo } }) => {
       // A request ends with the service here, and then only the rules tell who has called it.

@@ -8,7 +8,7 @@ import {
   type MoveFactsRequest,
 } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import { isBetween, type SiteService } from '../../model/move.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { versionlessKey } from '../../model/service.ts';
 import type { Consumer } from '../../registry/driver.ts';
 import { isLoopback, readAddress } from '../../support/address.ts';
 import { isOwnAddress } from '../../support/host-addresses.ts';
@@ -143,14 +143,14 @@ function collectServices(
         continue;
       }
       const facts = entry(lookupName(service.here, naming));
-      byKey.set(withoutVersion(serviceKeyText(service.here)), facts);
+      byKey.set(versionlessKey(service.here), facts);
       facts.origins.push(originDigest(site, service.serviceId));
       facts.isRegistry ||= site === cluster && registry.kind === 'eureka' && isServer(service);
     }
   }
   const indexes = new Map<string, number>();
   for (const row of consumers.size === 0 ? [] : engine.services()) {
-    const key = withoutVersion(serviceKeyText(row));
+    const key = versionlessKey(row);
     const all = consumers.get(row.serviceId) ?? [];
     const told = all.filter(
       ({ name }) => ![name, row.name].some((each) => hiddenNames.has(each.toLowerCase())),

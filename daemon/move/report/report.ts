@@ -13,7 +13,7 @@ import type { Move } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { ControlBackend } from '../../api/control/ports.ts';
-import type { InTurn } from '../../api/control/scheduler.ts';
+import { atOnce, type InTurn } from '../../api/control/scheduler.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-index.ts';
 import { resolveHosts, withResolvedHosts } from './host-names.ts';
@@ -40,7 +40,7 @@ export function listMoves(sources: ReportSources): Pick<ListMovesResponse, 'move
 export async function moveReport(
   sources: ReportSources,
   request: MoveRequest,
-  inTurn: InTurn = async (work) => work(),
+  inTurn: InTurn = atOnce,
 ): Promise<MoveReport> {
   const wrong = request.states.find((state) => !moveStates.includes(state));
   if (wrong !== undefined) throw wrongArgument('state', wrong, moveStates.join(', '));

@@ -3,7 +3,7 @@
 import type { MoveService } from '../../../proto/gen/syncer/control/v1/move.ts';
 import type { MoveServiceFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
 import type { Provider } from '../../model/move.ts';
-import { serviceKeyText, withoutVersion } from '../../model/service.ts';
+import { versionlessKey } from '../../model/service.ts';
 import { dubboName } from '../../sync/rules/dubbo-names.ts';
 import { matchTwins } from '../../sync/plan/twins.ts';
 import type { Clients } from './clients.ts';
@@ -71,7 +71,7 @@ export function buildRow(
   };
   const callers = { names: names.slice(0, maxCallers), total: names.length };
   return {
-    id: withoutVersion(serviceKeyText(service)),
+    id: versionlessKey(service),
     name: service.name,
     app: service.app,
     environment: service.environment,

@@ -1,7 +1,7 @@
 // Answers lookups of other sites about what this site exports.
 
 import { decodeInstance, decodeService } from '../../model/record-codec.ts';
-import { splitRecordKey } from '../../model/records.ts';
+import { instanceRecordKey, splitRecordKey } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
 import type { LookupHit } from '../types.ts';
@@ -20,16 +20,21 @@ export function* lookupExport(
   asker: 'unknown' | 'own' = 'unknown',
 ): Iterable<LookupHit> {
   const found = new Map<string, { readonly service: Service; readonly instances: Instance[] }>();
+  // Decoding is slow, and whatever has a name has its bytes.
+  const name = Buffer.from(service === '*' ? '' : service.slice(service.lastIndexOf('/') + 1));
   for (const { kind, payload, offeredTo } of log.records()) {
     // A service that is offered to some sites only is not shown to just anybody.
     if (kind !== 'service' || (offeredTo !== undefined && asker === 'unknown')) continue;
+    if (!Buffer.from(payload.buffer, payload.byteOffset, payload.length).includes(name)) continue;
     const candidate = decodeService(payload);
     if (isNamed(candidate, service))
       found.set(candidate.serviceId, { service: candidate, instances: [] });
   }
   if (found.size === 0) return;
-  for (const { kind, key, payload } of log.records()) {
-    const ids = kind === 'instance' ? splitRecordKey(key) : undefined;
+  const [only = '', other] = found.keys();
+  const start = other === undefined ? instanceRecordKey({ serviceId: only, instanceId: '' }) : 'i/';
+  for (const { key, payload } of log.records()) {
+    const ids = key.startsWith(start) ? splitRecordKey(key) : undefined;
     if (ids === undefined || (instance !== undefined && ids.instanceId !== instance)) continue;
     found.get(ids.serviceId)?.instances.push(decodeInstance(payload));
   }

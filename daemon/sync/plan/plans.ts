@@ -134,6 +134,9 @@ export class Plans {
   forgetRejection(jobKey: string): void {
     this.#rejections.delete(jobKey);
   }
+  get hasRejections(): boolean {
+    return this.#refusals.size + this.#rejections.size > 0;
+  }
   /** Returns why the registry rejected the last write of a copy or service, if it did. */
   rejection(jobKey: string): Reason | undefined {
     return (this.#refusals.get(jobKey) ?? this.#rejections.get(jobKey))?.reason;

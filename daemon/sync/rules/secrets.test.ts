@@ -3,7 +3,7 @@ import type { Instance, StringMap } from '../../model/service.ts';
 import { withoutUncopied } from '../../model/stamp.ts';
 import { secretNamesIn } from '../../registry/codec/uncopied-fields.ts';
 import { blankService, leaseCheck } from './copy.ts';
-import { instanceWithoutSecrets, serviceWithoutSecrets } from './secrets.ts';
+import { instanceWithoutSecrets, serviceWithoutSecrets, withoutCredentials } from './secrets.ts';
 
 const instanceWith = (properties: StringMap): Instance => ({
   serviceId: 's',
@@ -106,4 +106,12 @@ it('lets only those cross that a rule names', () => {
     { 'user.password': 'x' },
     ['apiKey'],
   ]);
+});
+
+it.each([
+  ['rest://10.0.0.1:80?sslEnabled=false', 'rest://10.0.0.1:80?sslEnabled=false'],
+  ['rest://10.0.0.1:80?a=eyJhbGciOi.eyJzdWIiOi.x', 'rest://10.0.0.1:80'],
+  ['run x=1 PWD=2', 'run x=1'],
+])('looks for secrets among the parameters of %s', (text, expected) => {
+  expect(withoutCredentials(text)).toBe(expected);
 });

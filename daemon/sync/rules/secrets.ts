@@ -92,6 +92,9 @@ const secretEnding =
 /** A private key, a bearer token or a JSON Web Token. */
 const secretValue = /PRIVATE KEY-----|^Bearer [\w.~+/=-]{16,}$|^eyJ[\w-]+\.eyJ[\w-]+\./;
 
+/** Spares most endpoints, such as those with `?sslEnabled=false`, the search for parameters. */
+const mayBeSecret = new RegExp(`${hint.source}|Bearer|eyJ`, 'i');
+
 /** The end of a key says what its value is: `token.url` and Dubbo's `resetPassword.timeout` are no secrets. */
 function isSecret(key: string, value: string): boolean {
   if (secretValue.test(value)) return true;
@@ -121,7 +124,7 @@ const parameter = /(?<=^|[?&;\s])([\w.-]+)=("[^"]*"|'[^']*'|[^\s&;#"]*)[&;]?/g;
 
 /** Returns a text without the logins and secret parameters of the URLs, connection strings and options in it. */
 export function withoutCredentials(text: string): string {
-  if (!/[@=]/.test(text)) return text;
+  if (!text.includes('@') && !(text.includes('=') && mayBeSecret.test(text))) return text;
   const isDubbo = /\b(dubbo|tri):\/\//.test(text);
   const rest = text
     .replaceAll(urlLogin, '')

@@ -147,6 +147,8 @@ export interface InstanceFilter {
   readonly state?: InstanceRow['state'] | 'unreachable';
   /** `withoutVersion` of the key of a service. */
   readonly service?: string;
+  /** Spares the work for services that fail this test. Some of their rows may be listed all the same. */
+  readonly isMeant?: (key: ServiceKey) => boolean;
   /** Part of a service name, id, endpoint or host name, ignoring case. */
   readonly text?: string;
 }

@@ -10,6 +10,7 @@ import {
   type Presence,
   type ServicePresence,
 } from '../../model/service-presence.ts';
+import type { Steps } from '../../support/steps.ts';
 import { isLoss } from '../local/condition.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { DesiredInstance, LeftOut } from '../plan/desired.ts';
@@ -45,15 +46,20 @@ export function recount({ plans }: Pick<Sources, 'plans'>, keyText: string): voi
   if (planned !== undefined) cache.delete(planned.plan);
 }
 
-/** With `visibility`, copies that no application here can see count as impaired. */
-export function computePresence(
+/** With `visibility`, copies that no application here can see count as impaired. Takes one step per service that it counts anew. */
+export function* computePresence(
   sources: Sources,
   visibility?: Pick<Visibility, 'hides'>,
-): Presence {
+  isMeant: (key: ServiceKey) => boolean = () => true,
+): Steps<Presence> {
   const { state, plans } = sources;
   const { view, rules } = state;
   const services: ServicePresence[] = [];
-  const add = (of: LocalService | ServicePlan, key: ServiceKey, local?: LocalService): void => {
+  function* add(
+    of: LocalService | ServicePlan,
+    key: ServiceKey,
+    local?: LocalService,
+  ): Steps<void> {
     const isPlanned = view.byKey(of.keyText) === local;
     const plan = isPlanned ? plans.of(of.keyText)?.plan : undefined;
     const revision = local?.revision ?? 0;
@@ -72,14 +78,17 @@ export function computePresence(
       );
       const presence = { key: keyOf(key), serviceId: local?.service.serviceId ?? '', origins };
       cache.set(plan ?? of, (cached = { local, revision, rules, isCompared, isHidden, presence }));
+      yield;
     }
     services.push(withDecisions(sources, cached.presence, local));
-  };
-  for (const local of view.services()) add(local, local.service, local);
-  for (const { plan } of plans.all()) {
-    if (view.byKey(plan.keyText) !== undefined) continue;
-    const first = plan.desired.instances[0] ?? plan.desired.leftOut[0];
-    if (first !== undefined) add(plan, first.contribution.service);
+  }
+  // Both lists are of the same moment, so that a service that is created meanwhile is in one of them.
+  const unwritten = [...plans.all()].filter(({ plan }) => view.byKey(plan.keyText) === undefined);
+  for (const local of [...view.services()])
+    if (isMeant(local.service)) yield* add(local, local.service, local);
+  for (const { plan } of unwritten) {
+    const key = (plan.desired.instances[0] ?? plan.desired.leftOut[0])?.contribution.service;
+    if (key !== undefined && isMeant(key)) yield* add(plan, key);
   }
   const peers = shownPeers(state);
   const namesOf = (some: typeof peers) => some.map(({ cluster }) => cluster);

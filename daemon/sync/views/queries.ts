@@ -43,7 +43,7 @@ import { previewPlan } from './preview.ts';
 import { quarantineEffect } from './quarantine.ts';
 import { closingServices } from './retire.ts';
 import { RowSearch } from './row-search.ts';
-import { instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
+import { indexRows, instanceRows, knownServices, serviceRows, type RowSources } from './rows.ts';
 import { copiedServices, siteServices } from './site-services.ts';
 import { syncStatus } from './status.ts';
 import { createSteps } from './steps.ts';
@@ -105,7 +105,7 @@ export function createQueries(deps: QueryDependencies): Queries {
         differences: (peer) => figuresOf(deps, peer),
       }),
     services: () => [...serviceRows(state)],
-    presence: () => computePresence(rows, deps.visibility),
+    presence: (isMeant) => finish(computePresence(rows, deps.visibility, isMeant)),
     outages: () => deps.downWatch.outages(),
     knownServices: () => knownServices(state),
     siteServices: (site) => siteServices(state, site),
@@ -114,7 +114,11 @@ export function createQueries(deps: QueryDependencies): Queries {
     toolCopies: () => state.driver.builtIn?.toolCopies.all() ?? [],
     instances: (filter) => instanceRows(rows, filter),
     differences: (site) => listDifferences(rows, site),
-    prepareDifferences: () => deps.consumerViews.compareMore(),
+    *prepare(what) {
+      if (what === 'presence') yield* computePresence(rows, deps.visibility);
+      else if (what === 'search') yield* indexRows(rows);
+      else while (deps.consumerViews.compareMore()) yield;
+    },
     ...createSteps(deps),
     trace: (row) => buildTrace(state, deps.driver, row),
     keptAtHome: () => keptAtHome(state),

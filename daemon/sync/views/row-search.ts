@@ -2,6 +2,7 @@
 // cached in lower case as one long string per service, so that a single `indexOf` skips most of them.
 
 import type { Clock, Timer } from '../../support/clock.ts';
+import type { Steps } from '../../support/steps.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
 import type { InstanceRow } from '../types.ts';
 
@@ -45,8 +46,7 @@ export class RowSearch {
 
   /** Returns a function that picks the rows of a block with `text` in a name, id or address, ignoring case. */
   picking(text: string): (block: RowBlock) => readonly InstanceRow[] {
-    this.#forgetting?.cancel();
-    this.#forgetting = this.#clock.after(keptMs, () => (this.#cached = new WeakMap()));
+    this.#keep();
     if (text === '') {
       return (block) => {
         this.#readLater(block);
@@ -55,6 +55,21 @@ export class RowSearch {
     }
     const wanted = text.toLowerCase();
     return (block) => pick(block.rows, positionsOf(wanted, this.#runsOf(block)));
+  }
+
+  /** Takes one step for each block that has to be read. */
+  *index(blocks: Iterable<RowBlock>): Steps<void> {
+    this.#keep();
+    for (const block of blocks) {
+      if (this.#cached.get(block.of)?.revision === block.revision) continue;
+      this.#runsOf(block);
+      yield;
+    }
+  }
+
+  #keep(): void {
+    this.#forgetting?.cancel();
+    this.#forgetting = this.#clock.after(keptMs, () => (this.#cached = new WeakMap()));
   }
 
   /** Indexes a listed block in the background: the next thing that people do with a list is search it. */

@@ -6,6 +6,7 @@ import type { AbsencePolicy } from '../../model/rules.ts';
 import { RecordError } from '../../model/record-codec.ts';
 import { withoutVersion, type Instance, type ServiceKey } from '../../model/service.ts';
 import type { Clock } from '../../support/clock.ts';
+import type { Steps } from '../../support/steps.ts';
 import type { LeaseKeeper } from '../apply/lease-keeper.ts';
 import { copyJobKey } from '../apply/writer.ts';
 import { refOf, type LocalCopy, type LocalService } from '../local/local-view.ts';
@@ -27,7 +28,7 @@ import { absencePhase, type Silence } from '../rules/absence.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import type { InstanceFilter, InstanceRow, KnownService, Probe, ServiceRow } from '../types.ts';
 import { keyOf } from './plan-view.ts';
-import type { RowSearch } from './row-search.ts';
+import type { RowBlock, RowSearch } from './row-search.ts';
 import { isRouted } from '../rules/routed-copy.ts';
 
 export interface RowSources {
@@ -101,30 +102,49 @@ export function* knownServices({
  * Yields the rows that match the filter. There may be hundreds of thousands, so costly fields are only worked out
  * when they are read. Other work may run meanwhile: each service is listed as it is when its turn comes.
  */
-export function* instanceRows(
+export function* instanceRows(sources: RowSources, filter: InstanceFilter): Iterable<InstanceRow> {
+  const { cluster, state, text = '' } = filter;
+  const pick = sources.search.picking(text);
+  for (const block of blocksOf(sources, filter)) {
+    for (const row of pick(block)) {
+      const isOfSite = cluster === undefined || row.originCluster === cluster;
+      if (isOfSite && isInState(row, state)) yield row;
+    }
+  }
+}
+
+/** Indexes all rows for a search by text, which takes half a second for 150,000. */
+export function indexRows(sources: RowSources): Steps<void> {
+  return sources.search.index(blocksOf(sources, {}));
+}
+
+/** Yields the services that may have rows for the filter: first their natives, then their copies. */
+function* blocksOf(
   sources: RowSources,
-  { cluster, state: wantedState, service, text = '' }: InstanceFilter,
-): Iterable<InstanceRow> {
-  const { state, plans, search } = sources;
-  const pick = search.picking(text);
+  { cluster, state: wantedState, service, isMeant }: InstanceFilter,
+): Iterable<RowBlock> {
+  const { state, plans } = sources;
   const isOther = (keyText: string): boolean =>
     service !== undefined && withoutVersion(keyText) !== service;
   const areNativesWanted =
     (cluster === undefined || cluster === state.cluster) &&
     (wantedState === undefined || wantedState === 'native');
   for (const local of areNativesWanted ? [...state.view.services()] : []) {
-    const { revision, keyText } = local;
-    if (isOther(keyText)) continue;
-    yield* pick({ of: local, revision, rows: () => nativeRows(sources, local) });
+    const { revision, keyText, natives } = local;
+    if (natives.size === 0 || isOther(keyText) || isMeant?.(local.service) === false) continue;
+    yield { of: local, revision, rows: () => nativeRows(sources, local) };
   }
   for (const keyText of [...plans.keys()]) {
     const plan = isOther(keyText) ? undefined : plans.of(keyText)?.plan;
-    if (plan === undefined) continue;
-    for (const row of pick({ of: plan, revision: 0, rows: () => foreignRows(sources, plan) })) {
-      const isOfSite = cluster === undefined || row.originCluster === cluster;
-      if (isOfSite && isInState(row, wantedState)) yield row;
-    }
+    if (plan === undefined || (isMeant && !keysOf(state, plan).some(isMeant))) continue;
+    yield { of: plan, revision: 0, rows: () => foreignRows(sources, plan) };
   }
+}
+
+/** Returns the services under which the rows of a plan are listed. They differ in their properties, which name a Dubbo interface. */
+function keysOf({ desired, view }: SyncState, { keyText, unwanted }: ServicePlan): ServiceKey[] {
+  const local = view.byKey(keyText) ?? unwanted[0]?.parked?.local;
+  return [...desired.withAliases(keyText), ...(local ? [local] : [])].map(({ service }) => service);
 }
 
 function isInState(row: InstanceRow, state: InstanceFilter['state']): boolean {

@@ -17,7 +17,7 @@ import type { Rules } from '../../model/rules.ts';
 import {
   serviceKeyText,
   serviceTitle,
-  withoutVersion,
+  versionlessKey,
   type ServiceKey,
 } from '../../model/service.ts';
 import { memoised } from '../../support/memoised.ts';
@@ -106,7 +106,7 @@ function* effectsElsewhere(
   foreign: readonly Judged[],
 ): Steps<readonly SiteEffect[]> {
   const provided = new Set(
-    foreign.flatMap(({ subject }) => (subject.size > 0 ? [nameKey(subject.service)] : [])),
+    foreign.flatMap(({ subject }) => (subject.size > 0 ? [versionlessKey(subject.service)] : [])),
   );
   const groups = new Map<string, { sites: string[]; effect: SiteEffect }>();
   const computed = new Map<string, SiteEffect>();
@@ -234,7 +234,7 @@ function* summarise(
         after: [...endpoints],
       });
     }
-    if (natives + after.size > 0) remaining.add(nameKey(service));
+    if (natives + after.size > 0) remaining.add(versionlessKey(service));
     counted.push({
       service,
       before: natives + before.size,
@@ -296,7 +296,7 @@ function pairRenames(counted: readonly Counted[]): Renames {
 function listAffected(
   counted: readonly Counted[],
   when: 'before' | 'after',
-  isLeft: (nameKey: string) => boolean,
+  isLeft: (key: string) => boolean,
 ): ServiceChanges {
   const changed = counted.filter((each) => each[when] > each.kept);
   const services = changed
@@ -305,7 +305,7 @@ function listAffected(
       title: serviceTitle(service),
       before,
       after,
-      noneLeft: !isLeft(nameKey(service)),
+      noneLeft: !isLeft(versionlessKey(service)),
       otherTitle: when === 'before' ? renamedTo : renamedFrom,
     }))
     .sort(
@@ -330,12 +330,7 @@ function isChange(effect: SiteEffect): boolean {
   );
 }
 
-/** Consumers ask for a name, and mostly take any version. */
-function nameKey(service: ServiceKey): string {
-  return withoutVersion(serviceKeyText(service));
-}
-
 /** Returns the names under which a service is exported before and after. */
 const namesOf = memoised(({ subject: { service }, before, after }: Judged) =>
-  [before, after].map(({ rename }) => nameKey(rename?.(service, '') ?? service)),
+  [before, after].map(({ rename }) => versionlessKey(rename?.(service, '') ?? service)),
 );

@@ -9,7 +9,12 @@ import type {
 import { directions, type Direction } from '../../../proto/rules/rules-text.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
-import { serviceKeyText, withoutVersion, type Service } from '../../model/service.ts';
+import {
+  serviceKeyText,
+  versionlessKey,
+  withoutVersion,
+  type Service,
+} from '../../model/service.ts';
 import { nearest } from '../../support/nearest.ts';
 import type { Steps } from '../../support/steps.ts';
 import { isWithin, offeredToOf } from '../rules/audience.ts';
@@ -72,7 +77,7 @@ export function* ruleUses(
 function upByName(subjects: readonly RuleSubject[]): ReadonlyMap<string, number> {
   const up = new Map<string, number>();
   for (const subject of subjectsOf(subjects, 'export')) {
-    const name = withoutVersion(serviceKeyText(subject.service));
+    const name = versionlessKey(subject.service);
     const count = [...subject.instances()].filter(({ status }) => status === 'UP').length;
     up.set(name, (up.get(name) ?? 0) + count);
   }

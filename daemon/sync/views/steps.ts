@@ -171,6 +171,7 @@ function importStep({ peer: { cluster }, source, service, verdict }: Contributio
 }
 
 function rejectionSteps({ state, plans }: Sources, contribution: Contribution): ExplainStep[] {
+  if (!plans.hasRejections) return [];
   const { keyText, source } = contribution;
   const copies = Array.from(source.instances.values(), (instance) =>
     copyJobKey(keyText, state.desired.copyId(contribution, instance)),

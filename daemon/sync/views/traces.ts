@@ -43,16 +43,20 @@ export function buildTrace(
   return kept.length === 0 ? {} : { keptAtHome: kept };
 }
 
-/** Yields what stays here of the exported services. */
+/** Returns what stays here of the exported services. */
 export function* keptAtHome({ view, rules }: SyncState): ReturnType<Queries['keptAtHome']> {
-  for (const { service, natives } of view.services()) {
+  const kept = [];
+  for (const { service, natives } of [...view.services()]) {
+    if (natives.size === 0) continue;
+    yield;
     const verdict = rules.exportVerdict(service);
     const exported = [...natives.values()].filter(
       (each) => choiceFor(verdict, each, service).included,
     );
     if (exported.length === 0) continue;
-    for (const difference of keptOf(service, exported, verdict)) yield { service, difference };
+    for (const difference of keptOf(service, exported, verdict)) kept.push({ service, difference });
   }
+  return kept;
 }
 
 function keptOf(

@@ -1,6 +1,5 @@
 // Requests that read the state, the lists and the history.
 
-import { setImmediate } from 'node:timers/promises';
 import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/v1/control.ts';
 import { runChecks, type SharedRuns } from '../../../monitor/diagnostics/run-checks.ts';
 import { deriveTopology } from '../../../../proto/status/topology.ts';
@@ -14,7 +13,7 @@ import { findInstance, listInstances } from '../instance-list.ts';
 import { streamLogs } from '../../../../proto/log/log-stream.ts';
 import type { ControlBackend } from '../ports.ts';
 import { viewInstance, viewInstanceDetail, viewService } from '../row-view.ts';
-import { inSlices } from '../scheduler.ts';
+import { inSlices, type InTurn } from '../scheduler.ts';
 import { type Serve } from '../serve.ts';
 import { listServices } from '../services/service-list.ts';
 import { serviceMatrix } from '../services/service-matrix.ts';
@@ -28,6 +27,8 @@ import { requireRegistry, requireText } from './arguments.ts';
 export function stateHandlers(backend: ControlBackend, serve: Serve) {
   const { engine } = backend;
   const sharedChecks: SharedRuns = new Map();
+  const prepare = (what: 'presence' | 'search', inTurn: InTurn) =>
+    inSlices(engine.prepare(what), inTurn);
   return {
     getState: serve.unary(() => viewSiteState(backend)),
     watchState: serve.stream((request, signal, inTurn) =>
@@ -39,14 +40,18 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
     })),
     getTopology: serve.unary(async () => deriveTopology(await viewSiteState(backend))),
     listServices: serve.unary(async (request, _signal, _by, inTurn) => {
+      await prepare('presence', inTurn);
       const { rows, total } = await inSlices(
         listServices(engine, presenceOf(backend), request),
         inTurn,
       );
       return { rows: rows.map(viewService), total };
     }),
-    getServiceMatrix: serve.unary((request) => {
-      const matrix = serviceMatrix(presenceOf(backend), backend.exportStatuses(), request);
+    getServiceMatrix: serve.unary(async (request, _signal, _by, inTurn) => {
+      await prepare('presence', inTurn);
+      const matrix = await inTurn(() =>
+        serviceMatrix(presenceOf(backend), backend.exportStatuses(), request),
+      );
       const byId = new Map(engine.outages()?.map((outage) => [outage.id, outage]));
       for (const row of matrix.rows) {
         const { sinceMs, formerHomes } = byId.get(row.id) ?? {};
@@ -59,6 +64,7 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       return matrix;
     }),
     listInstances: serve.unary(async (request, _signal, _by, inTurn) => {
+      if (request.text !== '') await prepare('search', inTurn);
       const { rows, total, notUp } = await inSlices(listInstances(engine, request), inTurn);
       return inTurn(() => ({
         rows: rows.map(viewInstance),
@@ -67,18 +73,19 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
         nowMs: backend.clock.nowMs(),
       }));
     }),
-    getInstance: serve.unary((request) =>
-      viewInstanceDetail(findInstance(engine, request.instanceId, request.serviceId)),
-    ),
-    explain: serve.unary((request) => {
-      requireRegistry(backend);
-      requireText('subject', request.subject.trim());
-      return explain(backend, request);
+    getInstance: serve.unary(async ({ instanceId, serviceId }, _signal, _by, inTurn) => {
+      await prepare('search', inTurn);
+      return viewInstanceDetail(findInstance(engine, instanceId, serviceId));
     }),
-    why: serve.unary((request) => {
+    explain: serve.unary((request, _signal, _by, inTurn) => {
       requireRegistry(backend);
       requireText('subject', request.subject.trim());
-      return why(backend, request.subject, request);
+      return explain(backend, request, inTurn);
+    }),
+    why: serve.unary((request, _signal, _by, inTurn) => {
+      requireRegistry(backend);
+      requireText('subject', request.subject.trim());
+      return why(backend, request.subject, request, inTurn);
     }),
     getImpact: serve.unary(async (request, signal, _by, inTurn) => {
       requireRegistry(backend);
@@ -101,10 +108,12 @@ export function stateHandlers(backend: ControlBackend, serve: Serve) {
       const tried = await engine.tryAddresses(services, site === '' ? undefined : site, signal);
       return { ...tried, atMs: backend.clock.nowMs() };
     }),
-    suggest: serve.unary(({ text }) => ({ subjects: [...suggest(engine, text)] })),
-    listDifferences: serve.unary(async (request, _signal, _by, inTurn) => {
+    suggest: serve.unary(async ({ text }, _signal, _by, inTurn) => {
+      await prepare('search', inTurn);
+      return inTurn(() => ({ subjects: [...suggest(engine, text)] }));
+    }),
+    listDifferences: serve.unary((request, _signal, _by, inTurn) => {
       requireRegistry(backend);
-      while (await inTurn(() => engine.prepareDifferences())) await setImmediate();
       return inSlices(compareSites(backend, request), inTurn);
     }),
     listActivity: serve.unary((request) => listActivity(backend, request)),

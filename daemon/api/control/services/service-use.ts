@@ -6,7 +6,7 @@ import type {
   ConsumerNames,
   ConsumerNamesRequest,
 } from '../../../../proto/gen/syncer/replication/v1/replication.ts';
-import { serviceKeyText, withoutVersion } from '../../../model/service.ts';
+import { serviceKeyText, versionlessKey, type ServiceKey } from '../../../model/service.ts';
 import type { OriginCounts, Presence } from '../../../model/service-presence.ts';
 import { isOfferedTo } from '../../../sync/rules/rules.ts';
 import type { SyncEngine } from '../../../sync/types.ts';
@@ -26,9 +26,10 @@ export async function serviceUse(
   id: string,
   signal: AbortSignal,
 ): Promise<ServiceUse> {
-  const presence = sources.engine.presence();
+  const isMeant = (key: ServiceKey): boolean => versionlessKey(key) === id;
+  const presence = sources.engine.presence(isMeant);
   const { site: own, peers, current, services } = presence;
-  const versions = services.filter(({ key }) => withoutVersion(serviceKeyText(key)) === id);
+  const versions = services.filter(({ key }) => isMeant(key));
   const origins = versions.flatMap((version) => version.origins);
   const namesAt = async (site: string): Promise<SiteNames> => {
     if (site === own)
