@@ -18,6 +18,8 @@ import type { AskedSite } from './sites.ts';
 export interface Timing {
   /** The median. */
   readonly ms: number;
+  /** The first try, which may find nothing prepared. */
+  readonly firstMs: number;
   /** The longest that the daemon kept `/healthz` waiting meanwhile. */
   readonly busyMs: number;
 }
@@ -72,49 +74,61 @@ export async function timeRequest(
     if (!response.ok) throw new Error(`${method}: ${await response.text()}`);
     for await (const _ of response.body ?? []) if (endless.includes(method)) break;
     usedMs += processorMs(pid) - startProcessorMs;
-    return performance.now() - startMs;
+    const ms = performance.now() - startMs;
+    // A person's pause, which the start of a command has anyway. The daemon delays who asks without one.
+    await wait(Math.min(ms, 500));
+    return ms;
   });
   return { ...timing, processorMs: round(usedMs / turns) };
 }
 
-/** Loads each page anew, as from a link, until it shows its content. */
+/** Times the load of the window, and then the way to each page, from one that asks the daemon little. */
 export async function timePages(
   browser: Browser,
   site: AskedSite,
   turns: number,
-): Promise<Record<string, Timing>> {
+): Promise<{ readonly load: Timing; readonly pages: Record<string, Timing> }> {
   await using context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
   const page = await context.newPage();
   await page.goto((await site.measured.control.call('makeUiLink', { role: '' })).url);
-  await waitForContent(page);
-  const timings: Record<string, Timing> = {};
+  const load = await timed(site, turns, async () => {
+    await page.goto('about:blank');
+    const startMs = performance.now();
+    await page.goto(site.url, { waitUntil: 'commit' });
+    // The page that asks for a token has none.
+    await page.getByRole('navigation').first().waitFor();
+    await waitForContent(page);
+    return performance.now() - startMs;
+  });
+  const show = async (address: string): Promise<void> => {
+    const former = await page.locator('main h1').elementHandle();
+    await page.evaluate(`location.hash = '#/${address}'`);
+    await former?.waitForElementState('hidden');
+    await waitForContent(page);
+  };
+  const pages: Record<string, Timing> = {};
   for (const address of pagesAt(site)) {
-    timings[address] = await timed(site, turns, async () => {
-      await page.goto('about:blank');
+    pages[address] = await timed(site, turns, async () => {
+      await show('move');
       const startMs = performance.now();
-      await page.goto(`${site.url}#/${address}`, { waitUntil: 'commit' });
-      await waitForContent(page);
+      await show(address);
       return performance.now() - startMs;
     });
   }
-  return timings;
+  return { load, pages };
 }
 
-/** `ask` returns its own time. The pause after it is a person's: the daemon delays who asks without one. */
+/** `ask` returns its own time. */
 async function timed(site: AskedSite, turns: number, ask: () => Promise<number>): Promise<Timing> {
   const samples: number[] = [];
   const done = new AbortController();
   const busy = longestWaitMs(site.healthUrl, done.signal);
   try {
-    while (samples.length < turns) {
-      const ms = await ask();
-      samples.push(ms);
-      await wait(Math.min(ms, 500));
-    }
+    while (samples.length < turns) samples.push(await ask());
   } finally {
     done.abort();
   }
-  return { ms: distribution(samples).p50, busyMs: round(await busy) };
+  return { ms: distribution(samples).p50, firstMs: round(samples[0]!), busyMs: round(await busy) };
 }
 
 async function longestWaitMs(url: string, done: AbortSignal): Promise<number> {

@@ -3,15 +3,23 @@
 import { routes, requests } from '../../../proto/control/requests.ts';
 import { service, type AskedSite } from './sites.ts';
 
+/** Their answers grow with a site's services, instances, rules or peers. */
+const growing = [
+  ...['status', 'sites', 'services', 'instances', 'why NAME', 'explain NAME', 'query NAME'],
+  ...['impact SITE', 'diff', 'doctor', 'plan', 'plan --rules RULES', 'config show'],
+];
+const others = [
+  ...['version', 'status --json', 'status --lang zh-CN', 'members', 'services --sort health'],
+  ...['instances --sort endpoint', 'instances NAME', 'history SITE', 'activity', 'logs', 'held'],
+  ...['calls status', 'replicas status', 'managers list', 'token list'],
+];
+
 /** Returns the words of each command, by the name of its row. */
-export function commandsAt(site: AskedSite): ReadonlyMap<string, readonly string[]> {
-  const lines = [
-    ...['version', 'status', 'status --json', 'status --lang zh-CN', 'sites', 'members'],
-    ...['services', 'services --sort health', 'instances', 'instances --sort endpoint'],
-    ...['instances NAME', 'why NAME', 'explain NAME', 'query NAME', 'impact SITE', 'history SITE'],
-    ...['diff', 'activity', 'logs', 'doctor', 'plan', 'plan --rules RULES', 'held', 'calls status'],
-    ...['replicas status', 'managers list', 'token list', 'config show'],
-  ];
+export function commandsAt(
+  site: AskedSite,
+  isAll: boolean,
+): ReadonlyMap<string, readonly string[]> {
+  const lines = isAll ? [...growing, ...others] : growing;
   const values: Record<string, string> = { NAME: service, SITE: 'beijing', RULES: site.rulesPath };
   return new Map(lines.map((line) => [line, line.split(' ').map((word) => values[word] ?? word)]));
 }
@@ -101,6 +109,6 @@ export async function apiQuestionsAt(site: AskedSite): Promise<readonly ApiQuest
 export function pagesAt({ other }: AskedSite): readonly string[] {
   return [
     ...['overview', 'services', `service?name=${service}`, 'instances', 'clusters', 'rules'],
-    ...['held', 'move', 'activity', 'logs', 'settings', `site?name=${other}`],
+    ...['held', 'activity', 'logs', 'settings', `site?name=${other}`],
   ];
 }

@@ -5,6 +5,7 @@ import type { Browser } from 'playwright';
 import { launchBrowser } from '../../ui/support/browser.ts';
 import { ensurePage } from '../../web/page.ts';
 import { chosenParts, goal, type BenchContext, type Figure, type Step } from '../bench.ts';
+import { distribution } from '../statistics.ts';
 import { timeCommand, timePages, timeRequest, type Timing } from './ask.ts';
 import { apiQuestionsAt, commandsAt } from './questions.ts';
 import { shapes, startPool, type AskedSite, type Pool } from './sites.ts';
@@ -17,6 +18,7 @@ type RequestTiming = Awaited<ReturnType<typeof timeRequest>>;
 interface Answers {
   readonly commands: Timings<CommandTiming>;
   readonly requests: Timings<RequestTiming>;
+  readonly load: Timing;
   readonly pages: Timings<Timing>;
 }
 
@@ -42,7 +44,7 @@ export async function runAnswersBench(context: BenchContext): Promise<object> {
   for (const name of chosenParts(context, Object.keys(shapes)) as ShapeName[]) {
     context.say(name);
     await using pool = await startPool(context, shapes[name]);
-    results.set(name, await askAll(context, pool, browser));
+    results.set(name, await askAll(context, pool, browser, name in commandGoals));
   }
   const goals = [...results].flatMap(([name, { commands, requests, pages }]) => {
     const [busy, busyMs] = worstOf({ ...commands, ...requests, ...pages }, (each) => each.busyMs);
@@ -74,28 +76,30 @@ export async function runAnswersBench(context: BenchContext): Promise<object> {
 export const commandsStep: Step = async (context) => {
   ensurePage();
   await using pool = await startPool(context, shapes.small);
-  return commandFigures('small', await askCommands(context, pool, 'copies', pool.importer));
+  return commandFigures('small', await askCommands(context, pool, 'copies', pool.importer, true));
 };
 
-async function askAll(context: BenchContext, pool: Pool, browser: Browser): Promise<Answers> {
-  const answers: Answers = { commands: {}, requests: {}, pages: {} };
+async function askAll(
+  context: BenchContext,
+  pool: Pool,
+  browser: Browser,
+  hasAllCommands: boolean,
+): Promise<Answers> {
+  const [commands, requests]: [Answers['commands'], Answers['requests']] = [{}, {}];
   const turns = context.quick ? 1 : 3;
   for (const [place, site] of [
     ['copies', pool.importer],
     ['own', pool.origin],
   ] as const) {
-    // First, because the first request of each kind finds nothing prepared.
     for (const question of await apiQuestionsAt(site)) {
       context.signal.throwIfAborted();
-      answers.requests[`api/${question.name} (${place})`] = await timeRequest(
-        site,
-        question,
-        turns,
-      );
+      requests[`api/${question.name} (${place})`] = await timeRequest(site, question, turns);
     }
-    Object.assign(answers.commands, await askCommands(context, pool, place, site));
+    // The requests have shown what a command would add at the other site.
+    if (hasAllCommands || site === pool.importer)
+      Object.assign(commands, await askCommands(context, pool, place, site, hasAllCommands));
   }
-  return { ...answers, pages: await timePages(browser, pool.importer, turns) };
+  return { commands, requests, ...(await timePages(browser, pool.importer, turns)) };
 }
 
 async function askCommands(
@@ -103,10 +107,11 @@ async function askCommands(
   pool: Pool,
   place: string,
   site: AskedSite,
+  isAll: boolean,
 ): Promise<Timings<CommandTiming>> {
   const timings: Timings<CommandTiming> = {};
   const directly = ({ measured }: AskedSite) => ['--data-dir', measured.daemon.dataDir];
-  for (const [name, words] of commandsAt(site)) {
+  for (const [name, words] of commandsAt(site, isAll)) {
     signal.throwIfAborted();
     const ways: Record<string, readonly string[]> = { '': directly(site) };
     // The way adds the same to every command.
@@ -116,7 +121,11 @@ async function askCommands(
     }
     for (const [way, flags] of Object.entries(ways)) {
       const line = [...words, ...flags];
-      timings[`${name}${way} (${place})`] = await timeCommand(site, line, quick ? 1 : 3);
+      timings[`${name}${way} (${place})`] = await timeCommand(
+        site,
+        line,
+        quick ? 1 : isAll ? 5 : 3,
+      );
     }
   }
   return timings;
@@ -125,9 +134,9 @@ async function askCommands(
 function commandFigures(shape: ShapeName, commands: Timings<CommandTiming>): Figure[] {
   const timesLimit = commandGoals[shape === 'small' ? 'small' : 'large'];
   const byKind = Map.groupBy(Object.entries(commands), ([name]) => name.includes('--rules'));
+  const emptyMs = distribution(Object.values(commands).map((each) => each.emptyMs)).p50;
   return Array.from(byKind, ([isPlan, entries]) => {
-    const [name] = worstOf(Object.fromEntries(entries), ({ ms, emptyMs }) => ms / emptyMs);
-    const { ms, emptyMs } = commands[name]!;
+    const [name, ms] = worstOf(Object.fromEntries(entries), (each) => each.ms);
     return {
       name: `${shape}: syncer ${name}`,
       unit: 'ms',

@@ -118,7 +118,7 @@ export async function startPool(context: BenchContext, shape: Shape): Promise<Po
   const copies = services * instancesPerService + (others?.instances ?? 0);
   await importer.measured.until(
     ({ figures, peers }) =>
-      figures?.foreignInstances === copies && peers?.peers.every(({ pending }) => pending === 0),
+      figures?.foreignInstances === copies && peers?.peers.every(({ catchingUp }) => !catchingUp),
     importLimitMs,
     1_000,
   );

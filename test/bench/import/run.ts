@@ -1,10 +1,11 @@
 // Benchmark: the first import of 30,000 instances into a registry (a real ServiceCenter if there is one), with the ETA
 // that the daemon shows meanwhile. The limit in the same run is a bare loader that sends the same bodies to a new
-// registry with the concurrency that the daemon had.
+// registry with the concurrency that the daemon had. The last release imports the same.
 
 import { startRegistry } from '../../support/registry.ts';
 import { benchRegistryKind, goal, type BenchContext, type Figure, type Step } from '../bench.ts';
 import { perInstance, processorMs } from '../process-load.ts';
+import { release } from '../release.ts';
 import { distribution, round } from '../statistics.ts';
 import { loadBodies, readBodies, type Bodies } from './bare-loader.ts';
 import { measureImport, type Look } from './measure.ts';
@@ -15,6 +16,7 @@ const loaderLimitMs = 300_000;
 
 /** Runs the benchmark. Takes about a minute; a quick run imports 5,000. */
 export async function runImportBench(context: BenchContext): Promise<object> {
+  const released = await importByDaemon(context, release.program());
   const compared = await compare(context);
   const { shown } = compared.eta;
   return {
@@ -22,7 +24,17 @@ export async function runImportBench(context: BenchContext): Promise<object> {
     quick: context.quick,
     services,
     ...compared,
-    figures: figuresOf(compared),
+    figures: [
+      ...figuresOf(compared),
+      besideRelease('time', 's', compared.daemon.seconds, released.seconds),
+      besideRelease(
+        'processor time per copy',
+        'ms',
+        compared.daemon.processorMsPerInstance.daemon,
+        released.cpuMs / released.instances,
+      ),
+      besideRelease('most memory', 'MB', compared.daemon.rssPeakMb, released.rssPeakMb),
+    ],
     goals: [
       goal('import: part of the looks that showed an ETA', { atLeast: 0.9 }, shown, !context.quick),
     ],
@@ -30,6 +42,16 @@ export async function runImportBench(context: BenchContext): Promise<object> {
 }
 
 export const importStep: Step = async (context) => figuresOf(await compare(context));
+
+function besideRelease(name: string, unit: string, measured: number, value: number): Figure {
+  return {
+    name: `import, ${name}`,
+    unit,
+    measured,
+    limit: { of: release.name, value },
+    goal: { timesLimit: 1 },
+  };
+}
 
 function figuresOf(compared: Awaited<ReturnType<typeof compare>>): readonly Figure[] {
   const { instances, daemon, bareLoader } = compared;
@@ -84,14 +106,19 @@ async function compare(context: BenchContext) {
   };
 }
 
-async function importByDaemon(context: BenchContext) {
+async function importByDaemon(context: BenchContext, program?: string) {
   await using stack = new AsyncDisposableStack();
   const registry = await startRegistry(benchRegistryKind());
   stack.defer(() => registry.close());
-  const imported = await measureImport(context, registry, {
-    services,
-    instancesPerService: instancesPerService[context.quick ? 'quick' : 'full'],
-  });
+  const imported = await measureImport(
+    context,
+    registry,
+    {
+      services,
+      instancesPerService: instancesPerService[context.quick ? 'quick' : 'full'],
+    },
+    program,
+  );
   const bodies = await readBodies(registry.url);
   const { length } = bodies.instances;
   if (length !== imported.instances) {
