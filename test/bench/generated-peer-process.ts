@@ -1,6 +1,7 @@
 // The process of generated-peer.ts. Its argument is the order as JSON. It sends its gossip address
 // to its parent, and ends on SIGTERM or when its parent is gone.
 
+import { answerLookup, lookupQuery } from '../../daemon/api/control/lookup.ts';
 import { sampleOf } from '../../daemon/model/registry-sample.ts';
 import type { PoolEvent, PoolSettings } from '../../daemon/mesh/gossip/pool.ts';
 import { createGossipPool } from '../../daemon/mesh/gossip/worker/worker-pool.ts';
@@ -99,6 +100,9 @@ async function startGossip(): Promise<string> {
   const [only] = all;
   const { pools, address } =
     only !== undefined && sites === 1 ? await startInThread(only) : await startMembers(all);
+  // A query waits for all members. These answer as a site does that lacks the service.
+  for (const pool of pools)
+    pool.answer(lookupQuery, (query) => answerLookup({ lookup: () => [] }, query));
   if (order.sites === undefined) return address;
   for (const [index, { follow }] of members.entries()) pools[index]?.onEvent(follow);
   return address;
