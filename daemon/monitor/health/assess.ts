@@ -51,6 +51,7 @@ import { triedVersion, upgradeConditions } from './upgrade-conditions.ts';
 
 /** Below this share of leases renewed in time, copies are about to expire. */
 const leasesInTimeShare = 0.99;
+const refused = { state: 'refused', sinceMs: 0 } as const;
 
 /** Returns all conditions, the worst first, then the oldest. */
 export function assess(input: HealthInput): readonly Condition[] {
@@ -65,6 +66,7 @@ export function assess(input: HealthInput): readonly Condition[] {
     ({ cluster, link }) =>
       link !== 'connected' || !tooOld.some(({ subject }) => subject === cluster),
   );
+  const unlisted = input.pool?.standing === 'closed' ? refused : undefined;
   return [
     ...registryConditions(input.sync),
     ...workstationConditions(input),
@@ -78,7 +80,7 @@ export function assess(input: HealthInput): readonly Condition[] {
         : peerConditions(
             withoutCalled(peer, input),
             input.nowMs,
-            input.admissions?.get(peer.cluster),
+            input.admissions?.get(peer.cluster) ?? unlisted,
             peer.link === 'connected' ? undefined : triedVersion(peer.cluster, input.members),
           ).map((found) => withCause(found, peer, input)),
     ),

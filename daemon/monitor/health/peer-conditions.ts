@@ -130,7 +130,7 @@ function streamConditions(
         const isLate = nowMs - peer.sinceMs >= unheardAfterMs;
         return isLate ? [condition('peer-unheard', { subject, sinceMs: peer.sinceMs })] : [];
       }
-      if (hasLeft(peer)) return [stop(peer, nowMs)];
+      if (hasLeft(peer)) return [stop(peer, nowMs, admission)];
       if (nowMs - peer.sinceMs < connectTimeoutMs) return [];
       if (peer.wasHeard === false && peer.copies > 0) {
         const facts = { subject, sinceMs: peer.sinceMs, values: { count: peer.copies } };
@@ -144,7 +144,7 @@ function streamConditions(
         }),
       ];
     case 'left':
-      return [stop(peer, nowMs)];
+      return [stop(peer, nowMs, admission)];
     case 'connected':
       if (!isStale(peer, nowMs)) return [];
       return [condition('peer-stale', { subject, sinceMs: peer.lastHeardMs ?? peer.sinceMs })];
@@ -173,27 +173,20 @@ export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
   );
 }
 
-/** Returns the note that a site was stopped on purpose. */
-function departure(peer: PeerStatus): Condition {
-  return condition('peer-left', {
-    subject: peer.cluster,
-    sinceMs: peer.absence?.sinceMs ?? peer.sinceMs,
-    values: { ...countdown(peer), ...(isRetired(peer) && { retired: 'true' }) },
-  });
-}
-
 /** A move ends one of its two sites for good. */
 export function isRetired({ move, cluster }: PeerStatus): boolean {
   return move?.retired === cluster;
 }
 
-/** The note that a site was stopped becomes a warning once that has lasted. */
-function stop(peer: PeerStatus, nowMs: number): Condition {
-  const note = departure(peer);
-  const { subject, sinceMs = nowMs } = note;
-  if (nowMs - sinceMs < longStopMs || isRetired(peer)) return note;
-  const values = { ...countdown(peer), time: { atMs: sinceMs } };
-  return condition('peer-stopped', { subject, sinceMs, values });
+/** The note that a site was stopped becomes a warning once that has lasted, or at once if no restart can bring it back. */
+function stop(peer: PeerStatus, nowMs: number, admission: Admission | undefined): Condition {
+  const { cluster: subject, absence } = peer;
+  const sinceMs = absence?.sinceMs ?? peer.sinceMs;
+  const isBrief = nowMs - sinceMs < longStopMs && admission?.state !== 'refused';
+  const values = { ...countdown(peer), ...(isRetired(peer) && { retired: 'true' }) };
+  if (isBrief || isRetired(peer)) return condition('peer-left', { subject, sinceMs, values });
+  const time = { atMs: sinceMs };
+  return condition('peer-stopped', { subject, sinceMs, values: { ...values, time } });
 }
 
 function away(

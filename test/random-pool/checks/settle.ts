@@ -190,17 +190,11 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     findingAt(view, barrier === undefined ? `stuck:${kind}` : `leak:${barrier}`, detail, origin),
   );
   const warnings = conditions.filter(({ severity }) => severity !== 'info');
-  // A site that has said goodbye fails the check before it is a warning, and one that is outside does not come back.
-  const missesOutsider = conditions.some(
-    ({ code, subject }) =>
-      code === 'peer-left' &&
-      sites.some(({ names, membership }) => names.includes(subject) && membership !== 'member'),
-  );
   if (state === undefined || state.registry?.reason === 'starting') {
     const detail =
       state === undefined ? 'the daemon does not answer' : 'the daemon is still starting';
     findings.push(findingAt(view, 'stuck:start', detail));
-  } else if (!isGreen && warnings.length === 0 && !missesOutsider) {
+  } else if (!isGreen && warnings.length === 0) {
     findings.push(
       findingAt(view, 'stuck:check', '“syncer status --check” fails without a warning'),
     );
