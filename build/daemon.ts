@@ -8,6 +8,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { storeFormat } from '../daemon/store/sqlite/migrations.ts';
 import manifest from '../package.json' with { type: 'json' };
+import { patchFile } from './patch-file.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** `dist`, or the folder that the command line names (below this one, where packages are found). */
@@ -61,22 +62,10 @@ const lazyImports: Plugin = {
 };
 
 /** The generated control API imports grpc-js only for a client class, in place of which proto/control/client.ts is used. */
-const controlWithoutGrpc: Plugin = {
-  name: 'control-without-grpc',
-  setup(bundler) {
-    bundler.onLoad({ filter: /gen.syncer.control.v1.control\.ts$/ }, async (file) => ({
-      contents: (await readFile(file.path, 'utf8'))
-        .replace(/^import \{[^}]*\} from "@grpc\/grpc-js";/m, (found) =>
-          found.replaceAll(/.+/g, ''),
-        )
-        .replace(
-          '= makeGenericClientConstructor(',
-          '= /* @__PURE__ */ makeGenericClientConstructor(',
-        ),
-      loader: 'ts',
-    }));
-  },
-};
+const controlWithoutGrpc = patchFile(/gen.syncer.control.v1.control\.ts$/, [
+  [/^import \{[^}]*\} from "@grpc\/grpc-js";/m, (found) => found.replaceAll(/.+/g, '')],
+  ['= makeGenericClientConstructor(', () => '= /* @__PURE__ */ makeGenericClientConstructor('],
+]);
 
 /**
  * esbuild makes a file for each set of `import()`s that share some code, even if that code is always loaded before them. So
@@ -113,14 +102,9 @@ const smallerUndici: Plugin = {
 };
 
 /** Commander loads this, and with it UDP, for subcommands that are programs of their own. Ours are not. */
-const smallerCommander: Plugin = {
-  name: 'smaller-commander',
-  setup(bundler) {
-    bundler.onLoad({ filter: /commander.lib.command\.js$/ }, async (file) => ({
-      contents: (await readFile(file.path, 'utf8')).replace("require('node:child_process')", '{}'),
-    }));
-  },
-};
+const smallerCommander = patchFile(/commander.lib.command\.js$/, [
+  ["require('node:child_process')", () => '{}'],
+]);
 
 await rm(outdir, { recursive: true, force: true });
 const options: BuildOptions = {
