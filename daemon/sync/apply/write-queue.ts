@@ -1,21 +1,18 @@
 // Sends writes to the registry: in the order of write-lanes.ts, with as much concurrency as the
-// registry can use (concurrency-limiter.ts). Only the last job of a key counts, and each key has its own rate limit (rate-limiter.ts).
+// registry can use (write-throughput.ts). Only the last job of a key counts, and each key has its own rate limit (rate-limiter.ts).
 
 import { errorMessage } from '../../../proto/error-message.ts';
 import type { WriteFailure, WriteResult } from '../../registry/driver.ts';
-import { isRefusal, retriedIfAnswered } from '../../registry/write-failure.ts';
+import { retriedIfAnswered } from '../../registry/write-failure.ts';
 import { backoff, type Backoff } from '../../support/backoff.ts';
 import type { Clock, Timer } from '../../support/clock.ts';
 import { sharedDeadlines } from '../../support/deadline.ts';
 import type { Random } from '../../support/random.ts';
 import { DeadlineQueue } from '../../support/deadline-queue.ts';
-import { RecentMean } from '../../support/recent-mean.ts';
-import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 import { PostponedWrites } from './postponed-writes.ts';
-import { RateMeter } from './rate-meter.ts';
-import { UrgentLimit } from './urgent-limit.ts';
-import type { WriteJob, WriteWork } from './write-job.ts';
+import type { WriteJob } from './write-job.ts';
 import { priorities, WriteLanes } from './write-lanes.ts';
+import { WriteThroughput } from './write-throughput.ts';
 import { fullBucket, spend, writableAtMs, type TokenBucket } from './rate-limiter.ts';
 
 export interface WriteQueueOptions {
@@ -32,11 +29,6 @@ export interface WriteQueueOptions {
   /** Runs whenever a write has finished. */
   readonly progressed: () => void;
 }
-
-/** The remaining time is estimated from the writes of about this long. That smooths out stalls. */
-const estimatedFromMs = 3_000;
-/** After a failed write, the remaining time is not estimated for this long. */
-const noEstimateMs = 3_000;
 
 const retryOptions = { initialMs: 500, maxMs: 30_000, factor: 2 };
 
@@ -65,9 +57,7 @@ interface KeyState {
 
 export class WriteQueue {
   readonly #options: WriteQueueOptions;
-  readonly #limiters: Readonly<Record<WriteWork, ConcurrencyLimiter>>;
-  readonly #urgent = new UrgentLimit();
-  readonly #rate: RateMeter;
+  readonly #throughput: WriteThroughput;
   readonly #keys = new Map<string, KeyState>();
   /** Keys whose last job has ended or was cancelled. They may have another one by now. */
   readonly #ended = new Set<string>();
@@ -84,9 +74,6 @@ export class WriteQueue {
   readonly #deadlines: ReturnType<typeof sharedDeadlines>;
   #waiting = 0;
   #inFlight = 0;
-  /** How much time each write adds at the present concurrency. */
-  readonly #eachMs = new RecentMean(estimatedFromMs);
-  #failedAtMs = Number.NEGATIVE_INFINITY;
   #open = false;
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
@@ -95,13 +82,9 @@ export class WriteQueue {
 
   constructor(options: WriteQueueOptions) {
     this.#options = options;
-    this.#rate = new RateMeter(options.clock);
     this.#deadlines = sharedDeadlines(writeTimeoutMs, this.#abort.signal, options.clock);
-    this.#limiters = {
-      service: new ConcurrencyLimiter(options.writesPerCall),
-      put: new ConcurrencyLimiter(options.writesPerCall),
-      remove: new ConcurrencyLimiter(options.writesPerCall),
-    };
+    const isUrgent = (): boolean => this.#lanes.isUrgent;
+    this.#throughput = new WriteThroughput(options.clock, options.writesPerCall, isUrgent);
   }
 
   get waiting(): number {
@@ -111,16 +94,11 @@ export class WriteQueue {
     return this.#inFlight;
   }
   get writesPerSecond(): number {
-    return this.#rate.perSecond();
+    return this.#throughput.perSecond;
   }
   /** Estimated time until the queue is empty; `undefined` if it is empty, or the time is not known. */
   get etaMs(): number | undefined {
-    const open = this.waiting + this.#inFlight;
-    const nowMs = this.#options.clock.monotonicMs();
-    const hasFailedRecently = nowMs < this.#failedAtMs + noEstimateMs;
-    const eachMs = this.#eachMs.valueAt(nowMs);
-    if (open === 0 || hasFailedRecently || eachMs === undefined) return undefined;
-    return Math.round(open * eachMs);
+    return this.#throughput.etaMs(this.waiting + this.#inFlight, this.#options.clock.monotonicMs());
   }
 
   /** Returns how many writes are due for a site, or for all, and how long the oldest has been waiting. */
@@ -317,7 +295,7 @@ export class WriteQueue {
     for (let key = this.#lanes.next(nowMs); key !== undefined; key = this.#lanes.next(nowMs)) {
       const { job } = this.#state(key);
       if (job === undefined) return;
-      const limit = this.#limitOf(job, nowMs);
+      const limit = this.#throughput.limitOf(job.work, nowMs);
       if (this.#inFlight >= limit) return;
       const batch = this.#lanes.batchOf(job, limit);
       // A batch waits until half of it fits, so that the limit holds on average.
@@ -325,11 +303,6 @@ export class WriteQueue {
       this.#lanes.began(job.priority, batch.length);
       for (const each of batch) void this.#run(each);
     }
-  }
-
-  #limitOf({ work }: WriteJob, nowMs: number): number {
-    const { limit } = this.#limiters[work];
-    return this.#lanes.isUrgent ? this.#urgent.raise(limit, nowMs) : limit;
   }
 
   async #run(key: string): Promise<void> {
@@ -344,40 +317,24 @@ export class WriteQueue {
     state.repeats = true;
     this.#waiting--;
     this.#inFlight++;
-    const startLimit = this.#limitOf(job, startMs);
+    const startLimit = this.#throughput.limitOf(job.work, startMs);
     const result = await this.#perform(job);
     const concurrent = this.#inFlight;
-    const limiter = this.#limiters[job.work];
-    const full = concurrent >= limiter.limit;
     this.#inFlight--;
     state.running = undefined;
     const hasDuplicate = this.#duplicates.delete(key);
     const endMs = clock.monotonicMs();
-    const latencyMs = endMs - startMs;
+    const write = { work: job.work, startLimit, concurrent, latencyMs: endMs - startMs, endMs };
     // Without a result there was no request to the registry, and so no write.
     if (result === undefined || result.ok) state.backoff = undefined;
     if (result !== undefined) {
       const isBack = job.priority === priorities.add || job.priority === priorities.fill;
       state.bucket = spend(state.bucket, job.contentKey, !isBack, endMs);
       if (result.ok) {
-        // With more writes than the limiter allows, the latency says nothing about its limit.
-        const limit = this.#limitOf(job, endMs);
-        const isRaised = limit > limiter.limit;
-        limiter.succeeded(latencyMs, full && !isRaised, endMs);
-        if (full) this.#urgent.succeeded(latencyMs / concurrent, endMs);
-        this.#rate.count();
-        // Single writes, and the first ones of a queue, are sent a few at a time. They would make the rest look slow.
-        const isTypical = isRaised
-          ? Math.min(startLimit, concurrent) >= limit
-          : full && !limiter.isLearning;
-        if (isTypical) this.#eachMs.add(latencyMs / concurrent, endMs);
+        this.#throughput.succeeded(write);
         if (hasDuplicate) this.cancel(key);
       } else {
-        // With few writes in flight, their number cannot be the cause.
-        if (full && isOverload(result.failure)) {
-          limiter.failed(latencyMs, endMs);
-          this.#urgent.failed(endMs);
-        }
+        this.#throughput.failed(write, result.failure);
         this.#afterFailure(state, job, retriedIfAnswered(result.failure));
       }
     }
@@ -408,7 +365,7 @@ export class WriteQueue {
     const { clock, random, failed } = this.#options;
     const nowMs = clock.monotonicMs();
     if (failure.retry) {
-      this.#failedAtMs = nowMs;
+      this.#throughput.retrying(nowMs);
       state.backoff ??= { ...backoff(retryOptions, random), sinceMs: nowMs };
       state.notBeforeMs = nowMs + state.backoff.nextMs();
       // A newer job replaces the failed one, but keeps its back-off.
@@ -463,10 +420,4 @@ function endDue(state: KeyState): void {
   state.sinceMs = Infinity;
   state.dueAmong?.delete(state);
   state.dueAmong = undefined;
-}
-
-/** Whether a registry may fail like this because it has too much to do. */
-function isOverload(failure: WriteFailure): boolean {
-  const { code, retry } = failure;
-  return code === 'quota' || (retry && code !== 'service-gone' && !isRefusal(failure));
 }
