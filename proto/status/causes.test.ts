@@ -9,7 +9,8 @@ import {
   SiteReport,
   type DeepPartial,
 } from '../gen/syncer/control/v1/control.ts';
-import { findCauses, PoolFacts } from './causes.ts';
+import { findCauses } from './causes.ts';
+import { PoolFacts } from './pool-facts.ts';
 import { FailingPool, type Injected, type Shape } from './failing-pool.fixture.ts';
 import { firstStep, routeAt } from './actions.ts';
 import { reportedConditions } from './incidents.ts';

@@ -1,9 +1,10 @@
 // The words for the causes that causes.ts finds, and the conditions that each of them explains.
 
 import type { Condition, Peer, Text } from '../gen/syncer/control/v1/control.ts';
-import type { Cause, Evidence } from './causes.ts';
+import type { Cause } from './causes.ts';
 import { factsOf, faultHeadline, having, isAbsence, type Coded } from './conditions.ts';
 import { textOf, type TextValue } from './health.ts';
+import type { Evidence } from './pool-facts.ts';
 import type { SiteTone } from './site-kinds.ts';
 
 export interface Failure extends Cause {

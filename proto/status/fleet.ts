@@ -9,12 +9,13 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { compareVersions } from '../versions.ts';
-import { findCauses, PoolFacts } from './causes.ts';
+import { findCauses } from './causes.ts';
 import { factsOf, isAbsence } from './conditions.ts';
 import { describeCause, isAbout, type Failure } from './failures.ts';
 import { standings, type FleetSite } from './fleet-site.ts';
 import { textArgument, textOf } from './health.ts';
 import { failureGroups, type Group } from './incidents.ts';
+import { PoolFacts } from './pool-facts.ts';
 import { compareTones, type SiteTone } from './site-kinds.ts';
 import { asAway, siteReport } from './site-report.ts';
 import { compareNames } from '../text/compare-names.ts';
