@@ -4,73 +4,23 @@ import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { conditionTable, type HealthCode } from '../../../proto/status/condition-table.ts';
 import type { ConfigProblem } from '../../config/problems.ts';
 import { verbatim } from '../../model/reason.ts';
-import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
-import type { ClusterProblem } from '../../ha/diagnosis.ts';
-import { poolMember } from '../../api/control/samples.fixture.ts';
+import type { SyncStatus } from '../../sync/types.ts';
 import { assess } from './assess.ts';
 import { condition } from './condition.ts';
-import { anyStatus, chinese, english, input, nowMs, peer, summaryOf } from './input.fixture.ts';
-import type { HealthInput } from './input.ts';
-
-function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {
-  return assess(input(sync, more)).map(({ code }) => code);
-}
+import {
+  anyStatus,
+  chinese,
+  codes,
+  english,
+  input,
+  nowMs,
+  peer,
+  summaryOf,
+} from './input.fixture.ts';
 
 describe('conditions', () => {
   it('are none where all is measured and well', () => {
     expect(codes({})).toEqual([]);
-  });
-
-  it.each<[Record<string, string>, HealthCode[]]>([
-    [{ 'syncer-api': '1' }, ['peer-too-old']],
-    [{ 'syncer-api': '1', 'syncer-version': '0.4.0' }, ['peer-too-old']],
-    [{ 'syncer-api': '1', 'syncer-version': '0.5.0-rc.1' }, ['peer-origin-unknown']],
-    [{ 'syncer-api': '1', 'syncer-version': '0.10.0' }, ['peer-origin-unknown']],
-    [{}, ['peer-origin-unknown']],
-  ])('of a syncer with the tags %j are %j', (more, expected) => {
-    const tags = { 'syncer-cluster-name': 'shanghai', 'syncer-rpc-port': '1', ...more };
-    const members = [poolMember('sh-1', 'shanghai', { tags })];
-    expect(codes({ peers: [peer({ originHealth: 'unknown' })] }, { members })).toEqual(expected);
-  });
-
-  it.each([
-    [
-      'shanghai',
-      'No instances cross to or from that site. The copies at both sites stay as they are.',
-    ],
-    ['beijing', 'Replicas of that version cannot work with this one.'],
-  ])('name the syncer of %s that is too old', (site, effect) => {
-    const tags = { ...poolMember('old', site).tags, 'syncer-version': '0.4.0' };
-    const found = assess(input({}, { members: [poolMember('old', site, { tags })] }));
-    const texts = found.flatMap(({ text, remedy }) => [text, remedy]);
-    expect(texts.map((text) => renderText(text, english, nowMs))).toEqual([
-      `${site} runs a version before 0.5.0 on old. ${effect}`,
-      'Upgrade old to version 0.5.0 or newer.',
-    ]);
-  });
-
-  it.each<[string, Partial<PeerStatus>, boolean[], HealthCode[]]>([
-    ['has crashed', {}, [true], ['peer-silent']],
-    ['was confirmed', {}, [false], []],
-    ['is one of two replicas', {}, [true, false], []],
-    ['is still starting', { awayUntilMs: nowMs + 1_000 }, [true], ['peer-away']],
-  ])('of a lost stream, if a version on trial %s', (_name, more, areOnTrial, expected) => {
-    const members = areOnTrial.map((isOnTrial, index) => {
-      const { tags } = poolMember('', 'shanghai');
-      const trial = { 'syncer-version': '9.1.0', ...(isOnTrial && { 'syncer-trial': '1' }) };
-      return poolMember(`sh-${index}`, 'shanghai', { tags: { ...tags, ...trial } });
-    });
-    const lost = peer({ link: 'connecting', linkReason: 'reset', sinceMs: nowMs, ...more });
-    const found = assess(input({ peers: [lost] }, { members }));
-    expect(found.map(({ code }) => code)).toEqual(expected);
-    const texts = found.map(({ text }) => renderText(text, english, nowMs)).join();
-    expect(texts.includes('with version 9.1.0 on trial')).toBe(expected[0] === 'peer-silent');
-  });
-
-  it('ask nobody to upgrade an expelled site', () => {
-    const tags = { ...poolMember('old', 'wuhan').tags, 'syncer-version': '0.4.0' };
-    const admissions = new Map([['wuhan', { state: 'expelled', sinceMs: nowMs } as const]]);
-    expect(codes({}, { members: [poolMember('old', 'wuhan', { tags })], admissions })).toEqual([]);
   });
 
   it('say that another site takes nothing from here', () => {
@@ -96,44 +46,6 @@ describe('conditions', () => {
     expect(renderText(summaryOf(sync, leaderless).sentence[0]!, english, nowMs)).toBe(
       'Not in sync with the other site',
     );
-  });
-
-  it('report a broken link between two sites that we hear, without degrading this one', () => {
-    const links = ['b', 'gone'].map((site) => ({
-      cluster: site,
-      state: 'silent' as const,
-      sinceMs: nowMs - 20_000,
-    }));
-    const facts = input({ peers: [peer({ cluster: 'a', links }), peer({ cluster: 'b' })] });
-    const conditions = assess(facts);
-    expect(conditions.map(({ text }) => renderText(text, english, nowMs))).toEqual([
-      'a has had no contact with b for 20 s. This site is connected to all of them.',
-    ]);
-    expect(summaryOf(facts.sync, conditions).overall).toBe('in-sync');
-  });
-
-  it('remember after a restart since when a site has been absent, and whether it was stopped on purpose', () => {
-    const sinceMs = nowMs - 3 * 86_400_000;
-    const after = (isMeant: boolean, link: 'connecting' | 'silent', linkReason = '') => {
-      const absent = { lastHeardMs: undefined, absence: { sinceMs, isMeant }, copies: 4 };
-      const facts = input({ peers: [peer({ link, linkReason, ...absent })] });
-      const conditions = assess(facts);
-      return [
-        summaryOf(facts.sync, conditions).overall,
-        conditions[0]?.code,
-        conditions[0]?.sinceMs,
-      ];
-    };
-    expect(after(true, 'connecting')).toEqual(['degraded', 'peer-stopped', sinceMs]);
-    expect(after(false, 'connecting')).toEqual(['degraded', 'peer-connecting', sinceMs]);
-    const announced = { lastHeardMs: undefined, absence: { sinceMs, isMeant: true } };
-    expect(
-      assess(
-        input({ peers: [peer({ link: 'connecting', awayUntilMs: nowMs + 1, ...announced })] }),
-      ),
-    ).toMatchObject([{ code: 'peer-away', sinceMs }]);
-    // It runs again, and cannot be reached.
-    expect(after(true, 'silent', 'refused')).toEqual(['degraded', 'peer-silent', sinceMs]);
   });
 
   it('say once that all sites are paused, with the only command that ends it', () => {
@@ -268,148 +180,12 @@ describe('conditions', () => {
     expect([english, chinese].map((to) => renderText(found!.text, to, nowMs))).toEqual(said);
   });
 
-  it.each([
-    [
-      'suspicious-loss: 60 instances and 3 services are missing',
-      'too many instances vanished at once, or it is empty',
-      '一次消失了过多实例，或注册中心为空',
-    ],
-    [
-      'unreachable: connect ECONNREFUSED 10.0.0.1:80',
-      '10.0.0.1:80 refused the connection',
-      '10.0.0.1:80 拒绝连接',
-    ],
-    ['words of an old version', 'words of an old version', 'words of an old version'],
-  ])('say in both languages what another site reports: %s', (originReason, ...said) => {
-    const [found] = assess(input({ peers: [peer({ originHealth: 'unknown', originReason })] }));
-    const texts = [english, chinese].map((to) => renderText(found!.text, to, nowMs));
-    expect(texts.map((text) => /[(（](.*)[)）]/.exec(text)?.[1])).toEqual(said);
-  });
-
-  it('begin with an expulsion, which explains why nobody answers', () => {
-    const pool = { standing: 'closed', expelled: [], expelledBy: 'shanghai' };
-    const facts = input({ peers: [peer({ link: 'silent' })] }, { pool });
-    const conditions = assess(facts);
-    expect(conditions.map(({ code }) => code)).toEqual(['pool-expelled']);
-    expect(renderSentence(summaryOf(facts.sync, conditions).sentence, english, nowMs)).toBe(
-      'Not in sync with the other site; this site was expelled from its pool by shanghai.',
-    );
-  });
-
   it.each(Object.entries(conditionTable).filter(([, { severity }]) => severity === 'error'))(
     '%s has a place in the summary',
     (code) => {
       expect(condition(code as HealthCode, { subject: 'x' }).clause).toBeDefined();
     },
   );
-
-  it('knows a join to an RPC port, a taken name, a failed replica and a lonely member', () => {
-    const failure = { address: '10.0.0.10:30191', reason: 'rpc-port', detail: '' } as const;
-    const addresses = [failure.address];
-    const join = { addresses, state: 'joining', attempts: 3, failures: [failure] } as const;
-    const members = [poolMember('bj-1', 'beijing')];
-    expect(codes({ peers: [] }, { join, members })).toEqual(['join-rpc-port']);
-    expect(codes({ peers: [] }, { members })).toEqual(['no-peers']);
-    const conflict = {
-      cluster: 'beijing',
-      kept: 'a',
-      keptMembers: ['bj-1'],
-      refusedMembers: ['x'],
-      own: true,
-    };
-    const replicas = [poolMember('bj-2', 'beijing', { status: 'failed' })];
-    const view = { peers: [], conflicts: [conflict], replicas };
-    expect(codes({}, { view })).toEqual(['name-taken', 'replica-failed']);
-    // What is left out comes of that, and is not reported separately.
-    const sharedRegistries = [{ cluster: 'second', beside: 'beijing', members: ['x'] }];
-    const shared = { peers: [], conflicts: [], replicas: [], sharedRegistries };
-    expect(codes({ conflicts: 12 }, { view: shared })).toEqual(['same-registry']);
-  });
-
-  const electing = { code: 'no-leader', reason: { type: 'electing' } } as const;
-  const quorum = { type: 'quorum', answering: 1, members: 3 } as const;
-  const problems: readonly (readonly [ClusterProblem, RegExp, RegExp])[] = [
-    [
-      { code: 'no-leader', reason: quorum },
-      /etcd has no quorum: 1 of 3 members answers\.$/,
-      /3 个成员中有 1 个应答/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'registry', replicas: 3, all: true } },
-      /the registry answers none of its replicas/,
-      /注册中心对所有节点都没有应答/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'registry', replicas: 1, all: false } },
-      /does not answer this replica/,
-      /对 1 个节点没有应答/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'forming', replicas: 1 } },
-      /needs two replicas to start, and there is 1/,
-      /目前有 1 个/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'forming', replicas: 3 } },
-      /leads: its etcd is starting\.$/,
-      /etcd 正在启动/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'away', detail: 'refused' } },
-      /^It is not known here which replica of beijing leads: .*\(refused\)/,
-      /（refused）/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'foreign', detail: '/k' } },
-      /something at \/k that no syncer/,
-      /\/k/,
-    ],
-    [
-      { code: 'no-leader', reason: { type: 'damaged', detail: '' } },
-      /^It is not known here .* damaged or lost/,
-      /损坏或丢失/,
-    ],
-    [electing, /an election is under way/, /正在选举/],
-    [{ code: 'etcd-away', leader: 'bj-2', reason: quorum }, /^bj-2 was the leader when/, /bj-2/],
-    [{ code: 'waits-for-single', single: 'bj-3' }, /^bj-3 of this site/, /bj-3/],
-  ];
-  it.each(problems)('say of the lead: %j', (problem, words, chineseWords) => {
-    const lead = { cluster: 'beijing', problem, leaderlessMs: 90_000 };
-    const [found, ...more] = assess(input({}, { lead }));
-    expect(more).toEqual([]);
-    expect(found?.code).toBe(problem.code);
-    expect(renderText(found!.text, english, nowMs)).toMatch(words);
-    expect(renderText(found!.text, chinese, nowMs)).toMatch(chineseWords);
-    for (const part of [found!.text, found!.remedy, found!.clause!]) {
-      for (const translate of [english, chinese]) {
-        expect(renderText(part, translate, nowMs)).not.toMatch(/[{}]|undefined|NaN/);
-      }
-    }
-  });
-
-  it.each([
-    ['connecting', '', /reachable for 1 min( 0 s)?\.$/],
-    ['connecting', 'refused', /: refused$/],
-    ['silent', '', /here\.$/],
-  ] as const)(
-    'end in no colon where a link that is %s gives no reason (%j)',
-    (link, reason, end) => {
-      const [found] = assess(input({ peers: [peer({ link, linkReason: reason, copies: 0 })] }));
-      expect(renderText(found!.text, english, nowMs)).toMatch(end);
-    },
-  );
-
-  it('say nothing of a change of the leader that is quick', () => {
-    const lead = { cluster: 'beijing', problem: electing, leaderlessMs: 900 };
-    expect(codes({}, { lead })).toEqual([]);
-    expect(codes({}, { lead: { ...lead, leaderlessMs: 6_000 } })).toEqual(['no-leader']);
-    const unstable = { ...lead, frequentChanges: { count: 11, withinMs: 600_000 } };
-    expect(codes({}, { lead: unstable })).toEqual(['leader-unstable']);
-    const membersDown = { names: ['bj-2'], areOwn: true };
-    expect(codes({}, { lead: { ...lead, problem: undefined, membersDown } })).toEqual([
-      'etcd-member-down',
-    ]);
-  });
 
   it('have a text and a remedy without holes in both languages, the worst first', () => {
     const rank = { error: 0, warning: 1, info: 2 };
@@ -428,34 +204,5 @@ describe('conditions', () => {
         }
       }),
     );
-  });
-});
-
-describe('certificates', () => {
-  const dayMs = 86_400_000;
-  const ending = (days: number, life: number): HealthCode[] =>
-    codes(
-      {},
-      {
-        certificates: [
-          {
-            key: 'tls.cert',
-            file: '/etc/syncer/own.pem',
-            beginMs: nowMs - (life - days) * dayMs,
-            endMs: nowMs + days * dayMs,
-          },
-        ],
-      },
-    );
-
-  it('are spoken of near their end, long-lived and short-lived ones', () => {
-    expect(ending(20, 365)).toEqual([]);
-    expect(ending(13, 365)).toEqual(['certificate-ending']);
-    expect(ending(-1, 365)).toEqual(['certificate-ended']);
-    // Not yet valid.
-    expect(ending(366, 365)).toEqual(['certificate-early']);
-    // Renewed every day at two thirds of its validity.
-    expect(ending(0.3, 1)).toEqual([]);
-    expect(ending(0.1, 1)).toEqual(['certificate-ending']);
   });
 });

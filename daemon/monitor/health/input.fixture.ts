@@ -7,6 +7,8 @@ import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import { Peer, Registry } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { stateOf } from '../../../proto/status/state.fixture.ts';
 import { statusOf } from '../../../proto/status/status.ts';
+import type { HealthCode } from '../../../proto/status/condition-table.ts';
+import { assess } from './assess.ts';
 import type { Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
 import { isCatchingUp, sentence } from './summary.ts';
@@ -68,3 +70,7 @@ export const anyStatus = fc.record({
   conflicts: fc.nat(2),
   storeProblem: maybe(fc.constant('ENOSPC')),
 });
+
+export function codes(sync: Partial<SyncStatus>, more: Partial<HealthInput> = {}): HealthCode[] {
+  return assess(input(sync, more)).map(({ code }) => code);
+}
