@@ -39,13 +39,8 @@ import { openSavedState } from './settings/saved-state.ts';
 import { openSettings } from './settings/settings-store.ts';
 import { createTray } from './tray/tray.ts';
 import { hasTrayHost } from './tray/tray-host.ts';
-import {
-  desktopPage,
-  trayView,
-  updateEntries,
-  wholeSentence,
-  type TrayAction,
-} from './tray/tray-view.ts';
+import type { TrayAction } from './tray/tray-entry.ts';
+import { desktopPage, trayView, updateEntries, wholeSentence } from './tray/tray-view.ts';
 import { appImageOf } from './update/installation.ts';
 import { startUpdates } from './update/start-updates.ts';
 import { createDock } from './window/dock.ts';

@@ -1,6 +1,5 @@
 // `syncer status` for a terminal that is too low for all of it: the verdict must not scroll away.
 
-import { countedAt } from '../../proto/status/counted-here.ts';
 import type { State } from '../../proto/gen/syncer/control/v1/control.ts';
 import { worstFirst, type Direction, type SiteState } from '../../proto/status/site-state.ts';
 import type { Status } from '../../proto/status/status.ts';
@@ -13,7 +12,7 @@ import {
   printSentence,
   printState,
   routeColumn,
-  siteCell,
+  siteColumns,
 } from './status-view.ts';
 
 /** The command above the output, and the prompt below it. */
@@ -71,22 +70,14 @@ function summaryLines(
 function printSites(session: Session, sites: readonly SiteState[], state: State): void {
   const { nowMs } = state;
   const { t, words } = session;
-  const count = (value: number | undefined): string =>
-    value === undefined ? '–' : words.count(value);
   const delay = ({ delayMs, lastDelay }: Direction) =>
     lastDelay ? oldDelayCell(session, lastDelay, nowMs) : words.duration(delayMs);
   session.table(sites, [
-    { title: t('cli.column.cluster'), cell: ({ name }) => name },
-    { title: t('cli.column.state'), cell: (site) => siteCell(session, site) },
-    {
-      title: t('cli.column.copies'),
-      align: 'right',
-      cell: ({ peer }) => count(countedAt(state, peer?.copies)),
-    },
+    ...siteColumns(session, state),
     {
       title: t('cli.column.held'),
       align: 'right',
-      cell: ({ peer }) => count(peer?.held),
+      cell: ({ peer }) => (peer ? words.count(peer.held) : '–'),
     },
     {
       title: t('cli.column.delay-in'),

@@ -180,23 +180,12 @@ function printPool(session: Session, { standing, sites, waiting }: Pool): void {
 
 function printPeers(session: Session, state: State, { sites }: Status): void {
   const { nowMs } = state;
-  const peers = sites.flatMap((site) =>
-    site.peer ? [{ ...site.peer, site, route: site.route }] : [],
-  );
+  const peers = sites.flatMap((site) => (site.peer ? { ...site.peer, ...site } : []));
   if (peers.length === 0) return;
   const { t, words } = session;
   session.line();
   session.table(peers, [
-    { title: t('cli.column.cluster'), cell: (peer) => peer.cluster },
-    {
-      title: t('cli.column.state'),
-      cell: (peer) => siteCell(session, peer.site),
-    },
-    {
-      title: t('cli.column.copies'),
-      align: 'right',
-      cell: ({ copies }) => (countedAt(state, copies) === undefined ? '–' : words.count(copies)),
-    },
+    ...siteColumns(session, state),
     { title: t('cli.column.pending'), align: 'right', cell: (peer) => words.count(peer.pending) },
     { title: t('cli.column.held'), align: 'right', cell: (peer) => words.count(peer.held) },
     {
@@ -226,6 +215,20 @@ function printPeers(session: Session, state: State, { sites }: Status): void {
     },
     ...routeColumn(session, sites),
   ]);
+}
+
+/** Returns the columns with which a table of sites begins. */
+export function siteColumns(session: Session, state: State): Column<SiteState>[] {
+  const { t, words } = session;
+  const copies = ({ peer }: SiteState): string => {
+    const count = countedAt(state, peer?.copies);
+    return count === undefined ? '–' : words.count(count);
+  };
+  return [
+    { title: t('cli.column.cluster'), cell: ({ name }) => name },
+    { title: t('cli.column.state'), cell: (site) => siteCell(session, site) },
+    { title: t('cli.column.copies'), align: 'right', cell: copies },
+  ];
 }
 
 interface Routed {

@@ -3,7 +3,7 @@
 
 import { Menu } from 'electron';
 import type { Translate } from '../../proto/text/translate.ts';
-import type { TrayAction, TrayEntry } from '../tray/tray-view.ts';
+import type { TrayAction, TrayEntry } from '../tray/tray-entry.ts';
 import { menuItem } from '../tray/tray.ts';
 
 export interface MenuOptions {

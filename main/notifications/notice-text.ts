@@ -1,23 +1,17 @@
 // What a notification says, and the page that it opens. It has no countdown, because it is not updated.
 
-import type { Condition, State, Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Condition, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText, textOf, timeOfDay } from '../../proto/status/health.ts';
 import { outageWords } from '../../proto/status/outages.ts';
 import { siteStates } from '../../proto/status/site-state.ts';
-import type { DaemonProcess } from '../../proto/ipc/contract.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { heldVerdict, siteHeadline, warningHeadline } from '../../proto/status/verdict.ts';
 import { chooseAction, remedyOf, routeAt, routeOfAction } from '../../proto/status/actions.ts';
 import { factsOf, faultHeadline } from '../../proto/status/conditions.ts';
 import { headlineOfGroup } from '../../proto/status/fleet.ts';
 import { nameSites, type Reported } from '../../proto/status/incidents.ts';
-import { wholeSentence } from '../tray/tray-view.ts';
+import { wholeSentence, type Known } from '../tray/tray-view.ts';
 import { isPresent, type Cause } from './notice-policy.ts';
-
-interface Known {
-  readonly process: DaemonProcess;
-  readonly state: State | undefined;
-}
 
 interface Words {
   readonly title: string;
@@ -36,13 +30,14 @@ export function chooseWords(
   t: Translate,
   nowMs: number,
 ): Words {
+  const say = (text: Text): string => renderText(text, t, nowMs);
   const peers = known.state?.peers?.peers ?? [];
   if (failure !== undefined) {
-    const title = renderText(headlineOfGroup([failure, ...further]), t, nowMs);
+    const title = say(headlineOfGroup([failure, ...further]));
     const names = [failure, ...further].flatMap(({ site, isolated }) => [site, ...isolated]);
     const lost = peers.filter((one) => one.link !== 'connected' && names.includes(one.cluster));
     const sites = further.length > 0 ? nameSites(names, t, maxNamed) : '';
-    if (lost.length === 0) return { title, body: sites || renderText(failure.remedy, t, nowMs) };
+    if (lost.length === 0) return { title, body: sites || say(failure.remedy) };
     const endMs = Math.min(...lost.map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
     const kept = t('desktop.notice.kept', {
       copies: lost.reduce((sum, { copies }) => sum + copies, 0),
@@ -60,14 +55,11 @@ export function chooseWords(
   const time = timeOfDay(sinceMs, t, nowMs);
   if (key === 'held-removals') {
     const { headline, detail } = heldVerdict(peers);
-    const body = detail.map((text) => renderText(text, t, nowMs)).join(' ');
-    return { title: renderText(headline, t, nowMs), body };
+    return { title: say(headline), body: detail.map(say).join(' ') };
   }
   if (factsOf(first).area === 'registry') {
-    const title = renderText(faultHeadline(first), t, nowMs);
-    return { title, body: t('desktop.notice.registry-body', { time }) };
+    return { title: say(faultHeadline(first)), body: t('desktop.notice.registry-body', { time }) };
   }
-  const say = (text: Text): string => renderText(text, t, nowMs);
   if (key === 'calls-requested') {
     const texts = conditions.slice(0, maxNamed).flatMap(({ text }) => text ?? []);
     return { title: t('desktop.notice.calls-requested'), body: texts.map(say).join(' ') };

@@ -16,8 +16,6 @@ import { pauseMenu } from './pause-menu.ts';
 import { midSentence, siteEntries } from './site-entries.ts';
 import { item, line, separator, submenu, type TrayEntry, type TrayIcon } from './tray-entry.ts';
 
-export type { TrayAction, TrayEntry } from './tray-entry.ts';
-
 export interface TrayView {
   readonly icon: TrayIcon;
   readonly tooltip: string;
@@ -228,13 +226,10 @@ function programEntries(
 export function updateEntries(update: UpdateState, t: Translate): readonly TrayEntry[] {
   const step = nextUpdateStep(update);
   const isNews = !['no-feed', 'policy', 'unchecked', 'current'].includes(update.state);
-  const entries: TrayEntry[] = [];
-  if (isNews) entries.push({ kind: 'line', label: updateSentence(update, t, 0) });
-  if (step !== undefined) {
-    const label = t(`desktop.update.menu.${step}`);
-    entries.push({ kind: 'item', label, action: { do: 'update', step } });
-  }
-  return entries;
+  return [
+    ...(isNews ? [line(updateSentence(update, t, 0))] : []),
+    ...(step === undefined ? [] : [item(t(`desktop.update.menu.${step}`), { do: 'update', step })]),
+  ];
 }
 
 function isUp({ state }: DaemonProcess): boolean {

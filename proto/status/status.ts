@@ -131,7 +131,7 @@ function overallOf(state: State, { tone }: StatusVerdict, sites: readonly SiteSt
   return overallByTone[tone] ?? 'degraded';
 }
 
-const overallByTone: Partial<Record<SiteTone, Overall>> = {
+export const overallByTone: Partial<Record<SiteTone, Overall>> = {
   good: 'in-sync',
   busy: 'catching-up',
   held: 'holding',

@@ -19,7 +19,7 @@
   import { entryColumns } from './entries.ts';
   import MissingReplicas from './MissingReplicas.svelte';
   import { momentOf, toField, toLink } from './moment.ts';
-  import { readAll, readOlder } from './older.ts';
+  import { readAll, readOlder, type Page } from './older.ts';
   import Loading from '../components/Loading.svelte';
 
   const { t } = language;
@@ -110,22 +110,12 @@
     if (older.length === 0) void newest.refresh();
   });
 
-  function read({ beforeMs, limit }: { beforeMs: number | undefined; limit: number }) {
-    return daemon.activity({
-      cluster,
-      service,
-      instance: '',
-      action,
-      limit,
-      ...(beforeMs === undefined ? {} : { beforeMs }),
-    });
+  function read(page: Page) {
+    return daemon.activity({ cluster, service, instance: '', action, ...page });
   }
 
-  const allEntries = () => readAll(async (request) => (await read(request)).entries, untilMs);
-
-  const more = new Resource(() =>
-    readOlder(async (request) => (await read(request)).entries, entries, pageSize),
-  );
+  const allEntries = () => readAll(read, untilMs);
+  const more = new Resource(() => readOlder(read, entries, pageSize));
   async function showOlder(): Promise<void> {
     const of = filter;
     await more.refresh();
@@ -150,7 +140,7 @@
     ]}
     onchange={(value: string) => router.refine({ action: value })}
   />
-  <label class="until">
+  <label class="row">
     <span class="second">{t('ui.activity.until')}</span>
     <input
       type="datetime-local"
@@ -205,10 +195,5 @@
 <style>
   .entries {
     padding-inline: var(--space-4);
-  }
-  .until {
-    display: inline-flex;
-    align-items: center;
-    gap: var(--space-2);
   }
 </style>

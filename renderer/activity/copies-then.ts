@@ -1,12 +1,9 @@
 // Finds the copies of a service at an earlier time, from the log of decisions. Anything that the log does
 // not prove is reported as unknown, not guessed from the present copies.
 
-import type {
-  Activity,
-  InstanceRow,
-  ListActivityResponse,
-} from '../../proto/gen/syncer/control/v1/control.ts';
+import type { Activity, InstanceRow } from '../../proto/gen/syncer/control/v1/control.ts';
 import type { DaemonClient } from '../../proto/ipc/contract.ts';
+import { readAll, type Page } from './older.ts';
 
 export interface CopyThen {
   readonly instance: string;
@@ -21,9 +18,8 @@ export interface CopiesThen {
   readonly unknown: number;
 }
 
-/** Entries in one request, and requests for one answer. Raising them reaches further back. */
-const pageSize = 1_000;
-const maxPages = 10;
+/** The entries that are read for one answer. More reach further back. */
+const maxEntries = 10_000;
 
 /** Returns the copies, or undefined if the log does not go back far enough. An empty `cluster` means all. */
 export async function copiesThen(
@@ -33,33 +29,15 @@ export async function copiesThen(
   const nothing = { cluster: '', service: '', instance: '', action: '' };
   const older = await daemon.activity({ ...nothing, limit: 1, beforeMs: atMs + 1 });
   if (older.entries.length === 0 || older.missingReplicas.length > 0) return undefined;
-  const entries = await readAll((before) =>
-    daemon.activity({ ...nothing, service, cluster, limit: pageSize, ...before }),
-  );
+  const read = (page: Page) => daemon.activity({ ...nothing, service, cluster, ...page });
+  const entries = await readAll(read, undefined, maxEntries);
   const oldestMs = entries.at(-1)?.timeMs ?? 0;
-  if (entries.length >= pageSize * maxPages && oldestMs > atMs) return undefined;
+  if (entries.length >= maxEntries && oldestMs > atMs) return undefined;
   const page = { offset: 0, limit: 10_000, sortBy: '', descending: false };
   const { rows } = await daemon.instances({ page, text: service, cluster, state: '' });
   const named = new Set(proofsOf(entries, atMs).map(({ instance }) => instance));
   const unknown = rows.filter((row) => isCopyOf(row, service) && !named.has(row.instanceId));
   return { there: provenThere(entries, atMs), unknown: unknown.length };
-}
-
-/** Reads the log backwards. Entries of the same millisecond may be on two pages, so some appear twice. */
-async function readAll(
-  read: (before: { readonly beforeMs?: number }) => Promise<ListActivityResponse>,
-): Promise<readonly Activity[]> {
-  const all: Activity[] = [];
-  let beforeMs: number | undefined;
-  for (let count = 0; count < maxPages; count++) {
-    const { entries } = await read(beforeMs === undefined ? {} : { beforeMs });
-    all.push(...entries);
-    const oldest = entries.at(-1);
-    if (oldest === undefined || entries.length < pageSize) break;
-    const isStuck = beforeMs === oldest.timeMs + 1;
-    beforeMs = isStuck ? oldest.timeMs : oldest.timeMs + 1;
-  }
-  return all;
 }
 
 /** Returns the copies that existed at `atMs`. `entries` are sorted from new to old. */

@@ -1,17 +1,13 @@
 import { expect, it } from 'vitest';
 import type { Activity } from '../../proto/gen/syncer/control/v1/control.ts';
-import { readOlder } from './older.ts';
+import { readAll, readOlder, type Page } from './older.ts';
 
 /** A log with entries at these times, from new to old. */
 function logOf(times: readonly number[]) {
   const all = times.map((timeMs, at) => ({ timeMs, instance: `i-${at}` }) as Activity);
-  const read = async ({
-    beforeMs = Infinity,
-    limit,
-  }: {
-    beforeMs: number | undefined;
-    limit: number;
-  }) => all.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit);
+  const read = async ({ beforeMs = Infinity, limit }: Page) => ({
+    entries: all.filter(({ timeMs }) => timeMs < beforeMs).slice(0, limit),
+  });
   return { all, read };
 }
 
@@ -33,4 +29,10 @@ it('goes on after more entries of a millisecond than one request returns', async
   const { all, read } = logOf([...Array.from({ length: 1_500 }, () => 5), 3]);
   const older = await readOlder(read, all.slice(0, 1_000), 100);
   expect(older).toEqual(all.slice(-1));
+});
+
+it('stops reading once it has enough', async () => {
+  const { all, read } = logOf(Array.from({ length: 5_000 }, (_, at) => 9_000 - at));
+  expect(await readAll(read, undefined)).toEqual(all);
+  expect(await readAll(read, undefined, 1_000)).toEqual(all.slice(0, 1_000));
 });

@@ -1,7 +1,7 @@
 <!-- Asks for the passphrase of the key that orders sites back to their former version. The plan follows. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { codeOf, type AnyAction } from '../../proto/actions/action.ts';
+  import { codeOf } from '../../proto/actions/action.ts';
   import { goBack } from '../../proto/actions/go-back.ts';
   import { defaultObserveMs } from '../../proto/actions/switch-version.ts';
   import Button from '../components/Button.svelte';
@@ -10,14 +10,9 @@
   import { describeFailure } from '../lib/failure.ts';
   import { language } from '../lib/language.svelte.ts';
   import type { Shell } from '../program/opened-program.ts';
+  import type { ChoiceProps } from './offers.ts';
 
-  interface Props {
-    shell: Shell;
-    count: number;
-    onchoose: (action: AnyAction) => void;
-    oncancel: () => void;
-  }
-  const { shell, count, onchoose, oncancel }: Props = $props();
+  const { shell, count, onchoose, oncancel }: ChoiceProps & { shell: Shell } = $props();
   const { t } = language;
   /** An order that no syncer accepts. Signing it shows a wrong passphrase before the plan. */
   const blank = { site: '', node: '', from: '', to: '', challenge: '' };

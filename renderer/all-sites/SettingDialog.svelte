@@ -1,6 +1,5 @@
 <!-- Asks for a key and its value, for many sites. The fields are described by this machine, never by one of them. -->
 <script lang="ts">
-  import type { AnyAction } from '../../proto/actions/action.ts';
   import { changeSettings } from '../../proto/actions/settings.ts';
   import Choice from '../components/Choice.svelte';
   import Dialog from '../components/Dialog.svelte';
@@ -15,13 +14,9 @@
   import { describeUnreadable } from '../settings/problem.ts';
   import ValueControl from '../settings/ValueControl.svelte';
   import { valueWords } from '../settings/value-words.ts';
+  import type { ChoiceProps } from './offers.ts';
 
-  interface Props {
-    count: number;
-    onchoose: (action: AnyAction) => void;
-    oncancel: () => void;
-  }
-  const { count, onchoose, oncancel }: Props = $props();
+  const { count, onchoose, oncancel }: ChoiceProps = $props();
   const { t } = language;
   const { daemon } = getHost();
   const id = $props.id();

@@ -1,7 +1,6 @@
 <!-- Asks which version to send, and has it signed. The plan follows. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import type { AnyAction } from '../../proto/actions/action.ts';
   import { defaultObserveMs, type SignOrder } from '../../proto/actions/switch-version.ts';
   import { upgrade } from '../../proto/actions/upgrade.ts';
   import Dialog from '../components/Dialog.svelte';
@@ -11,14 +10,9 @@
   import type { OpenedProgram, Shell } from '../program/opened-program.ts';
   import ProgramChoice from '../program/ProgramChoice.svelte';
   import UpgradeKey from '../program/UpgradeKey.svelte';
+  import type { ChoiceProps } from './offers.ts';
 
-  interface Props {
-    shell: Shell;
-    count: number;
-    onchoose: (action: AnyAction) => void;
-    oncancel: () => void;
-  }
-  const { shell, count, onchoose, oncancel }: Props = $props();
+  const { shell, count, onchoose, oncancel }: ChoiceProps & { shell: Shell } = $props();
   const { t } = language;
   let program = $state.raw<OpenedProgram>();
   let publicKey = $state<string>();

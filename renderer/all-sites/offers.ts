@@ -24,6 +24,13 @@ export interface Proposal {
 
 export type Propose = (proposal: Proposal) => void;
 
+/** Of a dialog that asks what to do at `count` sites. */
+export interface ChoiceProps {
+  readonly count: number;
+  readonly onchoose: (action: AnyAction) => void;
+  readonly oncancel: () => void;
+}
+
 const { t } = language;
 
 /** Includes the sites that are away: the same may wait there, and the result has to say that it was not done. */
@@ -88,21 +95,14 @@ export function offersFor(
   if (code === 'held-removals')
     return heldOrigins(condition).flatMap((origin) => heldOffers(origin, propose));
   if (isAbsence(condition) || code === 'unknown-copies') return goneOffers(subject, propose);
-  if (code === 'upgrade-undone') {
-    const sites = () => sitesWhere(({ problems }) => problems.some((one) => one.code === code));
-    const onselect = () => propose({ action: dismissUpgrade(), sites: sites() });
-    return [{ text: `${t('health.action.dismiss')} …`, does: 'dismissTrial', onselect }];
-  }
-  if (code !== 'service-down') return [];
   const isSame = (one: Condition): boolean => one.code === code && one.subject === subject;
-  const reports = ({ problems }: FleetSite) => problems.some(isSame);
-  const idOf = ({ text }: Condition) => (text && textArgument(text, 'id')) ?? [];
+  const dismissal = (does: 'dismissTrial' | 'dismissServices', action: () => AnyAction) => {
+    const sites = () => sitesWhere(({ problems }) => problems.some(isSame));
+    const onselect = () => propose({ action: action(), sites: sites() });
+    return [{ text: `${t('health.action.dismiss')} …`, does, onselect }];
+  };
+  if (code === 'upgrade-undone') return dismissal('dismissTrial', dismissUpgrade);
+  const idOf = ({ text }: Condition) => textArgument(text, 'id') ?? [];
   const ids = () => fleet.sites.flatMap(({ problems }) => problems.filter(isSame).flatMap(idOf));
-  return [
-    {
-      text: `${t('health.action.dismiss')} …`,
-      does: 'dismissServices',
-      onselect: () => propose({ action: dismiss(ids(), subject), sites: sitesWhere(reports) }),
-    },
-  ];
+  return code === 'service-down' ? dismissal('dismissServices', () => dismiss(ids(), subject)) : [];
 }

@@ -26,7 +26,7 @@
   import Menu from '../components/Menu.svelte';
   import StateBadge from '../components/StateBadge.svelte';
   import { access } from '../lib/access.svelte.ts';
-  import { clock, daemonState } from '../lib/daemon-state.svelte.ts';
+  import { clock } from '../lib/daemon-state.svelte.ts';
   import { distinctKeys } from '../lib/distinct-keys.ts';
   import { language } from '../lib/language.svelte.ts';
   import KnownCallers from '../service/KnownCallers.svelte';
@@ -63,11 +63,6 @@
     const texts = code === 'held-removals' && heldFacts.length > 0 ? heldFacts : [text];
     return texts.map((one) => say(one, at)).join(' ');
   }
-  function pauseEndOf(site: string): number | undefined {
-    const { figures, peers } = daemonState.state ?? {};
-    if (site === '') return figures?.pausedUntilMs;
-    return peers?.peers.find(({ cluster }) => cluster === site)?.pausedUntilMs;
-  }
 </script>
 
 {#snippet badge({ tone, word }: OpenIncident)}<StateBadge chip {tone} word={say(word)} />{/snippet}
@@ -82,7 +77,7 @@
 <!-- These stand below the remedy, which says when they are right. -->
 {#snippet further(actions: readonly Action[], site: string)}
   {#if actions.length > 0}
-    <div class="others">
+    <div class="tools">
       {#each actions as action (action.do)}<ActionButton {action} subject={site} />{/each}
     </div>
   {/if}
@@ -141,9 +136,7 @@
     {/if}
     {#if say(remedy) !== ''}<p class="second">{say(remedy)}</p>{/if}
     {@render further(dismissal === undefined ? others : [], site)}
-    {#if action?.do === 'resume' && access.may('pause')}<p>
-        <PauseEnd cluster={subject} untilMs={pauseEndOf(subject)} />
-      </p>{/if}
+    {#if action?.do === 'resume' && access.may('pause')}<p><PauseEnd cluster={subject} /></p>{/if}
   </details>
   <span class="first since quiet num">
     {#if dismissal !== undefined}
@@ -301,10 +294,7 @@
   details > p {
     margin-top: var(--space-1);
   }
-  .others {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--space-2);
+  .tools {
     margin-top: var(--space-2);
   }
   .across {

@@ -6,7 +6,7 @@
   import Notice from '../components/Notice.svelte';
   import { getHost } from '../lib/context.ts';
   import { daemonState } from '../lib/daemon-state.svelte.ts';
-  import { describeFailure, isSessionOver, type Failure } from '../lib/failure.ts';
+  import { describeFailure, isSessionOver } from '../lib/failure.ts';
   import { formatTime } from '../lib/format.ts';
   import { language } from '../lib/language.svelte.ts';
   import { carryOut } from '../lib/order.ts';
@@ -59,12 +59,6 @@
     if (mayBeNew) void config.refresh();
   });
 
-  function remedyOf(failure: Failure | undefined): string {
-    return failure === undefined || failure.remedy === ''
-      ? t('ui.connection.retrying')
-      : failure.remedy;
-  }
-
   function start(): void {
     if (desktop === undefined) return;
     void carryOut(desktop.start({}), t, () => t('ui.process.started'));
@@ -72,7 +66,7 @@
 </script>
 
 {#if desktop !== undefined && process?.service !== undefined && (process.state === 'stopped' || process.reason === 'service-refused')}
-  <ServiceNotice {desktop} {process} service={process.service} />
+  <ServiceNotice {desktop} {process} service={process.service} onstart={start} />
 {:else if mayBeNew && config.value !== undefined && !isSetUp(config.value.entries)}
   <NotSetUp onstart={start} />
 {:else if process !== undefined && isDown}
@@ -121,20 +115,16 @@
 {:else if connection.state === 'lost' && process?.state !== 'stopped' && !isOrdered}
   {@const failure =
     connection.error === undefined ? undefined : describeFailure(connection.error, t)}
+  {@const time = formatTime(daemonState.heardMs, Date.now(), language.locale)}
   <Notice
     tone={isBrief && !isSessionOver(connection.error) ? 'unknown' : 'bad'}
     word={stateLabel('unknown')}
     text={isSessionOver(connection.error) && daemonState.state !== undefined
-      ? t('ui.connection.session-ended', {
-          time: formatTime(daemonState.heardMs, Date.now(), language.locale),
-        })
+      ? t('ui.connection.session-ended', { time })
       : daemonState.state === undefined
         ? t('ui.connection.never', { detail: failure?.text ?? '' })
-        : t('ui.connection.lost', {
-            time: formatTime(daemonState.heardMs, Date.now(), language.locale),
-            detail: failure?.text ?? '',
-          })}
-    remedy={remedyOf(failure)}
+        : t('ui.connection.lost', { time, detail: failure?.text ?? '' })}
+    remedy={failure?.remedy || t('ui.connection.retrying')}
   />
 {:else if slowness.isSlow && connection.state !== 'lost'}
   <Notice

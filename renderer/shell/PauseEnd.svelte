@@ -9,16 +9,18 @@
   import { language } from '../lib/language.svelte.ts';
   import { pause } from '../actions/pause.ts';
 
-  interface Props {
-    /** Empty: all. */
-    cluster: string;
-    untilMs: number | undefined;
-  }
-  const { cluster, untilMs }: Props = $props();
+  /** Empty: all. */
+  const { cluster }: { cluster: string } = $props();
   const { t } = language;
   const { daemon } = getHost();
   const hourMs = 3_600_000;
 
+  const paused = $derived(
+    cluster === ''
+      ? daemonState.state?.figures
+      : daemonState.state?.peers?.peers.find((peer) => peer.cluster === cluster),
+  );
+  const untilMs = $derived(paused?.pausedUntilMs);
   const morningMs = $derived(nextMorningMs(Math.max(clock.todayMs, Date.now())));
   const until = (ms: number): string =>
     t('ui.pause.until', { time: timeOfDay(ms, t, clock.todayMs) });
@@ -28,12 +30,6 @@
     { value: 'hour', text: t('ui.pause.for-hour') },
     { value: 'morning', text: until(morningMs) },
   ]);
-
-  const paused = $derived(
-    cluster === ''
-      ? daemonState.state?.figures
-      : daemonState.state?.peers?.peers.find((peer) => peer.cluster === cluster),
-  );
 
   /** A choice that the daemon refuses lasts only until its next state. */
   let direction: PauseDirection = $derived(paused?.exportPaused === true ? 'both' : 'import');

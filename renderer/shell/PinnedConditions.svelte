@@ -34,11 +34,6 @@
   /** Whether a button resolves the condition, so that its command is not shown. */
   const hasWay = (one: Condition): boolean =>
     isPause(one) || one.code === 'config-restart' || one.code === 'config-waits';
-  function endOf({ subject }: Condition): number | undefined {
-    const { figures, peers } = daemonState.state ?? {};
-    if (subject === '') return figures?.pausedUntilMs;
-    return peers?.peers.find(({ cluster }) => cluster === subject)?.pausedUntilMs;
-  }
 </script>
 
 {#snippet list(some: readonly Condition[])}
@@ -55,9 +50,7 @@
       </p>
       {#if isPause(condition)}
         <div class="tools">
-          {#if access.may('pause')}
-            <PauseEnd cluster={subject} untilMs={endOf(condition)} />
-          {/if}
+          {#if access.may('pause')}<PauseEnd cluster={subject} />{/if}
           <Button does="resume" onclick={() => resume(daemon, subject)}>
             {t('ui.pause.resume')}<span class="spoken">{subject}</span>
           </Button>

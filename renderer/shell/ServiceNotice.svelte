@@ -4,15 +4,16 @@
   import Button from '../components/Button.svelte';
   import Notice from '../components/Notice.svelte';
   import { language } from '../lib/language.svelte.ts';
-  import { carryOut, noteFailure } from '../lib/order.ts';
+  import { noteFailure } from '../lib/order.ts';
   import { stateLabel } from '../lib/labels.ts';
 
   interface Props {
     desktop: DesktopClient;
     process: DaemonProcess;
     service: ServiceFacts;
+    onstart: () => void;
   }
-  const { desktop, process, service }: Props = $props();
+  const { desktop, process, service, onstart }: Props = $props();
   const { t } = language;
   let needsLogin = $state(false);
 
@@ -33,12 +34,7 @@
     remedy={t('ui.service-notice.stopped-remedy', { ...service })}
   >
     {#snippet actions()}
-      <Button
-        kind="main"
-        onclick={() => void carryOut(desktop.start({}), t, () => t('ui.process.started'))}
-      >
-        {t('ui.process.start')}
-      </Button>
+      <Button kind="main" onclick={onstart}>{t('ui.process.start')}</Button>
     {/snippet}
   </Notice>
 {:else}

@@ -1,6 +1,7 @@
 // The overall state in one word. Without a connection, the state of the connection is used instead.
 
 import type { Overall } from '../../proto/status/health.ts';
+import { overallByTone } from '../../proto/status/status.ts';
 import type { Translate } from '../../proto/text/translate.ts';
 import { isWorkstation } from '../../proto/status/workstation.ts';
 import type { Tone } from '../components/tone.ts';
@@ -45,14 +46,9 @@ export function briefVerdict(t: Translate): { readonly tone: Tone; readonly word
   const { tone } = status.current.own;
   if (tone === 'off' && isWorkstation(state)) return { tone, word: t('ui.manage.workstation') };
   if (tone === 'held' || tone === 'silent') return { tone, word: t('ui.app.needs-you') };
-  const words: Partial<Record<Tone, string>> = {
-    good: 'in-sync',
-    busy: overall === 'starting' ? overall : 'catching-up',
-    paused: 'paused',
-    unknown: 'unknown',
-    off: overall === 'alone' ? overall : 'paused',
-  };
-  return { tone, word: stateLabel(words[tone] ?? 'degraded') };
+  if (tone === 'unknown') return { tone, word: stateLabel(tone) };
+  const isSaid = tone === 'busy' ? overall === 'starting' : tone === 'off' && overall === 'alone';
+  return { tone, word: stateLabel(isSaid ? overall : (overallByTone[tone] ?? 'degraded')) };
 }
 
 /**

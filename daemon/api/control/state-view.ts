@@ -37,13 +37,15 @@ import { dialFailureOf } from '../../mesh/directory/routes.ts';
 
 /** Returns the whole present state. */
 export function viewState(backend: ControlBackend): State {
-  const nowMs = backend.clock.nowMs();
-  const sync = backend.sites.status();
-  const routes = backend.sites.routes();
+  return judge(backend, observe(backend)).state;
+}
+
+function judge(
+  backend: ControlBackend,
+  { nowMs, sync, routes, calls, conditions }: ReturnType<typeof observe>,
+): { readonly state: State; readonly status: Status } {
   const replicas = backend.replicas?.view();
-  const calls = callFacts(backend);
   const { mapping } = backend.storage.state();
-  const conditions = gatherConditions(backend, { sync, nowMs, routes, calls });
   const summary = viewSummary(backend, sync, conditions);
   const state = {
     nowMs,
@@ -71,7 +73,7 @@ export function viewState(backend: ControlBackend): State {
   };
   const status = statusAt(backend, state);
   const words = { overall: status.overall, sentence: sentence(status, sync, conditions, nowMs) };
-  return { ...state, summary: { ...summary, ...words } };
+  return { state: { ...state, summary: { ...summary, ...words } }, status };
 }
 
 /** Returns the status as this daemon's window shows it, with the reports of the sites that it manages. */
@@ -79,17 +81,13 @@ export function statusAt({ fleet }: ControlBackend, state: State): Status {
   return statusOf(state, fleetSites(fleet?.sites.list() ?? [], state));
 }
 
-/** Returns all problems, the worst first. */
-function gatherConditions(
-  backend: ControlBackend,
-  {
-    sync = backend.sites.status(),
-    nowMs = backend.clock.nowMs(),
-    routes = backend.sites.routes(),
-    calls = callFacts(backend),
-  } = {},
-): readonly Condition[] {
-  return assess({
+/** Returns all problems, the worst first, with the facts that the state needs too. */
+function observe(backend: ControlBackend) {
+  const nowMs = backend.clock.nowMs();
+  const sync = backend.sites.status();
+  const routes = backend.sites.routes();
+  const calls = callFacts(backend);
+  const conditions = assess({
     nowMs,
     node: backend.identity.node,
     outages: backend.engine.outages(),
@@ -117,14 +115,16 @@ function gatherConditions(
     config: backend.config.status(),
     upgrade: backend.upgrades,
   });
+  return { nowMs, sync, routes, calls, conditions };
 }
 
 /**
- * The same for webhooks and metrics, which show no verdict. So each remedy names the failure behind it, and a grave failure
+ * Returns the problems for webhooks and metrics, which show no verdict. So each remedy names the failure behind it, and a grave failure
  * of which nothing warns here gets a condition.
  */
 export function explainedConditions(backend: ControlBackend): readonly Condition[] {
-  const conditions = gatherConditions(backend);
+  const observed = observe(backend);
+  const { conditions } = observed;
   const mayBeEffect = (one: Condition): boolean =>
     one.severity !== 'info' || factsOf(one).area === 'peer' || one.code === 'link-between';
   if (
@@ -132,8 +132,7 @@ export function explainedConditions(backend: ControlBackend): readonly Condition
     !backend.fleet?.sites.list().some((one) => one.requestFailure)
   )
     return conditions;
-  const state = viewState(backend);
-  const status = statusAt(backend, state);
+  const { state, status } = judge(backend, observed);
   const warnings = state.summary?.conditions.filter(({ severity }) => severity !== 'info') ?? [];
   const told = new Set(
     warnings.map((one) => failureBehind(one, backend.identity.cluster, status.failures)),

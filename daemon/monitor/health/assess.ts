@@ -36,13 +36,10 @@ import { mappingConditions, storageConditions } from './storage-conditions.ts';
 import { rulesConditions } from './rules-conditions.ts';
 import {
   backlogConditions,
-  badServerConditions,
   balancerIn,
+  driverConditions,
   heldThereConditions,
-  riskySettings,
   selfReplication,
-  toolConditions,
-  unreadableConditions,
 } from './sync-conditions.ts';
 import { viewConditions } from './view-conditions.ts';
 import { visibilityConditions } from './visibility-conditions.ts';
@@ -95,12 +92,9 @@ export function assess(input: HealthInput): readonly Condition[] {
     ...(input.refusedThere ?? []).map((subject) => condition('refused-there', { subject })),
     ...backlogConditions(input.sync.queue, input.exportStatuses ?? [], input.sync.refusedWrites),
     ...viewConditions(input.sync, peers, input.exportStatuses ?? []),
-    ...badServerConditions(input.sync.registry),
-    ...riskySettings(input.sync.registry),
-    ...unreadableConditions(input.sync.registry),
+    ...driverConditions(input.sync.registry),
     ...mergedServices(input.sync),
     ...barredServices(input.sync),
-    ...toolConditions(input.sync.registry),
     ...(replication === undefined ? [] : [replication]),
     // The two ends of a replication have the same instances, so they look like one registry.
     ...poolConditions(input).filter(({ code }) => code !== 'same-registry' || !replication),
@@ -197,13 +191,12 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   }
   if (sync.withdrawn === true) {
     const values = { count: sync.foreignInstances };
-    found.push(condition('withdrawn', { subject: '', values }));
+    found.push(condition('withdrawn', { values }));
   }
   const share = sync.leases.inTimeShare;
   if (share !== undefined && share < leasesInTimeShare) {
     found.push(
       condition('leases-late', {
-        subject: '',
         // Rounded down: 98.99 % must not read as 99 %.
         values: {
           percent: Math.floor(share * 100),
@@ -213,7 +206,7 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
     );
   }
   if (sync.leases.failing !== undefined && !isAway(sync.condition)) {
-    found.push(condition('renewals-failing', { subject: '', values: sync.leases.failing }));
+    found.push(condition('renewals-failing', { values: sync.leases.failing }));
   }
   for (const { cluster: subject, ...values } of sync.refusedWrites ?? []) {
     found.push(condition('writes-refused', { subject, values }));
@@ -228,13 +221,13 @@ function syncConditions(sync: SyncStatus, isShared: boolean): readonly Condition
   }
   const { ownCopies = 0 } = sync;
   if (ownCopies > 0 && !isShared) {
-    found.push(condition('own-copies', { subject: '', values: { count: ownCopies } }));
+    found.push(condition('own-copies', { values: { count: ownCopies } }));
   }
   if (sync.conflicts > 0 && !isShared) {
-    found.push(condition('service-conflicts', { subject: '', values: { count: sync.conflicts } }));
+    found.push(condition('service-conflicts', { values: { count: sync.conflicts } }));
   }
   if (sync.storeProblem !== undefined) {
-    found.push(condition('store-trouble', { subject: '', values: { detail: sync.storeProblem } }));
+    found.push(condition('store-trouble', { values: { detail: sync.storeProblem } }));
   }
   return found;
 }
@@ -246,18 +239,17 @@ function configConditions({
   undone,
   missing,
 }: ConfigStatus): readonly Condition[] {
-  const subject = '';
   // The others are often a consequence of the first.
   const [configError] = problems;
   return [
     ...(configError === undefined
       ? []
-      : [condition('config-mistake', { subject, values: { detail: textOfProblem(configError) } })]),
-    ...(waiting === 0 ? [] : [condition('config-waits', { subject, values: { count: waiting } })]),
-    ...(undone ? [condition('config-undone', { subject, values: { detail: undone } })] : []),
-    ...(missing ? [condition('config-sites-missing', { subject, values: missing })] : []),
+      : [condition('config-mistake', { values: { detail: textOfProblem(configError) } })]),
+    ...(waiting === 0 ? [] : [condition('config-waits', { values: { count: waiting } })]),
+    ...(undone ? [condition('config-undone', { values: { detail: undone } })] : []),
+    ...(missing ? [condition('config-sites-missing', { values: missing })] : []),
     ...(restartKeys.length === 0
       ? []
-      : [condition('config-restart', { subject, values: { keys: restartKeys.join(', ') } })]),
+      : [condition('config-restart', { values: { keys: restartKeys.join(', ') } })]),
   ];
 }

@@ -18,7 +18,7 @@ const fewPortsShare = 0.2;
 export function callConditions(input: HealthInput): readonly Condition[] {
   const { calls } = input;
   if (calls === undefined) return [];
-  if (!calls.isAvailable) return [condition('calls-unavailable', { subject: '' })];
+  if (!calls.isAvailable) return [condition('calls-unavailable')];
   const found = [
     ...calls.called.flatMap((site) => ofCalled(site, calls, input)),
     ...calls.requests.flatMap(ofCaller),
@@ -34,13 +34,11 @@ function ofAddress(imported: ImportedCalls): readonly Condition[] {
   const found: Condition[] = [];
   if (count > 0) {
     const code = imported.isAddressGone === true ? 'calls-address-gone' : 'calls-unbound';
-    found.push(condition(code, { subject: '', values: { address, count } }));
+    found.push(condition(code, { values: { address, count } }));
   }
   if (host !== undefined || imported.hasDubboOnLoopback) {
     const who = host === undefined ? 'dubbo' : isLoopback(address) ? 'other' : 'refused';
-    found.push(
-      condition('calls-loopback', { subject: '', values: { address, host: host ?? '', who } }),
-    );
+    found.push(condition('calls-loopback', { values: { address, host: host ?? '', who } }));
   }
   return found;
 }
@@ -52,7 +50,7 @@ function fewPorts({
 }: ImportedCalls): readonly Condition[] {
   const total = sites.reduce((sum, { ports }) => sum + ports, count + resting);
   if (count >= total * fewPortsShare || sites.some(({ withoutPort }) => withoutPort > 0)) return [];
-  return [condition('calls-few-ports', { subject: '', values: { count, total, resting } })];
+  return [condition('calls-few-ports', { values: { count, total, resting } })];
 }
 
 function ofCalled(

@@ -26,13 +26,12 @@ export function certificateConditions(
   return certificates.flatMap(({ key, file, beginMs, endMs }) => {
     if (nowMs < beginMs) {
       const values = { file, left: { remainingUntilMs: beginMs } };
-      return [condition('certificate-early', { subject: key, sinceMs: undefined, values })];
+      return [condition('certificate-early', { subject: key, values })];
     }
     const warnMs = Math.min(14 * dayMs, (endMs - beginMs) * lastPart);
     if (nowMs < endMs - warnMs) return [];
     if (nowMs >= endMs) {
-      const values = { file, since: { elapsedSinceMs: endMs } };
-      return [condition('certificate-ended', { subject: key, sinceMs: endMs, values })];
+      return [condition('certificate-ended', { subject: key, sinceMs: endMs, values: { file } })];
     }
     const values = { file, left: { remainingUntilMs: endMs } };
     return [condition('certificate-ending', { subject: key, sinceMs: endMs - warnMs, values })];

@@ -97,27 +97,8 @@ function waitCondition({ encrypted, reason, nodes }: EncryptionView): Condition 
 
 /** All values for the texts, whatever the reason, so that none is ever missing. */
 function valuesOf(reason: NoLeaderReason): Readonly<Record<string, TextValue>> {
-  const none = {
-    reason: reason.type,
-    replicas: 0,
-    answering: 0,
-    members: 0,
-    all: 'no',
-    detail: '',
-  };
-  switch (reason.type) {
-    case 'forming':
-    case 'quorum':
-    case 'away':
-    case 'damaged':
-    case 'go':
-    case 'foreign': {
-      const { type: _, ...values } = reason;
-      return { ...none, ...values };
-    }
-    case 'registry':
-      return { ...none, replicas: reason.replicas, all: reason.all ? 'yes' : 'no' };
-    case 'electing':
-      return none;
-  }
+  const none = { replicas: 0, answering: 0, members: 0, detail: '' };
+  const { type, ...values } = reason;
+  const all = reason.type === 'registry' && reason.all ? 'yes' : 'no';
+  return { ...none, ...values, reason: type, all };
 }

@@ -22,7 +22,8 @@ export interface Condition {
 }
 
 interface Observation {
-  readonly subject: string;
+  /** By default the daemon itself. */
+  readonly subject?: string;
   readonly sinceMs?: number | undefined;
   readonly values?: Readonly<Record<string, TextValue>>;
 }
@@ -32,19 +33,22 @@ type ErrorTextCode = Extract<HealthCode, `registry-${string}` | `join-${string}`
 type ErrorOf<Code> = Code extends `${infer Area}-${infer Name}` ? `${Area}.${Name}` : never;
 
 /** Returns the condition `code`; `values` fill all of its texts. */
-export function condition(code: HealthCode, facts: Observation): Condition {
+export function condition(
+  code: HealthCode,
+  { subject = '', ...facts }: Observation = {},
+): Condition {
   const values = {
-    subject: facts.subject,
+    subject,
     ...(facts.sinceMs === undefined ? {} : { since: { elapsedSinceMs: facts.sinceMs } }),
     ...facts.values,
   };
   const keys = textKeys(code);
   // Remedies have commands to copy, and names may have blanks.
-  const inCommand = facts.subject === '' ? '' : shellWord(facts.subject);
+  const inCommand = subject === '' ? '' : shellWord(subject);
   return {
     code,
     severity: conditionTable[code].severity,
-    subject: facts.subject,
+    subject,
     sinceMs: facts.sinceMs,
     text: textOf(keys.text, values),
     remedy: textOf(keys.remedy, { ...values, subject: inCommand }),

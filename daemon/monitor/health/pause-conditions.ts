@@ -18,8 +18,8 @@ export function pauseConditions(
   const begins = new Map(pausedThere.map(({ cluster, sinceMs }) => [cluster, sinceMs]));
   const { reviewReason: why, unconfirmed: cause } = sync;
   return [
-    ...(why === undefined ? [] : [condition('upgrade-review', { subject: '', values: { why } })]),
-    ...(cause ? [condition('state-unconfirmed', { subject: '', values: { cause } })] : []),
+    ...(why === undefined ? [] : [condition('upgrade-review', { values: { why } })]),
+    ...(cause ? [condition('state-unconfirmed', { values: { cause } })] : []),
     // Its remedy, `syncer resume`, does not end the wait for a confirmation.
     ...(sync.pausedAll && !cause
       ? [condition('paused-all', factsOf('', sync, stillReceiving))]

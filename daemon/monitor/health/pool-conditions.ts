@@ -21,7 +21,6 @@ export function poolConditions(input: HealthInput): readonly Condition[] {
   if (input.pool?.standing === 'waiting') {
     return [
       condition('pool-waiting', {
-        subject: '',
         values: waitingFacts(input.storage?.markers ?? [], input.storage?.isReplica === true),
       }),
     ];
@@ -86,13 +85,13 @@ function waitingConditions({ waiting = [], sync }: HealthInput): readonly Condit
 
 function expulsion({ pool }: HealthInput): readonly Condition[] {
   const by = pool?.expelledBy ?? '';
-  return by === '' ? [] : [condition('pool-expelled', { subject: '', values: { by } })];
+  return by === '' ? [] : [condition('pool-expelled', { values: { by } })];
 }
 
 function recoveryConditions({ pool }: HealthInput): readonly Condition[] {
   const { state } = pool?.recovery ?? {};
-  if (state === 'waiting') return [condition('takeover-waits', { subject: '' })];
-  return state === 'needed' ? [condition('no-recovery-file', { subject: '' })] : [];
+  if (state === 'waiting') return [condition('takeover-waits')];
+  return state === 'needed' ? [condition('no-recovery-file')] : [];
 }
 
 function joinConditions({
@@ -108,15 +107,13 @@ function joinConditions({
     waiting.length > 0 ||
     (members ?? []).some((one) => one.name !== node && one.info?.isWorkstation !== true) ||
     (pool?.sites?.length ?? 0) > (isWorkstation(sync) ? 0 : 1);
-  if (pool?.standing === 'local' && !company) return [condition('pool-local', { subject: '' })];
-  if (join === undefined || join.state === 'joined') {
-    return company ? [] : [condition('no-peers', { subject: '' })];
+  if (pool?.standing === 'local' && !company) return [condition('pool-local')];
+  if (join === undefined || join.state === 'joined' || join.state === 'alone') {
+    return company ? [] : [condition('no-peers')];
   }
-  if (join.state === 'alone') return company ? [] : [condition('no-peers', { subject: '' })];
   // A site that dials out does not gossip with other sites.
   if (routes?.dialsOut === true && isLinked(routes)) return [];
-  if (join.failures.length > 0) return join.failures.map(joinFailure);
-  return [];
+  return join.failures.map(joinFailure);
 }
 
 function joinFailure(failure: JoinState['failures'][number]): Condition {

@@ -42,18 +42,17 @@ export function storageConditions(
 ): readonly Condition[] {
   const found: Condition[] = [];
   if (unsaved !== undefined && storeProblem === undefined) {
-    found.push(condition('store-trouble', { subject: '', values: { detail: unsaved } }));
+    found.push(condition('store-trouble', { values: { detail: unsaved } }));
   }
   if (lost !== undefined && nowMs - lost.atMs < lossShownMs) {
     const { atMs: sinceMs, ...values } = lost;
-    found.push(condition('state-lost', { subject: '', sinceMs, values }));
+    found.push(condition('state-lost', { sinceMs, values }));
   }
   const lists = suspended && suspendedLists(suspended);
-  if (lists !== undefined)
-    found.push(condition('access-suspended', { subject: '', values: lists }));
+  if (lists !== undefined) found.push(condition('access-suspended', { values: lists }));
   if (suspended === undefined && restored !== undefined && nowMs - restored.atMs < restoreShownMs) {
     const { atMs: sinceMs, ...values } = restored;
-    found.push(condition('state-restored', { subject: '', sinceMs, values }));
+    found.push(condition('state-restored', { sinceMs, values }));
   }
   return found;
 }

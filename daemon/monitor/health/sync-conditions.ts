@@ -42,7 +42,7 @@ export function backlogConditions(
     refused: refusedWrites.length > 0 ? 'yes' : 'no',
     ...queueTimes(queue, refusedWrites),
   };
-  return [condition('queue-backlog', { subject: '', values }), ...there];
+  return [condition('queue-backlog', { values }), ...there];
 }
 
 /** Returns the values for a message: how long the oldest write has waited, and when all will be done. */
@@ -58,10 +58,22 @@ export function queueTimes(
   };
 }
 
-export function unreadableConditions({ findings }: SyncStatus['registry']): readonly Condition[] {
-  const services = findings['unreadable-services'];
-  if (services === undefined) return [];
-  return [condition('services-unreadable', { subject: '', values: { services } })];
+/** Returns what the driver has found: unreadable services, bad servers, risky settings, and copies of other sync tools. */
+export function driverConditions(registry: SyncStatus['registry']): readonly Condition[] {
+  const { findings, badServers = [] } = registry;
+  const { 'unreadable-services': services, 'overlaps-tools': overlap = 'no' } = findings;
+  const warnings = inOneReason(registry.warnings ?? []);
+  const found = badServers.map((server) =>
+    condition('bad-server', { subject: server.address, values: { fault: badServerText(server) } }),
+  );
+  if (services !== undefined)
+    found.push(condition('services-unreadable', { values: { services } }));
+  if (warnings !== undefined) found.push(condition('risky-setting', { values: { warnings } }));
+  for (const subject of otherTools) {
+    const count = Number(findings[`of-${subject}`] ?? 0);
+    if (count > 0) found.push(condition('other-tool', { subject, values: { count, overlap } }));
+  }
+  return found;
 }
 
 /** Returns the condition of a registry that replicates by itself. */
@@ -69,18 +81,7 @@ export function selfReplication({ findings }: SyncStatus['registry']): Condition
   const peers = findings['replicates-to'];
   return peers === undefined
     ? undefined
-    : condition('self-replication', {
-        subject: '',
-        values: { peers, known: String(peers !== '?') },
-      });
-}
-
-export function badServerConditions({
-  badServers = [],
-}: SyncStatus['registry']): readonly Condition[] {
-  return badServers.map((server) =>
-    condition('bad-server', { subject: server.address, values: { fault: badServerText(server) } }),
-  );
+    : condition('self-replication', { values: { peers, known: String(peers !== '?') } });
 }
 
 export function badServerText({ isPast, ...server }: BadServer): Reason {
@@ -92,25 +93,6 @@ export function balancerIn(detail: string, address: string): Readonly<Record<str
   return detail === differingBehind(address) ? { known: 'balanced', detail: address } : {};
 }
 
-/** Returns the condition of a driver that warns of settings. */
-export function riskySettings({ warnings }: SyncStatus['registry']): readonly Condition[] {
-  const all = inOneReason(warnings ?? []);
-  return all === undefined
-    ? []
-    : [condition('risky-setting', { subject: '', values: { warnings: all } })];
-}
-
-/** Returns a condition for each other sync tool that has copies in the registry. */
-export function toolConditions({ findings }: SyncStatus['registry']): readonly Condition[] {
-  return otherTools.flatMap((tool) => {
-    const count = Number(findings[`of-${tool}`] ?? 0);
-    const overlap = findings['overlaps-tools'] ?? 'no';
-    return count > 0
-      ? [condition('other-tool', { subject: tool, values: { count, overlap } })]
-      : [];
-  });
-}
-
 /** Only a person at this site can bring back the instances whose removal others hold. */
 export function heldThereConditions(peers: readonly PeerStatus[]): readonly Condition[] {
   const holding = peers.filter(({ heldThere = 0 }) => heldThere > 0);
@@ -118,5 +100,5 @@ export function heldThereConditions(peers: readonly PeerStatus[]): readonly Cond
   if (first === undefined) return [];
   const count = Math.max(...holding.map(({ heldThere = 0 }) => heldThere));
   const values = { count, sites: holding.length, first, second: second ?? '' };
-  return [condition('held-there', { subject: '', values })];
+  return [condition('held-there', { values })];
 }

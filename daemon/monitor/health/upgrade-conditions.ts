@@ -6,10 +6,10 @@ import { condition, type Condition } from './condition.ts';
 import type { HealthInput } from './input.ts';
 
 export function upgradeConditions({ upgrade, node }: HealthInput): readonly Condition[] {
-  if (upgrade?.trial !== undefined) return [condition('upgrade-trial', { subject: '' })];
+  if (upgrade?.trial !== undefined) return [condition('upgrade-trial')];
   if (upgrade?.undone === undefined) return [];
   const values = { node, why: undoneText(upgrade.undone) };
-  return [condition('upgrade-undone', { subject: '', values })];
+  return [condition('upgrade-undone', { values })];
 }
 
 /** Returns the version that all syncers of another site have on trial, if any. */

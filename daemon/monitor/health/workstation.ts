@@ -27,10 +27,7 @@ export function workstationConditions(input: HealthInput): readonly Condition[] 
     (site) => nowMs - (admissions?.get(site)?.sinceMs ?? 0) < connectTimeoutMs,
   );
   const state = count > 0 ? 'connected' : isEarly ? 'connecting' : 'cut-off';
-  const found = condition(`workstation-${state}`, {
-    subject: '',
-    values: { count, total: sites.length },
-  });
+  const found = condition(`workstation-${state}`, { values: { count, total: sites.length } });
   const remedy =
     state === 'cut-off' ? openPortRemedy(input.routes?.sites.values() ?? []) : undefined;
   return [remedy === undefined ? found : { ...found, remedy: textOf(remedy) }];
