@@ -51,5 +51,5 @@ async function connectDirectly(
   if (token === '') throw new SyncerError('access.no-token', { address: url });
   // Loaded here, so that the other commands start without it.
   const { httpTransport } = await import('./http-transport.ts');
-  return connectOver(() => httpTransport(url), { version, caller });
+  return connectOver(async () => httpTransport(url), { version, caller });
 }

@@ -117,8 +117,8 @@ it.each(['"~/here"', '$HOME/here', ' ~/here\r'])('reads %s as the daemon does', 
   expect(await locateDaemon({ ...nobody, dataDir: typed }, { HOME: home }, '1')).toEqual(there);
 });
 
-it('takes the address of the page as the browser shows it', async () => {
-  expect((await httpTransport('https://ops.example.com/beijing/#/overview')).address).toBe(
+it('takes the address of the page as the browser shows it', () => {
+  expect(httpTransport('https://ops.example.com/beijing/#/overview').address).toBe(
     'https://ops.example.com/beijing',
   );
 });

@@ -145,6 +145,33 @@ it('counts from the daemon’s clock if it is on another machine', async () => {
   expect((await run(elsewhere)).error).toContain('Set SYNCER_TOKEN');
 });
 
+it('follows redirects, but takes the token to no other origin', async () => {
+  const seen: string[] = [];
+  const serve = async (next: Record<string, readonly [number, string]>): Promise<string> => {
+    const page = createServer(async (request, response) => {
+      const [, folder = '', ...rest] = (request.url ?? '').split('/');
+      const hasBody = (await buffer(request)).length > 0;
+      seen.push(`${request.method} ${folder} ${hasBody} ${request.headers.authorization}`);
+      const [status, to] = next[folder] ?? [404, ''];
+      response.writeHead(status, { location: [to, ...rest].join('/') }).end();
+    });
+    await once(page.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void page.close());
+    return `http://127.0.0.1:${(page.address() as AddressInfo).port}`;
+  };
+  const other = await serve({ c: [307, '/d'] });
+  const own = await serve({ a: [307, '/b'], b: [308, `${other}/c`], loop: [308, '/loop'] });
+  const ask = (folder: string) => run(['held', '--url', `${own}/${folder}`], { token: 'syncer_x' });
+  expect((await ask('a')).error).toContain('HTTP 404');
+  expect(seen).toEqual([
+    'POST a true Bearer syncer_x',
+    'POST b true Bearer syncer_x',
+    'POST c true undefined',
+    'POST d true undefined',
+  ]);
+  expect((await ask('loop')).error).toContain('HTTP 308');
+});
+
 it('ends a pause by the daemon’s clock, because that of a laptop may be wrong', async () => {
   const clock = { ...systemClock, nowMs: () => Date.now() - 3 * 3_600_000 };
   expect(await run(['pause', 'shanghai', '--for', '2h'], { clock })).toMatchObject({ code: 0 });
