@@ -5,6 +5,7 @@ import { goSyncerFlags } from '../../proto/flags.ts';
 import { isAlias, isMap, isScalar } from 'yaml';
 import { isSecretName } from '../../proto/text/redact.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
+import { withLastResults } from '../support/memoised.ts';
 import { nearest } from '../support/nearest.ts';
 import { originalKeyReplacement, translated } from './go-syncer/keys.ts';
 import { maxProblems, showValue, sourceName } from './problems.ts';
@@ -96,8 +97,20 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
   return { values, problems };
 }
 
+/** Whether a text takes more than a few milliseconds to parse. 1,000 rules take a tenth of a second. */
+export function isLongText(text: string): boolean {
+  return text.length > 4_096;
+}
+
+/** A change loads the file and its edited text several times each. */
+const longLayerOf = withLastResults(2, layerOf);
+
 /** The YAML file. */
 export function readYaml(text: string, file: string): Layer {
+  return (isLongText(text) ? longLayerOf : layerOf)(text, file);
+}
+
+function layerOf(text: string, file: string): Layer {
   const reading = readYamlText(text, file);
   const values = new Map<string, RawValue>();
   if (!reading.ok) return { values, problems: reading.problems };

@@ -162,6 +162,7 @@ export function fixtureBackend(
       observe: () => undefined,
       dismissTrial: () => undefined,
       validate: () => ({ problems: [], restartKeys: [] }),
+      prepare: async () => undefined,
       tryStart: async () => [],
       apply: async () => ({ version: 'v2', problems: [], restartKeys: ['node'] }),
       rollBack: async () => ({ version: 'v1', problems: [], restartKeys: [] }),

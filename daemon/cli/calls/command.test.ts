@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { controlAddress } from '../../../proto/control/address.ts';
 import { connectControl } from '../../../proto/control/client.ts';
-import { readRules } from '../../../proto/rules/rules-text.ts';
+import { directions, readRules } from '../../../proto/rules/rules-text.ts';
 import { instanceRow } from '../../api/control/samples.fixture.ts';
 import type { CallFailure } from '../../model/calls.ts';
 import { because } from '../../model/reason.ts';
@@ -44,6 +44,17 @@ beforeEach(() => {
     inventoryOf({ subjects, rules: { ...defaultRules, serve } }),
   );
   vi.spyOn(backend.config, 'rulesText').mockImplementation(() => text);
+  const view = backend.config.view();
+  vi.spyOn(backend.config, 'view').mockImplementation(() => ({
+    ...view,
+    values: directions.map((name) => ({
+      key: `rules.${name}`,
+      value: readRules(text)?.[name],
+      source: 'syncer.yaml:1',
+      locked: false,
+      live: true,
+    })),
+  }));
   vi.spyOn(backend.config, 'apply').mockImplementation(async (version, [rules, list]) => {
     text = rules?.yaml ?? '';
     if (list !== undefined) serve = (list.value ?? []) as string[];

@@ -10,7 +10,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Parser } from 'yaml';
 import { createTranslator } from '../../../proto/text/translate.ts';
 import { loadConfig } from '../load.ts';
 import { readConfigText } from '../../../proto/system/read-config-text.ts';
@@ -61,6 +62,47 @@ function reopened(sealing?: Sealing, copiesAtStake = () => 0, knowsLosses = () =
 
 const text = (): string => readFileSync(file, 'utf8');
 const own = '# ours\nclusterName: beijing # the capital\n';
+
+describe('a file with many rules', () => {
+  const rules = Array.from(
+    { length: 100 },
+    (_, at) => `    - { match: { service: stock-${at} }, action: exclude }\n`,
+  );
+  const many = `${own}rules:\n  export:\n${rules.join('')}`;
+
+  it('is parsed once to be edited and once after that, with a pause in between', async () => {
+    const config = access(many);
+    const { version } = config.view();
+    const edits = [{ key: 'guard.count', value: 80 }];
+    const spy = vi.spyOn(Parser.prototype, 'parse');
+    onTestFinished(() => spy.mockRestore());
+    const parses = spy.mock.calls;
+    const atTurns = new Set<number>();
+    const look = (): void => {
+      atTurns.add(parses.length);
+      timer = setImmediate(look);
+    };
+    let timer = setImmediate(look);
+    await config.prepare(edits);
+    clearImmediate(timer);
+    expect([...atTurns]).toEqual([0, 1, 2]);
+    expect(config.validate(edits, { withValues: true }).values).toHaveLength(1);
+    expect((await config.apply(version, edits)).problems).toEqual([]);
+    expect(config.view().values).toContainEqual(expect.objectContaining(edits[0]));
+    expect(parses).toHaveLength(2);
+  });
+
+  it('has the same view until the file or the rules in force change', async () => {
+    const config = access(many);
+    const first = config.view();
+    expect(config.view()).toBe(first);
+    writeFileSync(file, many.replace('stock-1 ', 'stock-x '));
+    const edited = config.view();
+    expect(JSON.stringify(edited.values)).toContain('stock-x');
+    await config.reload();
+    expect(config.view()).not.toBe(edited);
+  });
+});
 
 describe('the configuration file', () => {
   // A loop stands for a missing permission, which does not stop root.

@@ -47,8 +47,10 @@ export function createConfigAccess(options: ConfigAccessOptions): FollowedConfig
     rulesText: () => viewer.rulesText(),
     withEdits,
     tryStart,
+    prepare: (edits) => file.prepare(edits),
     validate: (edits, how) => writer.validate(edits, how),
     async apply(version, edits, how) {
+      await file.prepare(edits);
       const problems = await tryStart(edits, how);
       if (problems.length > 0) return { problems, restartKeys: [], version };
       return writer.apply(version, { ...how, edits });

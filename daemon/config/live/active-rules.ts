@@ -103,6 +103,10 @@ export class ActiveRules {
   get ownServe(): readonly string[] {
     return (this.#latest.values[serveKey] ?? []) as readonly string[];
   }
+  /** Objects that are replaced whenever the rules, or the settings that were read, change. */
+  get state(): readonly object[] {
+    return [this.#record, this.#latest];
+  }
   get isShared(): boolean {
     return this.#sharing !== undefined;
   }

@@ -29,7 +29,7 @@ export function editsOfWrittenAddress(
     entries.find((entry) => entry.key === key),
   );
   if (address?.source.kind !== 'file') return [];
-  const file = readYaml(text, '');
+  const file = readYaml(text, address.source.file);
   return editsFor(
     valueIn(file, addressesKey),
     kind?.value,

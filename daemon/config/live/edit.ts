@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { isCollection, isMap, isNode, isScalar, type Document } from 'yaml';
 import { parseLimited } from '../../../proto/text/yaml-limits.ts';
+import { withLastResults } from '../../support/memoised.ts';
 import { findKey } from '../keys.ts';
 import { sealed, type Sealing } from '../sealing.ts';
 import { asTyped, withPlainBlanks } from '../yaml-document.ts';
@@ -18,7 +19,13 @@ import { aliasLimit, withTypedDigits } from '../../../proto/text/typed-yaml.ts';
  * value where keys belong, is returned unchanged: loading it reports what is wrong.
  */
 export function editedText(text: string, edits: readonly ConfigEdit[]): string {
-  if (edits.length === 0) return text;
+  return edits.length === 0 ? text : lastEdited(text, edits);
+}
+
+/** A change is made to be checked, tried and applied. */
+const lastEdited = withLastResults(2, withEdits, (text, edits) => [text, JSON.stringify(edits)]);
+
+function withEdits(text: string, edits: readonly ConfigEdit[]): string {
   const document = parseYaml(withPlainBlanks(text));
   const contents: unknown = document.contents;
   if (document.errors.length > 0) return text;
@@ -50,6 +57,7 @@ export function editedText(text: string, edits: readonly ConfigEdit[]): string {
 
 /** Returns the text with the values of some keys sealed; the same text if none of them is plain. */
 export function sealedText(text: string, secrets: readonly string[], sealing: Sealing): string {
+  if (secrets.length === 0) return text;
   const document = withTypedDigits(parseLimited(withPlainBlanks(text)));
   if (document.errors.length > 0 || !isMap(document.contents)) return text;
   let changed = false;

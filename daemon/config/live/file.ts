@@ -2,8 +2,10 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { pause } from '../../support/steps.ts';
 import { isBlank } from '../file-outline.ts';
 import type { ConfigInput } from '../input.ts';
+import { isLongText, readYaml } from '../layers.ts';
 import { configFileOf, loadConfig, type LoadedConfig } from '../load.ts';
 import { redacted } from '../../../proto/text/redact.ts';
 import { defaultRuleValues, differingKeys } from '../rule-values.ts';
@@ -83,6 +85,18 @@ export class ConfigFile {
       ...this.#lostRules(loaded),
       ...withPlainAddress(edits, loaded),
     ]);
+  }
+
+  /** Parses what these edits need, with a pause after each text. It loads nothing that they name. */
+  async prepare(edits: readonly ConfigEdit[]): Promise<void> {
+    const text = this.read();
+    if (text === undefined || !isLongText(text + JSON.stringify(edits))) return;
+    readYaml(text, this.path);
+    await pause();
+    const candidate = this.edited(text, edits);
+    await pause();
+    readYaml(candidate, this.path);
+    await pause();
   }
 
   /** With a key to seal with, no secret is written as plain text. */

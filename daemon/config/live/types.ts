@@ -180,6 +180,8 @@ export interface ConfigAccess {
   rulesText(): string;
   /** What a start would load after these edits, secrets included; `undefined` if it has problems. `validate` those of a manager first. */
   withEdits(edits: readonly ConfigEdit[]): Config | undefined;
+  /** Parses long texts a step at a time, so that `validate` then blocks the thread only briefly. */
+  prepare(edits: readonly ConfigEdit[]): Promise<void>;
   validate(edits: readonly ConfigEdit[], how?: ValidateOptions): ConfigValidation;
   /** Returns why this machine could not start after valid edits. `apply` refuses those. */
   tryStart(edits: readonly ConfigEdit[], how?: ApplyOptions): Promise<readonly ConfigError[]>;

@@ -2,7 +2,7 @@
 
 import { redacted } from '../../../proto/text/redact.ts';
 import type { LocalText } from '../../registry/plugin/definition.ts';
-import type { LoadedConfig } from '../load.ts';
+import { withLastResults } from '../../support/memoised.ts';
 import { sourceName } from '../problems.ts';
 import { defaultRuleValues, differingKeys, pickValues, ruleValuesOf } from '../rule-values.ts';
 import type { ActiveRules } from './active-rules.ts';
@@ -18,7 +18,16 @@ export class ConfigViewer {
   readonly #rules: ActiveRules;
   readonly #inForce: Pick<ConfigInForce, 'isFileUsed'>;
   /** Viewers ask often, and loading many rules takes long. */
-  #viewed: { text: string | undefined; loaded: LoadedConfig; isSealed: boolean } | undefined;
+  readonly #load = withLastResults(1, (text: string | undefined) => ({
+    entries: this.#file.load(text).entries,
+    isSealed: this.#file.isSealed(text),
+  }));
+  /** Gossip and the reports to managers ask every few seconds, and comparing many rules takes long. */
+  readonly #view = withLastResults(
+    1,
+    (text: string | undefined, previous: string | undefined) => this.#viewOf(text, previous),
+    (...texts) => [...texts, ...this.#rules.state, this.#rules.isShared, this.#inForce.isFileUsed],
+  );
   #section: { key: string; text: string } | undefined;
 
   constructor(file: ConfigFile, rules: ActiveRules, inForce: Pick<ConfigInForce, 'isFileUsed'>) {
@@ -35,13 +44,14 @@ export class ConfigViewer {
     return `${ofFile}-${versionOf(JSON.stringify(pickValues(values, overridden)))}`;
   }
 
+  /** Returns the same object until the file or the rules change. */
   view(): ConfigView {
+    return this.#view(this.#file.read(), this.#file.previous());
+  }
+
+  #viewOf(text: string | undefined, previous: string | undefined): ConfigView {
     const [file, rules] = [this.#file, this.#rules];
-    const text = file.read();
-    if (this.#viewed === undefined || this.#viewed.text !== text)
-      this.#viewed = { text, loaded: file.load(text), isSealed: file.isSealed(text) };
-    const { entries } = this.#viewed.loaded;
-    const previous = file.previous();
+    const { entries, isSealed } = this.#load(text);
     // Rules that wait for a decision about their removals are shown as the file has them.
     const isJudged = rules.status().waiting === 0 && !rules.isUnjudged;
     const unused = isJudged ? differingKeys(ruleValuesOf(entries), rules.values) : rules.overridden;
@@ -51,7 +61,7 @@ export class ConfigViewer {
       version: this.versionWith(text),
       file: file.path,
       previousVersion: previous === undefined ? undefined : file.versionOf(previous),
-      secretsSealed: this.#viewed.isSealed,
+      secretsSealed: isSealed,
       sharesRules: rules.isShared || rules.overridden.length > 0,
       values: entries.map(({ key, value, effective, source, about }) => ({
         key,

@@ -6,13 +6,14 @@ import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import type { CallsChange, CallsPlan } from '../../../../proto/gen/syncer/control/v1/calls.ts';
 import { editedRules } from '../../../../proto/rules/rules-text.ts';
 import { versionOf } from '../../../config/live/edit.ts';
-import { loadRules } from '../../../config/rules-file.ts';
+import { parseRuleValues, ruleValuesOf } from '../../../config/rule-values.ts';
 import { readServeEntry } from '../../../model/dial-policy.ts';
 import type { RuleInventory, RuleSubject } from '../../../model/rule-inventory.ts';
 import type { Rules } from '../../../model/rules.ts';
 import { serviceTitle } from '../../../model/service.ts';
 import { isNamed } from '../../../monitor/explain/question.ts';
 import { hostPort, isLoopback } from '../../../support/address.ts';
+import { isStepEnd, pause, type Steps } from '../../../support/steps.ts';
 import { endpointCheck } from '../../../sync/export/call-access.ts';
 import { admits, callersOf } from '../../../sync/rules/audience.ts';
 import {
@@ -32,6 +33,7 @@ import {
   type CompiledRules,
 } from '../../../sync/rules/rules.ts';
 import type { ControlBackend } from '../ports.ts';
+import { inSlices, type InTurn } from '../scheduler.ts';
 import { exportedEndpoints, missingEntries, needlessEntries } from './serve-list.ts';
 import { requestedBy, siteCalls, type CallsBackend } from './state.ts';
 
@@ -39,27 +41,34 @@ export type PlanBackend = CallsBackend & Pick<ControlBackend, 'callPorts' | 'dia
 
 const actions = ['request', 'cancel', 'allow', 'revoke'];
 
-export async function planCalls(backend: PlanBackend, change: CallsChange): Promise<CallsPlan> {
+export async function planCalls(
+  backend: PlanBackend,
+  change: CallsChange,
+  inTurn: InTurn,
+): Promise<CallsPlan> {
   const { action, site } = change;
   const begins = action === 'request' || action === 'allow';
   const siteName = action === 'request' || action === 'cancel' ? site : '';
   const text = backend.config.rulesText();
-  const inventory = backend.engine.ruleInventory();
+  // Edits go by position, so they are made for the very values that the text shows.
+  const shown = parseRuleValues(ruleValuesOf(backend.config.view().values))?.rules;
+  if (shown === undefined) throw new SyncerError('config.invalid', { count: 1 });
+  await pause();
+  const inventory = await inTurn(() => backend.engine.ruleInventory());
   const sites = backend.sites.status().peers.map((peer) => peer.cluster);
   checkArguments(change);
   if (begins && backend.gateway === undefined) throw refused('pool', site);
   const unknownSite = new SyncerError('request.not-found', { kind: 'cluster', name: site });
   if (begins && !sites.includes(site)) throw unknownSite;
 
-  // Edits go by position, so they are made for the rules of this very text.
-  const loaded = loadRules(text, 'YAML');
-  if (!loaded.ok) throw new SyncerError('config.invalid', { count: loaded.problems.length });
-  const rules = { ...inventory.rules, export: loaded.rules.export, import: loaded.rules.import };
+  const those = (all: readonly RuleSubject[], test: (each: RuleSubject) => boolean) =>
+    inSlices(filtered(all, test), inTurn);
+  const rules = { ...inventory.rules, export: shown.export, import: shown.import };
   const before = compileRules(rules);
   // A rule that a successor has inherited also ends for the old site of a running move.
   const origins = action === 'cancel' ? routedNames(rules, site) : [siteName];
   const subjects = inventory.subjects.filter(({ cluster }) => origins.includes(cluster));
-  const crossing = subjects.filter(({ service, cluster }) => {
+  const crossing = await those(subjects, ({ service, cluster }) => {
     const { included, offeredTo } = verdictOn(before, service, cluster);
     return included && admits(offeredTo, site);
   });
@@ -73,21 +82,27 @@ export async function planCalls(backend: PlanBackend, change: CallsChange): Prom
     const { via, calls = [] } = verdictOn(under, service, cluster);
     return via !== undefined || admits(calls, site);
   };
-  const skipped = wanted.filter((each) => !isCalled(after, each));
+  const skipped = await those(wanted, (each) => !isCalled(after, each));
+  const [altered] = await those(
+    draft.edits.length === 0 ? [] : subjects,
+    (each) => !isDeepStrictEqual(otherEffects(before, each), otherEffects(after, each)),
+  );
+  const [stillCalled] = await those(
+    begins ? [] : crossing,
+    (each) => each.cluster === siteName && isCalled(after, each),
+  );
   const obstacle =
-    subjects.find(
-      (each) => !isDeepStrictEqual(otherEffects(before, each), otherEffects(after, each)),
-    ) ??
-    (begins
-      ? undefined
-      : crossing.find((each) => each.cluster === siteName && isCalled(after, each))) ??
+    altered ??
+    stillCalled ??
     (change.services.length > 0 || skipped.length === wanted.length ? skipped[0] : undefined);
   if (obstacle !== undefined) throw refused('rules', site, titleOf(obstacle));
 
-  const granted = new Set(wanted.filter((each) => !skipped.includes(each)));
-  const affected = crossing
-    .filter((each) => granted.has(each) || isCalled(before, each) !== isCalled(after, each))
-    .sort((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1));
+  const granted = new Set(wanted).difference(new Set(skipped));
+  const affected = await those(
+    crossing,
+    (each) => granted.has(each) || isCalled(before, each) !== isCalled(after, each),
+  );
+  affected.sort((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1));
   const { serve: present = [] } = rules;
   const allowed =
     action === 'allow' ? await addressesAllowed(backend, change, after, affected) : undefined;
@@ -96,7 +111,9 @@ export async function planCalls(backend: PlanBackend, change: CallsChange): Prom
   const serveRemoved =
     isRevoked && !isServeLocked(backend) ? [...needlessEntries(after, affected, subjects)] : [];
   const serve = [...present.filter((entry) => !serveRemoved.includes(entry)), ...serveAdded];
-  const edited = editedRules(text, draft.edits);
+  await pause();
+  const edited = await inTurn(() => editedRules(text, draft.edits));
+  await pause();
   const open = begins
     ? undefined
     : (await siteCalls(backend)).sites.find((each) => each.site === site);
@@ -125,6 +142,15 @@ export async function planCalls(backend: PlanBackend, change: CallsChange): Prom
           )
         : 0,
   };
+}
+
+function* filtered<Item>(items: readonly Item[], test: (item: Item) => boolean): Steps<Item[]> {
+  const found: Item[] = [];
+  for (const [at, item] of items.entries()) {
+    if (test(item)) found.push(item);
+    if (isStepEnd(at)) yield;
+  }
+  return found;
 }
 
 function editsFor(

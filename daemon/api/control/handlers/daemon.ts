@@ -71,6 +71,7 @@ export function daemonHandlers(
     validateConfig: serve.unary(async (request, _signal, by) => {
       const { changes, withValues, withChecks } = request;
       const [edits, backTo] = [editsOf(changes), rollBackTo(request)];
+      await config.prepare(edits);
       const verdict = config.validate(edits, {
         withValues,
         backTo,

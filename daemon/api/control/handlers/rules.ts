@@ -20,6 +20,7 @@ import type {
   Requester,
 } from '../../../config/live/types.ts';
 import { because } from '../../../model/reason.ts';
+import { pause } from '../../../support/steps.ts';
 import { planCalls, type PlanBackend } from '../calls/plan.ts';
 import { viewApplyResult, viewProblem } from '../config-view.ts';
 import { createPlanner } from '../planner.ts';
@@ -39,7 +40,7 @@ export function rulesHandlers(
   const { config } = backend;
   const planner = createPlanner(backend);
   const apply = async (
-    { expectedVersion, rules, more = [], version }: RulesChange,
+    { expectedVersion, rules, more = [], version = config.view().version }: RulesChange,
     by: Requester['by'],
     problems: ConfigProblem[] = [],
   ) => {
@@ -52,12 +53,13 @@ export function rulesHandlers(
     }
     const refused = { version: present.version, restartKeys: [] };
     if (problems.length > 0) return { ...refused, problems };
-    const keys = [...changedKeys(present.rules, rules), ...more.map(({ key }) => key)];
+    const keys = [...(await changedKeys(present.rules, rules)), ...more.map(({ key }) => key)];
     const locked = lockedAmong(config, keys);
     if (locked.length > 0) return { ...refused, problems: locked.map(viewProblem) };
     const requester = { by, reason: because('configured', { keys: keys.join(', ') || 'rules' }) };
     const edits = [{ key: 'rules', value: undefined, yaml: rules }, ...more];
-    const outcome = await config.apply(version ?? config.view().version, edits, { requester });
+    const outcome = await config.apply(version, edits, { requester });
+    await pause();
     return { ...viewApplyResult(outcome), version: rulesState(config).version };
   };
   return {
@@ -72,11 +74,11 @@ export function rulesHandlers(
     applyRules: serve.unary(async (request, signal, by, inTurn) =>
       apply(request, by, await planner.check(request.rules, { signal, inTurn })),
     ),
-    planCalls: serve.unary((change) => planCalls(backend, change)),
-    changeCalls: serve.unary(async ({ change, expectedVersion }, _signal, by) => {
+    planCalls: serve.unary((change, _signal, _by, inTurn) => planCalls(backend, change, inTurn)),
+    changeCalls: serve.unary(async ({ change, expectedVersion }, _signal, by, inTurn) => {
       if (change === undefined) throw wrongArgument('change', '', 'an action and a site');
       const [present, { version }] = [rulesState(config), config.view()];
-      const plan = await planCalls(backend, change);
+      const plan = await planCalls(backend, change, inTurn);
       if (plan.version !== expectedVersion) throw new SyncerError('request.calls-changed');
       if (!plan.changes) return { version: present.version, problems: [], restartKeys: [] };
       const value = plan.serve.length === 0 ? undefined : plan.serve;
@@ -97,13 +99,15 @@ function rulesState(config: ConfigAccess): Omit<RulesState, 'shared'> {
   return { version: versionOf(rules), rules, lockedBy: file === '' ? 'no-file' : source };
 }
 
-function changedKeys(before: string, after: string): readonly string[] {
-  const [one, other] = [before, after].map((text): Readonly<Record<string, unknown>> => {
+async function changedKeys(before: string, after: string): Promise<readonly string[]> {
+  const valuesIn = async (text: string): Promise<Readonly<Record<string, unknown>>> => {
     const { defaults, ...lists } = readRules(text) ?? {};
+    await pause();
     return { ...lists, ...defaults };
-  });
+  };
+  const [one, other] = [await valuesIn(before), await valuesIn(after)];
   return Object.keys({ ...one, ...other })
-    .filter((name) => fingerprint(one?.[name]) !== fingerprint(other?.[name]))
+    .filter((name) => fingerprint(one[name]) !== fingerprint(other[name]))
     .map((name) => `rules.${name}`);
 }
 
