@@ -9,24 +9,17 @@ import { createSealing } from '../config/sealing.ts';
 import { sealingKey } from '../../proto/system/sealing-key.ts';
 import { servicePaths, type ServicePaths } from '../../proto/service/paths.ts';
 import { thisMachine } from '../config/machine.ts';
-import { camelCase, type OptionValues } from './command.ts';
-import { configOptions } from './config/flags.ts';
+import type { OptionValues } from './command.ts';
+import { configFlags } from './config/flags.ts';
 import type { CliIo } from './io.ts';
 import { readWithRights } from './read-file.ts';
 import { becomeUserOf, noteDataDir } from '../config/service-user.ts';
 
-const flagNames = new Set(
-  configOptions.map(({ flags }) => camelCase(flags.slice(2, flags.indexOf(' ')))),
-);
-
 /** Returns what the configuration is loaded from: options, environment, files, machine. */
 export function configInput(options: OptionValues, io: Pick<CliIo, 'environment'>): ConfigInput {
-  const flags = Object.entries(options).filter(
-    (entry): entry is [string, string] => flagNames.has(entry[0]) && typeof entry[1] === 'string',
-  );
   const key = sealingKey();
   const input: ConfigInput = {
-    flags: Object.fromEntries(flags),
+    flags: configFlags(options),
     environment: io.environment,
     readFile(file) {
       becomeUserOf(file);
@@ -62,7 +55,7 @@ export function orOfService(
 ): OptionValues {
   if (service === undefined) return options;
   const isSaid =
-    [...flagNames].some((name) => options[name] !== undefined) ||
+    Object.keys(configFlags(options)).length > 0 ||
     ['SYNCER_CONFIG', ...configKeys.map(({ variable = '' }) => variable)].some(
       (name) => (io.environment[name] ?? '') !== '',
     );

@@ -4,6 +4,7 @@
 import '../config/service-user.ts';
 import './calls/command.ts';
 import './commands/activity.ts';
+import './commands/config.ts';
 import './commands/diff.ts';
 import './commands/doctor.ts';
 import './commands/explain.ts';

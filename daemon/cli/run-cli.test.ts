@@ -61,6 +61,31 @@ it('shows what flags and variables of the running daemon set', async () => {
   expect(entries).toContainEqual(expect.objectContaining({ ...ofFlag, from: 'flag', live: false }));
 });
 
+it('shows the notices and sources of the running daemon without reading its file', async () => {
+  const view = backend.config.view();
+  const values = [
+    { key: 'node', value: 'bj-1', source: 'derived', derivedFrom: 'hostname' },
+    { key: 'guard.count', value: 80, source: 'syncer.yaml:3' },
+    { key: 'registry.credentials.token', value: '(hidden)', source: 'SYNCER_TOKEN_OF_IT' },
+  ].map((one) => ({ ...one, locked: false, live: false }));
+  const parameters = { key: 'rpc.bind', address: '192.0.2.1' };
+  const notices = [{ key: 'notices.config.elsewhere', parameters }] as const;
+  const spies = [
+    vi.spyOn(backend.config, 'view').mockReturnValue({ ...view, values }),
+    vi.spyOn(backend.config, 'validate').mockImplementation((_edits, how) => ({
+      problems: [],
+      restartKeys: [],
+      ...(how?.withNotices === true && { notices }),
+    })),
+  ];
+  onTestFinished(() => spies.forEach((spy) => spy.mockRestore()));
+  const { out, error } = await run(['config', 'show']);
+  expect(out).toMatch(/bj-1 +derived from hostname\n.*80 +syncer.yaml:3\n.*<redacted> +SYNCER_/);
+  expect(error).toMatch(/^! .*192\.0\.2\.1/);
+  const environment = { SYNCER_GUARD_COUNT: '70' };
+  expect((await run(['config', 'show'], { environment })).out).toMatch(/70 +SYNCER_GUARD_COUNT/);
+});
+
 it('says that one site stays paused while all are', async () => {
   const status = { ...backend.engine.status(), pausedAll: true };
   const paused = vi.spyOn(backend.engine, 'status').mockReturnValue(status);

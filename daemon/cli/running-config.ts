@@ -1,5 +1,5 @@
 // The configuration of the running daemon. Only the daemon knows the flags and variables that it was started with, so
-// it judges every change of the file that it reads.
+// it judges every change of the file that it reads. The schema is only loaded if it is needed to find that daemon.
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -13,15 +13,12 @@ import type {
 } from '../../proto/gen/syncer/control/v1/control.ts';
 import { parametersOf } from '../../proto/status/health.ts';
 import type { MessageKey } from '../../proto/text/translate.ts';
-import type { ConfigInput } from '../config/input.ts';
-import { readEnvironment } from '../config/layers.ts';
-import { configFileOf, isFileNamed, type LoadedConfig } from '../config/load.ts';
-import { redacted } from '../../proto/text/redact.ts';
+import { isFileNamed, otherVariables, type ConfigInput } from '../config/input.ts';
 import type { ConfigEdit, ConfigError } from '../config/live/types.ts';
 import type { OptionValues } from './command.ts';
-import { configInput, orOfService } from './config-options.ts';
+import { configFlags } from './config/flags.ts';
 import type { Session } from './session.ts';
-import { becomeDaemonUser } from '../config/service-user.ts';
+import { becomeDaemonUser, noteDataDir } from '../config/service-user.ts';
 
 export interface RunningConfig {
   /** The given options, with the file that the daemon reads. This avoids changes to a file that no daemon reads. */
@@ -34,25 +31,17 @@ export interface RunningConfig {
   };
 }
 
-/**
- * Returns the configuration that the options mean. Other flags or variables than the daemon's describe another
- * configuration, which is shown or checked without it. Rejects if a daemon runs that does not answer, or several do.
- */
+/** Returns the configuration that the options mean. Rejects like `runningDaemon`. */
 export async function runningConfig(
   session: Session,
   options: OptionValues,
 ): Promise<RunningConfig> {
-  const { io, target } = session;
-  const input = configInput(options, io);
-  const alone = { options: orOfService(options, io) };
-  const hasFlags = Object.keys(input.flags).some((flag) => !['config', 'dataDir'].includes(flag));
-  if (hasFlags && target === undefined) return alone;
-  const daemon = await daemonOf(session, input, isFileNamed(input));
+  const { io } = session;
+  const alone = { options: (await import('./config-options.ts')).orOfService(options, io) };
+  const daemon = await runningDaemon(session, options);
   if (daemon === undefined) return alone;
-  if (isFileNamed(input) || session.isElsewhere) return { options, daemon };
-  const sources = new Set(['SYNCER_DATA_DIR', ...daemon.state.entries.map(({ source }) => source)]);
-  const typed = [...readEnvironment(io.environment).values.values()].map(({ source }) => source);
-  if (typed.some((one) => one.kind === 'environment' && !sources.has(one.name))) return alone;
+  const isNamed = isFileNamed({ flags: configFlags(options), environment: io.environment });
+  if (isNamed || session.isElsewhere) return { options, daemon };
   becomeDaemonUser();
   const { file } = daemon.state;
   const dataDir = JSON.parse(daemon.entries.get('dataDir')?.valueJson ?? 'null') as unknown;
@@ -63,20 +52,50 @@ export async function runningConfig(
   return { options: { ...options, ...own }, daemon };
 }
 
-/** Returns the daemon of the session, if one runs. With `isNamed`, it has to read the file of `input`. */
+/**
+ * Returns the daemon whose configuration the options mean. Other flags or variables than the daemon's describe another
+ * configuration, which is shown or checked without it. Rejects if a daemon runs that does not answer, or several do.
+ */
+export async function runningDaemon(
+  session: Session,
+  options: OptionValues,
+): Promise<RunningConfig['daemon']> {
+  const { io, target } = session;
+  const [flags, { environment }] = [configFlags(options), io];
+  const hasFlags = Object.keys(flags).some((flag) => !['config', 'dataDir'].includes(flag));
+  if (hasFlags && target === undefined) return undefined;
+  if (isFileNamed({ flags, environment })) {
+    const { configFileOf } = await import('../config/load.ts');
+    const input = (await import('./config-options.ts')).configInput(options, io);
+    return daemonOf(session, input, () => configFileOf(input));
+  }
+  const dataDir = flags.dataDir ?? environment.SYNCER_DATA_DIR;
+  if (dataDir !== undefined) noteDataDir(dataDir);
+  const daemon = await daemonOf(session, { flags });
+  if (daemon === undefined || session.isElsewhere) return daemon;
+  const sources = new Set(['SYNCER_DATA_DIR', ...daemon.state.entries.map(({ source }) => source)]);
+  const others = Object.entries(environment).filter(
+    ([name]) => name.startsWith('SYNCER_') && !sources.has(name) && !otherVariables.has(name),
+  );
+  if (others.length === 0) return daemon;
+  const { readEnvironment } = await import('../config/layers.ts');
+  return readEnvironment(Object.fromEntries(others)).values.size === 0 ? daemon : undefined;
+}
+
+/** Returns the daemon of the session, if one runs. With `namedFile`, it has to read that file. */
 export async function daemonOf(
   session: Session,
-  input: ConfigInput,
-  isNamed: boolean,
+  input: Pick<ConfigInput, 'flags'>,
+  namedFile?: () => string | undefined,
 ): Promise<RunningConfig['daemon']> {
   const { target } = session;
   if (target !== undefined) refuseLocalFlags(input);
-  const needsFile = isNamed && target === undefined;
+  const needsFile = namedFile !== undefined && target === undefined;
   if (needsFile && session.isElsewhere) return undefined;
   try {
     const client = await session.connect();
     const state = await client.call('getConfig', {});
-    if (needsFile && resolve(configFileOf(input) ?? '') !== resolve(state.file)) return undefined;
+    if (needsFile && resolve(namedFile() ?? '') !== resolve(state.file)) return undefined;
     return { client, state, entries: new Map(state.entries.map((entry) => [entry.key, entry])) };
   } catch (error) {
     const isNone = error instanceof SyncerError && error.code === 'control.not-running';
@@ -86,7 +105,7 @@ export async function daemonOf(
 }
 
 /** For a command with `--at`. */
-export function refuseLocalFlags({ flags }: ConfigInput): void {
+export function refuseLocalFlags({ flags }: Pick<ConfigInput, 'flags'>): void {
   const flag = Object.keys(flags).find((name) => name !== 'dataDir');
   if (flag === undefined) return;
   throw new SyncerError('manage.local-flag', {
@@ -124,27 +143,11 @@ export function errorsFrom(
   }));
 }
 
-/**
- * Returns the value that a daemon runs with, if it has another one than its file, or from elsewhere: flags and variables
- * take precedence.
- */
-export function runningValue(
-  entry: ConfigEntry | undefined,
-  inFile: LoadedConfig['entries'][number],
-): { key: string; value: unknown; source: string; from: string } | undefined {
-  if (entry === undefined) return undefined;
-  const { key, valueJson, source } = entry;
-  const value: unknown = valueJson === hidden ? redacted : JSON.parse(valueJson);
-  const from = kindOfSource(source);
-  const isSame = JSON.stringify(value) === JSON.stringify(inFile.value ?? null);
-  return isSame && from === inFile.source.kind ? undefined : { key, value, source, from };
-}
-
-/** How a daemon tells that a secret is set. */
-const hidden = '"(hidden)"';
-
-function kindOfSource(source: string): string {
-  if (source.startsWith('--')) return 'flag';
-  if (source.startsWith('SYNCER_')) return 'environment';
-  return ['default', 'derived', 'site'].includes(source) ? source : 'file';
+/** Has the daemon check its configuration, because it knows best. */
+export async function checkedBy(session: Session, client: ControlClient) {
+  const { problems, notices } = await client.call('validateConfig', { changes: [] });
+  return {
+    problems: errorsFrom(session, problems),
+    notices: (notices?.texts ?? []).map(session.renderText),
+  };
 }

@@ -38,3 +38,27 @@ export interface ConfigInput {
   /** Decrypts the secrets of the file, if there is a key. */
   readonly sealing?: Sealing | undefined;
 }
+
+/** Variables of the environment that are not keys of the configuration. */
+export const otherVariables: ReadonlySet<string> = new Set([
+  'SYNCER_CONFIG',
+  'SYNCER_IN_BACKGROUND',
+  'SYNCER_INVITATION',
+  'SYNCER_KEY_PASSPHRASE',
+  'SYNCER_LANG',
+  'SYNCER_MANAGED_BY',
+  'SYNCER_MANAGER_ROLE',
+  'SYNCER_NODE_BINARY',
+  'SYNCER_REGISTRY_DEFAULTS',
+  'SYNCER_SOCKET',
+  'SYNCER_TOKEN',
+  'SYNCER_URL',
+]);
+
+/** Whether a configuration file was given. */
+export function isFileNamed({
+  flags,
+  environment,
+}: Pick<ConfigInput, 'flags' | 'environment'>): boolean {
+  return (flags.config ?? environment.SYNCER_CONFIG ?? '').trim() !== '';
+}

@@ -4,6 +4,7 @@
 import { goSyncerFlags } from '../../proto/flags.ts';
 import { isAlias, isMap, isScalar } from 'yaml';
 import { isSecretName } from '../../proto/text/redact.ts';
+import { otherVariables } from './input.ts';
 import { configGroups, configKeys, findKey, type ConfigKey } from './keys.ts';
 import { withLastResults } from '../support/memoised.ts';
 import { nearest } from '../support/nearest.ts';
@@ -32,22 +33,6 @@ export interface Layer {
   readonly values: ReadonlyMap<string, RawValue>;
   readonly problems: readonly ConfigProblem[];
 }
-
-/** Variables of the environment that are not keys of the configuration. */
-const otherVariables = new Set([
-  'SYNCER_CONFIG',
-  'SYNCER_IN_BACKGROUND',
-  'SYNCER_INVITATION',
-  'SYNCER_KEY_PASSPHRASE',
-  'SYNCER_LANG',
-  'SYNCER_MANAGED_BY',
-  'SYNCER_MANAGER_ROLE',
-  'SYNCER_NODE_BINARY',
-  'SYNCER_REGISTRY_DEFAULTS',
-  'SYNCER_SOCKET',
-  'SYNCER_TOKEN',
-  'SYNCER_URL',
-]);
 
 /** Variables that Kubernetes sets in every pod if the name of a Service begins with `syncer`. */
 const serviceLink = /^SYNCER(_\w+)?_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_(TCP|UDP).*)?)$/;

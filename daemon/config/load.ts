@@ -10,7 +10,7 @@ import { checkValue } from './check.ts';
 import { combinationProblems } from './combinations.ts';
 import { derive, findNode, noticeLoopback } from './derive.ts';
 import { optionsKey, readDriverOptions } from './driver-options.ts';
-import type { ConfigInput } from './input.ts';
+import { isFileNamed, type ConfigInput } from './input.ts';
 import { withOptionDefaults } from './option-defaults.ts';
 import { asGoSyncerReads, findGoSyncer, replaceGoSyncer } from './go-syncer/defaults.ts';
 import { readGoSyncerFile, type GoSyncerFile } from './go-syncer/file.ts';
@@ -159,11 +159,6 @@ function sealedProblems(values: ReadonlyMap<string, RawValue>): readonly ConfigP
     const parameters = { key: path, source: sourceName(raw.source), variable };
     return [{ code: 'config.sealed', parameters }];
   });
-}
-
-/** Whether a configuration file was given. */
-export function isFileNamed({ flags, environment }: ConfigInput): boolean {
-  return (flags.config ?? environment.SYNCER_CONFIG ?? '').trim() !== '';
 }
 
 /** Whether the file with our settings was given, so that it must exist. */

@@ -7,6 +7,7 @@ import type {
   ConfigEntry,
   ConfigProblem,
   ConfigState,
+  Text,
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
 import type { AddressCheck, ConfigField } from '../../../proto/gen/syncer/control/v1/settings.ts';
@@ -15,7 +16,7 @@ import { wrongArgument } from '../../../proto/errors.ts';
 import { locales, type MessageParameters } from '../../../proto/text/translate.ts';
 import { editCountProblem, jsonLimitProblem } from '../../config/input-limits.ts';
 import { configErrorOf, errorOf } from '../../config/live/errors.ts';
-import type { ConfigProblem as FoundProblem } from '../../config/problems.ts';
+import type { ConfigProblem as FoundProblem, Message } from '../../config/problems.ts';
 import { optionsKey } from '../../config/driver-options.ts';
 import { builtInOptions, fieldOfKey, fieldOfOption } from '../../config/fields.ts';
 import type {
@@ -66,6 +67,7 @@ function viewEntry(entry: ConfigValue, field: ConfigField | undefined): ConfigEn
     valueJson: JSON.stringify(entry.value ?? null),
     effective: entry.effective,
     source: entry.source,
+    derivedFrom: entry.derivedFrom,
     locked: entry.locked,
     live: entry.live,
     about: entry.about ?? {},
@@ -95,12 +97,13 @@ export function viewValidation(
   verdict: ConfigValidation,
   checks: AddressCheck[] = [],
 ): ValidateConfigResponse {
-  const { trialSeconds: seconds } = verdict;
+  const { trialSeconds: seconds, notices } = verdict;
   return {
     problems: verdict.problems.map(viewProblem),
     restartKeys: [...verdict.restartKeys],
     losses: (verdict.losses ?? []).map((loss) => ({ ...loss })),
     values: [...(verdict.values ?? [])],
+    ...(notices && { notices: { texts: notices.map(viewMessage) } }),
     ...(seconds === undefined
       ? checks.length > 0 && { own: { checks } }
       : { trial: { seconds, checks } }),
@@ -118,13 +121,17 @@ export function viewProblem(configError: ConfigError): ConfigProblem {
     code,
     arguments: argumentsOf(parameters),
     key,
-    expects: expects && { key: expects.key, arguments: argumentsOf(expects.parameters) },
+    expects: expects && viewMessage(expects),
   };
 }
 
 /** Throws the problem, if there is one. */
 export function refuse(problem: FoundProblem | undefined): void {
   if (problem !== undefined) throw errorOf(configErrorOf(problem));
+}
+
+function viewMessage({ key, parameters }: Message): Text {
+  return { key, arguments: argumentsOf(parameters) };
 }
 
 function argumentsOf(parameters: MessageParameters): Argument[] {

@@ -13,59 +13,24 @@ import { exitCodes, SyncerError } from '../../../proto/errors.ts';
 import type { ApplyConfigResponse } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { reversed } from '../../../proto/rules/undo.ts';
 import type { ActionCommand } from '../actions/action-command.ts';
-import { atOneSite, runAction } from '../actions/run-action.ts';
-import {
-  dryRunOption,
-  textOption,
-  yesOption,
-  type CommandSpec,
-  type OptionSpec,
-  type OptionValues,
-} from '../command.ts';
-import { configInput } from '../config-options.ts';
-import { configOptions } from './flags.ts';
+import { runAction } from '../actions/run-action.ts';
+import { textOption, type OptionValues } from '../command.ts';
 import { printLosses } from './losses.ts';
 import { errorsJson, printErrors } from '../problem-list.ts';
 import { printValues, warnOfMissing } from '../recorded-change.ts';
 import { printEffects } from '../rule-effects.ts';
-import { changesOf, errorsFrom, refuseLocalFlags } from '../running-config.ts';
+import { changesOf, errorsFrom } from '../running-config.ts';
 import type { Session } from '../session.ts';
 import { editsFrom } from './assignments.ts';
 import { settingsSite } from './settings-site.ts';
 
 type SettingsCommand = ActionCommand<SettingsPlan, SettingsResult>;
 
-const expectOption: OptionSpec = { flags: '--expect <version>', about: 'cli.option.expect' };
-
-export const setCommand: CommandSpec = {
-  name: 'set',
-  oneDaemon: true,
-  arguments: '[assignments...]',
-  about: 'cli.about.config-set',
-  examples: [
-    'syncer config set --config syncer.yaml registry.addresses=http://10.0.0.1:30100',
-    'syncer config set --config syncer.yaml guard.count=',
-    'syncer config set --config syncer.yaml --changes changes.json',
-  ],
-  options: [
-    ...configOptions,
-    { flags: '--changes <file>', about: 'cli.option.changes' },
-    expectOption,
-    { flags: '--dry-run', about: 'cli.option.dry-run' },
-    yesOption,
-  ],
-  ownDataDir: true,
-  allowsAt: true,
-  exits: ['config', 'temporary', 'io'],
-  run: (session, args, given) => runAtSettings(session, setOf(session, args, given), given),
-  allowsSeveralSites: true,
-  actionOf(session, args, given) {
-    refuseLocalFlags(configInput(given, session.io));
-    return setOf(session, args, given);
-  },
-};
-
-function setOf(session: Session, args: readonly string[], given: OptionValues): SettingsCommand {
+export function setOf(
+  session: Session,
+  args: readonly string[],
+  given: OptionValues,
+): SettingsCommand {
   const action = changeSettings({
     changes: changesOf(editsFrom(session, args, given)),
     expectedVersion: textOption(given, 'expect'),
@@ -74,32 +39,11 @@ function setOf(session: Session, args: readonly string[], given: OptionValues): 
   return settingsCommand(session, action, given);
 }
 
-export const backCommand: CommandSpec = {
-  name: 'rollback',
-  oneDaemon: true,
-  about: 'cli.about.config-back',
-  examples: [
-    'syncer config rollback --config syncer.yaml',
-    'syncer config rollback --change mjt3k9x2',
-  ],
-  options: [
-    ...configOptions,
-    expectOption,
-    { flags: '--change <id>', about: 'cli.option.change' },
-    dryRunOption,
-    yesOption,
-  ],
-  ownDataDir: true,
-  allowsAt: true,
-  exits: ['config', 'temporary', 'io', 'notFound'],
-  async run(session, _args, given) {
-    const command =
-      typeof given.change === 'string'
-        ? await undoOf(session, given.change, given)
-        : settingsCommand(session, rollBack(textOption(given, 'expect')), given);
-    return runAtSettings(session, command, given);
-  },
-};
+export async function rollBackOf(session: Session, given: OptionValues): Promise<SettingsCommand> {
+  return typeof given.change === 'string'
+    ? undoOf(session, given.change, given)
+    : settingsCommand(session, rollBack(textOption(given, 'expect')), given);
+}
 
 async function undoOf(session: Session, id: string, given: OptionValues): Promise<SettingsCommand> {
   const client = await session.connect();
@@ -131,21 +75,16 @@ async function undoOf(session: Session, id: string, given: OptionValues): Promis
   };
 }
 
-/** Puts into force the rules that the running daemon has read from the file but holds back. */
-export const applyCommand: CommandSpec = {
-  name: 'apply',
-  oneDaemon: true,
-  about: 'cli.about.config-apply',
-  examples: ['syncer config apply', 'syncer config apply --overwrite'],
-  options: [{ flags: '--overwrite', about: 'cli.option.overwrite' }, yesOption, dryRunOption],
-  exits: ['config', 'temporary'],
-  ...atOneSite((session, _args, given) => {
-    const action = changeSettings({ changes: [], overwrite: given.overwrite === true });
-    return settingsCommand(session, action, given);
-  }),
-};
+export function applyOf(session: Session, given: OptionValues): SettingsCommand {
+  const action = changeSettings({ changes: [], overwrite: given.overwrite === true });
+  return settingsCommand(session, action, given);
+}
 
-async function runAtSettings(session: Session, command: SettingsCommand, given: OptionValues) {
+export async function runAtSettings(
+  session: Session,
+  command: SettingsCommand,
+  given: OptionValues,
+) {
   const { site, isRunning } = await settingsSite(session, given);
   // Only a daemon knows what a change removes. At its next start, it holds back rules that remove too much.
   return runAction(session, command, isRunning ? given : { ...given, yes: true }, site);

@@ -2,7 +2,7 @@
 
 import { flagsByKey, goSyncerFlags } from '../../../proto/flags.ts';
 import type { MessageKey } from '../../../proto/text/translate.ts';
-import type { OptionSpec } from '../command.ts';
+import { camelCase, type OptionSpec, type OptionValues } from '../command.ts';
 
 /** `--config` and a flag for every key that has one, also under its name in the Go syncer 1.4. */
 export const configOptions: readonly OptionSpec[] = [
@@ -18,3 +18,16 @@ export const configOptions: readonly OptionSpec[] = [
     about: `cli.option.go-syncer.${flag}` as const,
   })),
 ];
+
+const flagNames = new Set(
+  configOptions.map(({ flags }) => camelCase(flags.slice(2, flags.indexOf(' ')))),
+);
+
+/** Returns those of the options that are flags of the configuration. */
+export function configFlags(options: OptionValues): Readonly<Record<string, string | undefined>> {
+  return Object.fromEntries(
+    Object.entries(options).filter(
+      (entry): entry is [string, string] => flagNames.has(entry[0]) && typeof entry[1] === 'string',
+    ),
+  );
+}

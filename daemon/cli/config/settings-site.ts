@@ -17,7 +17,8 @@ import { loadChecked } from '../../app/load-checked.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { ConfigFile } from '../../config/live/file.ts';
 import type { ConfigAccess } from '../../config/live/types.ts';
-import { configFileOf, isFileNamed } from '../../config/load.ts';
+import { isFileNamed } from '../../config/input.ts';
+import { configFileOf } from '../../config/load.ts';
 import { becomeDaemonUser } from '../../config/service-user.ts';
 import { withoutSettings } from '../../move/second-settings.ts';
 import { connectedSite } from '../actions/run-action.ts';
@@ -36,7 +37,8 @@ export async function settingsSite(
   const isOfNode = Boolean(environment.SYNCER_NODE) && existsSync(configFileOf(input) ?? '');
   const isNamed = isFileNamed(input) || input.flags.node !== undefined || isOfNode;
   for (const at of placesOf(session, options, isNamed)) {
-    const { state } = (await daemonOf(at, input, isNamed)) ?? {};
+    const { state } =
+      (await daemonOf(at, input, isNamed ? () => configFileOf(input) : undefined)) ?? {};
     if (state === undefined) continue;
     const site = await connectedSite(at);
     if (at.isElsewhere) return { site, isRunning: true };

@@ -26,6 +26,7 @@ export interface ChangeRequest extends ApplyOptions {
   readonly edits: readonly ConfigEdit[];
   /** The text that a rollback restores. */
   readonly previous?: string;
+  readonly withNotices?: boolean | undefined;
 }
 
 export type PlannedChange = NonNullable<ReturnType<typeof planChange>['change']>;
@@ -82,6 +83,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     return {
       problems: [...locked, ...problems],
       restartKeys: restartKeysOf(input.atStart, after),
+      ...(request.withNotices === true && { notices: after.notices }),
       ...(isTrialShown(triedKeysFrom(text)) && { trialSeconds }),
       losses: mayRemove ? (input.losses?.(rules.configAfter(ruleChange)) ?? []) : [],
     };

@@ -2,7 +2,7 @@
 
 import type { ErrorCode } from '../../../proto/errors.ts';
 import type { MessageKey, MessageParameters } from '../../../proto/text/translate.ts';
-import type { ConfigProblem } from '../problems.ts';
+import type { ConfigProblem, Message } from '../problems.ts';
 import type { ConfirmationReason } from '../../store/data-dir/rules-schema.ts';
 import type { Config } from '../schema.ts';
 import type { Person } from '../../model/person.ts';
@@ -19,6 +19,8 @@ interface ConfigValue {
   readonly effective?: string | undefined;
   /** `default`, `file …`, `environment …` or `flag …`. */
   readonly source: string;
+  /** With the source `derived`: what the value follows. */
+  readonly derivedFrom?: string | undefined;
   /** Whether a flag or the environment sets it, so that the control API cannot change it. */
   readonly locked: boolean;
   /** Whether it takes effect without a restart. */
@@ -74,6 +76,8 @@ export interface ConfigValidation {
   readonly losses?: readonly RuleLoss[];
   /** What would change, if that was asked for. */
   readonly values?: readonly ValueChange[];
+  /** What is odd about the file, if that was asked for. */
+  readonly notices?: readonly Message[];
   /** Set if the change is on trial: how long the site has to come back. */
   readonly trialSeconds?: number | undefined;
 }
@@ -168,6 +172,7 @@ export interface ApplyOptions {
 
 export interface ValidateOptions extends ApplyOptions {
   readonly withValues?: boolean | undefined;
+  readonly withNotices?: boolean | undefined;
   /** Judges that rollback in place of the edits. */
   readonly backTo?: RollBackTo | undefined;
 }

@@ -72,6 +72,7 @@ export class ConfigViewer {
           !isUnread(key) && { value: rules.values[key] ?? defaultRuleValues[key], source: 'site' }),
         locked: file.path === '' || isLocked(source),
         live: isLive(key),
+        ...(source.kind === 'derived' && { derivedFrom: source.from }),
         ...(effective === undefined ? {} : { effective }),
         ...(about === undefined ? {} : { about: textsOf(about) }),
       })),

@@ -71,13 +71,14 @@ export function daemonHandlers(
     validateConfig: serve.unary(async (request, _signal, by) => {
       const { changes, withValues, withChecks } = request;
       const [edits, backTo] = [editsOf(changes), rollBackTo(request)];
+      const isPlan = withChecks === true || withValues === true;
       await config.prepare(edits);
       const verdict = config.validate(edits, {
         withValues,
+        withNotices: edits.length === 0 && !isPlan,
         backTo,
         requester: requesterOf(by, edits),
       });
-      const isPlan = withChecks === true || withValues === true;
       const taken = isPlan ? await takenRegistry(backend, edits, requesterOf(by, edits)) : [];
       if (taken.length > 0) return viewValidation({ ...verdict, problems: taken });
       const isTried = withChecks === true && verdict.problems.length === 0;

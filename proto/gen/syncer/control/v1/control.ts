@@ -1670,6 +1670,10 @@ export interface ConfigEntry {
   effective?:
     | string
     | undefined;
+  /** With the source `derived`: what the value follows. */
+  derivedFrom?:
+    | string
+    | undefined;
   /** Absent: an option of an external driver. */
   field:
     | ConfigField
@@ -1733,7 +1737,16 @@ export interface ValidateConfigResponse {
     | TrialPlan
     | undefined;
   /** With `with_checks`, for a change that is not on trial. */
-  own?: AddressChecks | undefined;
+  own?:
+    | AddressChecks
+    | undefined;
+  /** Only for a request with nothing in it, which checks the file as it is. */
+  notices?: ConfigNotices | undefined;
+}
+
+/** What is odd about a configuration, but no error. */
+export interface ConfigNotices {
+  texts: Text[];
 }
 
 export interface RuleLoss {
@@ -16407,6 +16420,7 @@ function createBaseConfigEntry(): ConfigEntry {
     live: false,
     about: {},
     effective: undefined,
+    derivedFrom: undefined,
     field: undefined,
     localOnly: undefined,
   };
@@ -16434,6 +16448,9 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
     });
     if (message.effective !== undefined) {
       writer.uint32(58).string(message.effective);
+    }
+    if (message.derivedFrom !== undefined) {
+      writer.uint32(66).string(message.derivedFrom);
     }
     if (message.field !== undefined) {
       ConfigField.encode(message.field, writer.uint32(642).fork()).join();
@@ -16516,6 +16533,14 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
             message.effective = reader.string();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.derivedFrom = reader.string();
+            continue;
+          }
           case 80: {
             if (tag !== 642) {
               break;
@@ -16564,6 +16589,7 @@ export const ConfigEntry: MessageFns<ConfigEntry> = {
       {},
     );
     message.effective = object.effective ?? undefined;
+    message.derivedFrom = object.derivedFrom ?? undefined;
     message.field = (object.field !== undefined && object.field !== null)
       ? ConfigField.fromPartial(object.field)
       : undefined;
@@ -17001,7 +17027,15 @@ export const ValidateConfigRequest: MessageFns<ValidateConfigRequest> = {
 };
 
 function createBaseValidateConfigResponse(): ValidateConfigResponse {
-  return { problems: [], restartKeys: [], losses: [], values: [], trial: undefined, own: undefined };
+  return {
+    problems: [],
+    restartKeys: [],
+    losses: [],
+    values: [],
+    trial: undefined,
+    own: undefined,
+    notices: undefined,
+  };
 }
 
 export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
@@ -17023,6 +17057,9 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
     }
     if (message.own !== undefined) {
       AddressChecks.encode(message.own, writer.uint32(50).fork()).join();
+    }
+    if (message.notices !== undefined) {
+      ConfigNotices.encode(message.notices, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -17088,6 +17125,14 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
             message.own = AddressChecks.decode(reader, reader.uint32());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.notices = ConfigNotices.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17113,6 +17158,64 @@ export const ValidateConfigResponse: MessageFns<ValidateConfigResponse> = {
       ? TrialPlan.fromPartial(object.trial)
       : undefined;
     message.own = (object.own !== undefined && object.own !== null) ? AddressChecks.fromPartial(object.own) : undefined;
+    message.notices = (object.notices !== undefined && object.notices !== null)
+      ? ConfigNotices.fromPartial(object.notices)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseConfigNotices(): ConfigNotices {
+  return { texts: [] };
+}
+
+export const ConfigNotices: MessageFns<ConfigNotices> = {
+  encode(message: ConfigNotices, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.texts) {
+      Text.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConfigNotices {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConfigNotices();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.texts.push(Text.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ConfigNotices>): ConfigNotices {
+    return ConfigNotices.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConfigNotices>): ConfigNotices {
+    const message = createBaseConfigNotices();
+    message.texts = object.texts?.map((e) => Text.fromPartial(e)) || [];
     return message;
   },
 };
