@@ -115,7 +115,9 @@ describe('a quick start', () => {
     );
     const { packages, files, usersOf } = await loadedBy([
       ...start,
-      ...['quick-start', 'fleet/managers', ...others].map((name) => `daemon/cli/${name}.ts`),
+      ...['quick-start', 'fleet/managers', 'config/follow-upgrade', ...others].map(
+        (name) => `daemon/cli/${name}.ts`,
+      ),
     ]);
     expect(packages).toEqual([
       '@bufbuild/protobuf/wire',

@@ -17,7 +17,12 @@ import type { Environment } from '../../proto/service/paths.ts';
 import { enabledLink } from '../../proto/service/systemd.ts';
 import { replaceFile } from '../../proto/system/replace-file.ts';
 import { dataPath } from '../store/data-dir/table.ts';
-import { packageVariable, ProgramFolder, programsVariable } from './program-folder.ts';
+import {
+  packageVariable,
+  ProgramFolder,
+  programsVariable,
+  runningProgram,
+} from './program-folder.ts';
 
 /** Set for a daemon that a command has left in the background. */
 export const backgroundVariable = 'SYNCER_IN_BACKGROUND';
@@ -25,11 +30,6 @@ export const backgroundVariable = 'SYNCER_IN_BACKGROUND';
 /** Outside of all that the service's user can write, and of all that a backup has. */
 export function keysFile({ UPGRADE_KEYS }: Environment): string {
   return UPGRADE_KEYS ?? '/etc/syncer-upgrade-keys';
-}
-
-/** The folder that has `daemon` and `node`. */
-export function runningProgram(): string {
-  return path.dirname(path.dirname(process.argv[1] ?? ''));
 }
 
 /** Returns `undefined` unless the starter runs this daemon. The second daemon of a move inherits its variables. */

@@ -80,3 +80,8 @@ export function execProgram(program: string, args: readonly string[]): never {
   const [node, entry] = commandOf(program);
   return (process as Required<NodeJS.Process>).execve(node, [node, entry, ...args], process.env);
 }
+
+/** The folder that has `daemon` and `node`. */
+export function runningProgram(): string {
+  return path.dirname(path.dirname(process.argv[1] ?? ''));
+}

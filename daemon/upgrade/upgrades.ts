@@ -32,15 +32,14 @@ import {
 } from './former.ts';
 import { compareWith, partsOfProgram, type Examined } from './health.ts';
 import { Inbox, removeOthers, requireSpace, unwritable, type Expected } from './inbox.ts';
-import {
-  keysFile,
-  pinnedKeys,
-  programFolderOf,
-  runningProgram,
-  unsupported,
-} from './installation.ts';
+import { keysFile, pinnedKeys, programFolderOf, unsupported } from './installation.ts';
 import { Orders } from './orders.ts';
-import { packageVariable, type Heartbeat, type ProgramFolder } from './program-folder.ts';
+import {
+  runningProgram,
+  packageVariable,
+  type Heartbeat,
+  type ProgramFolder,
+} from './program-folder.ts';
 import { forgetUndone, readSwitch, readUndone, requestTrial } from './records.ts';
 import { verifyManifest, type Keys, type Verified } from './verify.ts';
 

@@ -5,8 +5,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { servicePaths } from '../../../proto/service/paths.ts';
 import { dataPath } from '../../store/data-dir/table.ts';
-import { runningProgram } from '../../upgrade/installation.ts';
-import { execProgram, ProgramFolder } from '../../upgrade/program-folder.ts';
+import { execProgram, ProgramFolder, runningProgram } from '../../upgrade/program-folder.ts';
 
 /** Does not return if this process is the service's user, and that has a newer version than this package. */
 export function followUpgrade(args: readonly string[]): void {

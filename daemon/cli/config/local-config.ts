@@ -29,9 +29,9 @@ export async function checkConfig(session: Session, given: OptionValues): Promis
   const { daemon, options } = running;
   // The file of a daemon elsewhere is out of reach.
   const loaded = daemon && session.isElsewhere ? undefined : loadFrom(options, session.io);
-  const { problems, notices } = daemon
-    ? await checkedBy(session, daemon.client)
-    : { problems: loaded?.problems ?? [], notices: textsOf(session, loaded?.notices ?? []) };
+  const checked = daemon && (await checkedBy(session, daemon.client));
+  const problems = checked?.problems ?? loaded?.problems ?? [];
+  const notices = loaded ? textsOf(session, loaded.notices) : (checked?.notices ?? []);
   const code = problems.length === 0 ? exitCodes.ok : exitCodes.config;
   // First, because `idleRules` closes the connection.
   const ofSite = daemon ? await rulesNotes(session, daemon.client) : [];
