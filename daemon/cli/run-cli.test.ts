@@ -173,9 +173,9 @@ it('counts from the daemon’s clock if it is on another machine', async () => {
 it('follows redirects, but takes the token to no other origin', async () => {
   const seen: string[] = [];
   const serve = async (next: Record<string, readonly [number, string]>): Promise<string> => {
-    const page = createServer(async (request, response) => {
+    const page = createServer((request, response) => {
       const [, folder = '', ...rest] = (request.url ?? '').split('/');
-      const hasBody = (await buffer(request)).length > 0;
+      const hasBody = Number(request.headers['content-length']) > 0;
       seen.push(`${request.method} ${folder} ${hasBody} ${request.headers.authorization}`);
       const [status, to] = next[folder] ?? [404, ''];
       response.writeHead(status, { location: [to, ...rest].join('/') }).end();

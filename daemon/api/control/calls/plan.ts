@@ -97,7 +97,8 @@ export async function planCalls(
     (change.services.length > 0 || skipped.length === wanted.length ? skipped[0] : undefined);
   if (obstacle !== undefined) throw refused('rules', site, titleOf(obstacle));
 
-  const granted = new Set(wanted).difference(new Set(skipped));
+  const granted = new Set(wanted);
+  for (const each of skipped) granted.delete(each);
   const affected = await those(
     crossing,
     (each) => granted.has(each) || isCalled(before, each) !== isCalled(after, each),
