@@ -1,6 +1,7 @@
 // What a change of the configuration would do. Nothing is written here: write.ts commits the plan.
 
 import { isManager } from '../../model/person.ts';
+import { withLastResults } from '../../support/memoised.ts';
 import type { LoadedConfig } from '../load.ts';
 import { sourceName } from '../problems.ts';
 import { defaultRuleValues, ruleKeys, type RuleConfig } from '../rule-values.ts';
@@ -61,10 +62,11 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     ? rules.editedKeys(settings)
     : ruleKeys.filter((key) => edits.some((edit) => `${key}.`.startsWith(`${edit.key}.`)));
   const ruleChange = rules.changeOf(settings, editedKeys);
+  const load = withLastResults(1, (other: string | undefined) => file.load(other));
   const triedKeysFrom = (former: string | undefined): readonly string[] =>
     requester === undefined || former === candidate
       ? []
-      : changedKeys(file.load(former), after).filter((key) => !isLive(key));
+      : changedKeys(load(former), after).filter((key) => !isLive(key));
   const isLocal = !isManager(requester?.by);
   // A person at the machine is only told of a trial that asks for more than a start.
   const isTrialShown = (keys: readonly string[]): boolean =>
@@ -103,5 +105,5 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
     isEdited || (edits.length > 0 && inForce.length > 0) ? file.edited(text, inForce) : undefined;
   const triedKeys = former === undefined ? [] : triedKeysFrom(former);
   const change = { candidate, former, isEdited, after, requestedKeys, triedKeys, ruleChange };
-  return { verdict, change };
+  return { verdict, change: { ...change, loadBefore: () => load(text) } };
 }

@@ -53,14 +53,14 @@ export class ConfigWriter {
   }
 
   validate(edits: readonly ConfigEdit[], how: ValidateOptions = {}): ConfigValidation {
-    const { file, rules } = this.#parts;
+    const { rules } = this.#parts;
     const request = how.backTo
       ? this.#rollBackRequest(how.backTo, how.requester)
       : { ...how, edits };
     const { verdict, change } = planChange(this.#planInput(), request);
     if (how.withValues !== true || change === undefined) return verdict;
     const after = { ...rules.values, ...change.ruleChange.values };
-    const before = snapshotOf(file.load(file.read()));
+    const before = snapshotOf(change.loadBefore());
     const own = settingChanges(before, snapshotOf(change.after, before.salt));
     return { ...verdict, values: [...ruleChanges({ before: rules.values, after }), ...own] };
   }
