@@ -8,14 +8,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { RegistryCondition } from '../../daemon/registry/driver.ts';
-import { createDriver, type GivenSettings } from '../../daemon/registry/catalog/drivers.ts';
+import type { RegistryAccess } from '../../daemon/registry/access.ts';
+import type { RegistryCondition, RegistryDriver } from '../../daemon/registry/driver.ts';
+import { createDriver } from '../../daemon/registry/catalog/drivers.ts';
 import { systemClock } from '../../daemon/support/clock.ts';
 import { silentLogger } from '../../daemon/support/logger.ts';
 import { systemRandom } from '../../daemon/support/random.ts';
 import { startDaemon } from '../support/daemon.ts';
 import { poll } from '../support/poll.ts';
 import { askSyncer } from '../support/run-syncer.ts';
+
+type Credentials = NonNullable<RegistryAccess['credentials']>;
 
 const secret = 'Tr0ub4dor-and-three';
 const gossipKey = Buffer.from('sixteen byte key').toString('base64');
@@ -80,7 +83,7 @@ describe('a mistake does not repeat the secret', () => {
 });
 
 /** Starts a server whose error page repeats each request, as a proxy in debug mode does. */
-async function echoServer(): Promise<string> {
+async function echoServer(status = 500): Promise<string> {
   const server = createServer((request, response) => {
     void text(request).then((body) => {
       const { authorization = '', 'x-consul-token': token = '' } = request.headers;
@@ -88,7 +91,7 @@ async function echoServer(): Promise<string> {
       const sent = scheme === 'Basic' ? Buffer.from(value, 'base64').toString() : value;
       const said = `echo ${sent} ${String(token)} ${body.replaceAll(/\W?password\W+/g, ' ')}`;
       response
-        .writeHead(500)
+        .writeHead(status)
         .end(JSON.stringify({ message: said, errorMessage: said, detail: said }));
     });
   }).listen(0, '127.0.0.1');
@@ -97,11 +100,18 @@ async function echoServer(): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Returns the first condition of a driver that contains `word`. */
-async function conditionWith(word: string, kind: string, settings: GivenSettings): Promise<string> {
+/** Returns a driver whose servers all repeat its requests. */
+async function echoedDriver(kind: string, credentials: Credentials, statuses = [500]) {
+  const addresses = await Promise.all(statuses.map((status) => echoServer(status)));
+  const registry = { addresses, cluster: 'a', pollMinMs: 200, credentials };
   const environment = { clock: systemClock, random: systemRandom, logger: silentLogger };
-  const driver = createDriver(kind, settings, environment);
+  const driver = createDriver(kind, { registry }, environment);
   onTestFinished(() => driver.stop());
+  return driver;
+}
+
+/** Returns the first condition of a driver that contains `word`. */
+async function conditionWith(word: string, driver: RegistryDriver): Promise<string> {
   const conditions: RegistryCondition[] = [];
   driver.start({ changed: () => undefined, condition: (one) => conditions.push(one) }, undefined);
   return poll(
@@ -110,18 +120,44 @@ async function conditionWith(word: string, kind: string, settings: GivenSettings
   );
 }
 
-describe('the status does not repeat the login that', () => {
-  const account = { name: 'admin', password: secret };
+describe.each([secret, 'Tr0ub'])('the status does not repeat the login %s that', (password) => {
+  const account = { name: 'admin', password };
   it.each([
-    ['servicecenter', { token: secret }],
+    ['servicecenter', { token: password }],
     ['servicecenter', account],
     ['eureka', account],
     ['nacos', account],
-    ['consul', { token: secret }],
-    ['kubernetes', { token: secret }],
+    ['consul', { token: password }],
+    ['kubernetes', { token: password }],
   ])('%s quotes in an error: %j', async (kind, credentials) => {
-    const registry = { addresses: [await echoServer()], cluster: 'a', pollMinMs: 200, credentials };
-    expect(await conditionWith('echo', kind, { registry })).not.toContain(secret);
+    const driver = await echoedDriver(kind, credentials);
+    expect(await conditionWith('echo', driver)).not.toContain(password);
+  });
+});
+
+describe('a short password', () => {
+  const account = { name: 'admin', password: 'Tr0ub' };
+  const expectHidden = (result: unknown): void => {
+    expect(JSON.stringify(result)).toContain('echo admin:<redacted>');
+    expect(JSON.stringify(result)).not.toContain(account.password);
+  };
+
+  it('is in no failed call', async () => {
+    const driver = await echoedDriver('eureka', account);
+    const ref = { domain: 'default', project: 'default', serviceId: 'ORDERS', instanceId: 'one' };
+    expectHidden(await driver.removeInstance(ref, 'b', new AbortController().signal));
+  });
+
+  it('is in no list of bad servers', async () => {
+    const driver = await echoedDriver('eureka', account, [500, 404]);
+    expectHidden(await driver.builtIn?.checkServers?.());
+    await conditionWith('echo', driver);
+    expectHidden(driver.facts().badServers);
+  });
+
+  it('stays if it is also the account, because the gaps would give it away', async () => {
+    const driver = await echoedDriver('eureka', { name: 'admin', password: 'admin' });
+    expect(await conditionWith('echo', driver)).toContain('echo admin:admin');
   });
 });
 

@@ -2,7 +2,10 @@
 
 import { isSecretName } from '../../../proto/text/redact.ts';
 
-/** Shorter passwords, such as `nacos`, also occur in the words of an error that a driver has to recognise. */
+/**
+ * Shorter passwords also occur in the words of an error that a driver has to recognise. plugin/hidden-login.ts hides them
+ * after that.
+ */
 const minPasswordLength = 8;
 
 interface Request {

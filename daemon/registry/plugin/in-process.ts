@@ -12,6 +12,7 @@ import {
   type DriverDefinition,
   type OptionValues,
 } from './definition.ts';
+import { withHiddenLogin } from './hidden-login.ts';
 
 export type BuiltInDefinition = Omit<DriverDefinition, 'create'> &
   KindDescription & {
@@ -29,20 +30,22 @@ export function runInProcess(
     for (const [name, value] of Object.entries(readSettings(definition, given))) {
       (Object.hasOwn(definition.options, name) ? own : registry)[name] = value;
     }
+    const access = registry as unknown as RegistryAccess;
     const background = new BackgroundWrites();
     const driver = definition.create(own as OptionValues, {
       ...environment,
       background,
       logger: environment.logger.child({ part: kind }),
-      registry: registry as unknown as RegistryAccess,
+      registry: access,
       errorText: errorTextOf(definition),
     });
-    return Object.assign(driver, {
+    const complete = Object.assign(driver, {
       kind,
       background,
       renewBatchSize,
       normalise: driver.normalise ?? ((instance) => applyContentRules(instance, content)),
       losses: driver.losses ?? ((copy) => lossesByRules(copy, content)),
     } satisfies Partial<RegistryDriver>);
+    return withHiddenLogin(complete, access);
   };
 }

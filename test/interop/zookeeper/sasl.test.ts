@@ -135,7 +135,7 @@ describe.skipIf(skipped !== '')(`SASL at a ZooKeeper${skipped}`, { timeout: 180_
 
   it('says what is wrong with a login', async () => {
     const wrong = /refuses the SASL login of '\w+': the account or the password is wrong/;
-    expect(await refusalOf(driverAt('/site', { ...app, password: 'wrong' }))).toMatch(wrong);
+    expect(await refusalOf(driverAt('/site', { ...app, password: 'mistyped' }))).toMatch(wrong);
     expect(
       await refusalOf(driverAt('/site', { name: 'nobody', password: 'other' }, 'sasl')),
     ).toMatch(wrong);
@@ -147,7 +147,7 @@ describe.skipIf(skipped !== '')(`SASL at a ZooKeeper${skipped}`, { timeout: 180_
   it('uses sasl: ACLs at a server that does not demand SASL, and keeps others out', async () => {
     await restart([jaas, provider]);
     expect(await refusalOf(driverAt('/site', app))).toContain('authScheme to sasl');
-    expect(await refusalOf(driverAt('/site', { ...app, password: 'wrong' }, 'sasl'))).toContain(
+    expect(await refusalOf(driverAt('/site', { ...app, password: 'mistyped' }, 'sasl'))).toContain(
       'password is wrong',
     );
     const observed = driverAt('/site', app, 'sasl');
