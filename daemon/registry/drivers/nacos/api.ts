@@ -4,14 +4,19 @@ import type { Consumer } from '../../driver.ts';
 import { decodedCall } from '../../http/json.ts';
 import { badAnswer, type Result, type RegistryError } from '../../result.ts';
 import type { ReadDialect, PageQuery, ApiRequest, ServerState } from './read-dialects.ts';
-import { withChassisVersion } from './chassis-version.ts';
 import type { Call, NacosClient } from './client.ts';
 import { Dialects, type Generation } from './negotiation.ts';
 import type { NacosAddress, NacosSettings } from './options.ts';
 import { readServices } from './service-filter.ts';
-import { withOwnGroup } from './service-id.ts';
+import { withChassisVersion, withOwnGroup } from './service-id.ts';
 import { ServiceTypes } from './service-types.ts';
-import type { NacosInstance, Page, ServiceCount, ServiceLocation } from './wire.ts';
+import type {
+  NacosInstance,
+  Page,
+  ServiceCount,
+  ServiceLocation,
+  ServiceSettings,
+} from './wire.ts';
 import type { Occupant, Target, WriteDialect } from './write-dialects.ts';
 
 /** Options of a read. */
@@ -63,8 +68,8 @@ export interface NacosApi {
   hasOverlay(copy: NacosInstance, signal: AbortSignal): Promise<boolean>;
   /** Removes the metadata of an operator's overlay at this address. */
   clearOverlay(edited: NacosInstance, signal: AbortSignal): Promise<Result<void>>;
-  /** Returns whether somebody has given the service or its clusters settings, which its deletion would lose. */
-  isConfigured(location: ServiceLocation, signal: AbortSignal): Promise<Result<boolean>>;
+  /** Returns what somebody has set at the service or its clusters. Its deletion would lose that. */
+  settingsOf(location: ServiceLocation, options: ReadOptions): Promise<Result<ServiceSettings>>;
   /** Deletes an empty service, and with it its type. 1.x also deletes one that has instances. */
   deleteService(location: ServiceLocation, signal: AbortSignal): Promise<Result<void>>;
   /** Returns the interfaces that Dubbo has mapped to an application. This needs access to configurations. */
@@ -316,8 +321,8 @@ export function createApi(
     },
 
     // These use the dialect in use, because their 404 says nothing about the version of the server.
-    isConfigured: (location, signal) =>
-      send(dialects.reads.isConfigured(location, namespaceOf(location.project)), { signal }),
+    settingsOf: (location, options) =>
+      send(dialects.reads.settings(location, namespaceOf(location.project)), options),
     async deleteService(location, signal) {
       const request = dialects.reads.deleteService(location, namespaceOf(location.project));
       const deleted = await send(request, { signal });

@@ -6,7 +6,7 @@ import { Converter } from './conversion.ts';
 import { currentGeneration } from './negotiation.ts';
 import { identityFor } from './service-id.ts';
 import { copyOf, never, orders } from './site.fixture.ts';
-import { decodeIsConfigured, type NacosInstance } from './wire.ts';
+import { decodeSettings, type NacosInstance } from './wire.ts';
 
 const copy = encodeInstance(copyOf(1), identityFor(orders, ['default']), undefined);
 const cluster = { healthChecker: { type: 'TCP' }, metadata: {}, useInstancePortForCheck: true };
@@ -19,10 +19,10 @@ const untouched = {
 
 async function convert(settings: object, listed: readonly NacosInstance[] = [copy]) {
   const reregister = vi.fn(() => Promise.resolve(true));
-  const value = decodeIsConfigured({ ...untouched, ...settings });
+  const value = decodeSettings({ ...untouched, ...settings });
   const converter = new Converter({
     api: {
-      isConfigured: () => Promise.resolve({ ok: true, value }),
+      settingsOf: () => Promise.resolve({ ok: true, value }),
       deleteService: vi.fn(),
       generation: () => currentGeneration,
     },

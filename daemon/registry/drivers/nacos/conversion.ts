@@ -18,7 +18,7 @@ const retryMs = 3_600_000;
 const rememberMs = 600_000;
 
 export interface ConverterOptions {
-  readonly api: Pick<NacosApi, 'isConfigured' | 'deleteService' | 'generation'>;
+  readonly api: Pick<NacosApi, 'settingsOf' | 'deleteService' | 'generation'>;
   readonly registrar: Pick<Registrar, 'list' | 'reregister'>;
   readonly background: BuiltInEnvironment['background'];
   readonly clock: Clock;
@@ -56,12 +56,12 @@ export class Converter {
       this.#unconverted.set(key, { location, cause, untilMs });
     };
 
-    const configured = await api.isConfigured(location, renewal);
+    const configured = await api.settingsOf(location, { signal: renewal });
     if (!configured.ok) {
       if (configured.error.kind === 'refused') giveUp('refused');
       return;
     }
-    if (configured.value) {
+    if (Object.values(configured.value).includes(true)) {
       giveUp('configured');
       return;
     }

@@ -1,7 +1,7 @@
 // Converts the list of one service to entries for the informer.
 
 import type { Entry } from '../../assemble.ts';
-import { leaseSecondsOf } from '../../../model/service.ts';
+import { leaseSecondsOf, type StringMap } from '../../../model/service.ts';
 import { decodeInstance, isCopy, isServing, keyOf } from './codec.ts';
 import { isParkingAddress } from './endpoints.ts';
 import { contentKeys, hasStamp } from './metadata-keys.ts';
@@ -15,11 +15,20 @@ export interface Listing extends Address, Pick<NacosInstance, 'cluster' | 'ephem
   readonly hidden: boolean;
 }
 
-export function* entriesOf(instances: readonly NacosInstance[]): Generator<Entry<Listing>> {
+/** `ofNatives` are further properties for the instances of applications. */
+export function* entriesOf(
+  instances: readonly NacosInstance[],
+  ofNatives: StringMap = {},
+): Generator<Entry<Listing>> {
+  const hasMore = Object.keys(ofNatives).length > 0;
   for (const [key, from] of withoutDuplicates(withoutShadowed(instances))) {
     const { ip, port, cluster, ephemeral, metadata } = from;
-    const instance = decodeInstance(from);
+    const decoded = decodeInstance(from);
     const copied = isCopy(from);
+    const instance =
+      hasMore && !copied
+        ? { ...decoded, properties: { ...decoded.properties, ...ofNatives } }
+        : decoded;
     const serviceContent = carriedContent(from);
     yield {
       instance,

@@ -25,6 +25,7 @@ import { ServiceLists } from './service-lists.ts';
 import { createSink, type Found } from './sink.ts';
 import { NacosSource } from './source.ts';
 import { withoutToolCopies } from './tool-copies.ts';
+import { UncopiedSettings } from './uncopied-settings.ts';
 import { locationKey } from './wire.ts';
 import { WriteHistory } from './write-history.ts';
 
@@ -78,6 +79,11 @@ export function createDriver(
       const lists = new ServiceLists(ownApi, history, clock);
       const observations = new Observations({ api, clock, informer, consumerViewChanged });
       const { states, levels } = observations;
+      // As a probe of one server, so that its failure causes no failover, and holds no removal back.
+      const uncopied = new UncopiedSettings(
+        (location) => api.settingsOf(location, { address: address(), use: 'probe' }),
+        clock,
+      );
       const source: NacosSource = new NacosSource({
         api,
         ids,
@@ -86,6 +92,7 @@ export function createDriver(
         settings,
         clock,
         observations,
+        uncopied,
         history,
         lists,
         warnings: () =>

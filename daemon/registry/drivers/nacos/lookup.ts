@@ -7,12 +7,14 @@ import type { NacosApi } from './api.ts';
 import { keyOf } from './codec.ts';
 import { entriesOf, withoutShadowed, type Listing } from './entries.ts';
 import type { NacosAddress } from './options.ts';
+import type { UncopiedSettings } from './uncopied-settings.ts';
 import { locationKey, locationOf, type NacosInstance } from './wire.ts';
 import type { WriteHistory } from './write-history.ts';
 
 export interface LookupServers {
   readonly api: Pick<NacosApi, 'services'>;
   readonly history: Pick<WriteHistory, 'isRemoved'>;
+  readonly uncopied: Pick<UncopiedSettings, 'of'>;
   /** The servers that are not in use. */
   readonly others: readonly NacosAddress[];
   /** Whether several servers may answer at the address in use. */
@@ -47,7 +49,11 @@ export async function lookUp(
     else absent.push(member);
   }
   for (const [group, instances] of Map.groupBy(present, locationKey)) {
-    output.emit({ group, entries: entriesOf(instances), unlisted: true });
+    output.emit({
+      group,
+      entries: entriesOf(instances, servers.uncopied.of(group)),
+      unlisted: true,
+    });
   }
   return { absent, elsewhere };
 }

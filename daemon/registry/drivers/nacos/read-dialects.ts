@@ -9,13 +9,14 @@ import {
   decodeCounts,
   decodeData,
   decodeInstances,
-  decodeIsConfigured,
   decodeNamespaces,
+  decodeSettings,
   type NacosInstance,
   type Namespace,
   type Page,
   type ServiceCount,
   type ServiceLocation,
+  type ServiceSettings,
 } from './wire.ts';
 
 /**
@@ -75,8 +76,7 @@ export interface ReadDialect {
    * Removes this metadata from the operator's overlay at the address. The weight and `enabled` stay.
    */
   clearOverlay(edited: NacosInstance, namespace: string): ApiRequest<void>;
-  /** Returns whether a service has other settings than a registration gives it. */
-  isConfigured(location: ServiceLocation, namespace: string): ApiRequest<boolean>;
+  settings(location: ServiceLocation, namespace: string): ApiRequest<ServiceSettings>;
   /** Deletes a service. A server refuses that while it has instances. */
   deleteService(location: ServiceLocation, namespace: string): ApiRequest<void>;
   /** Lists Dubbo's mappings that may contain this application. */
@@ -150,9 +150,9 @@ export const readsV3: ReadDialect = {
     }),
     decode: (body) => void decodeData(body),
   }),
-  isConfigured: ({ group, name }, namespaceId) => ({
+  settings: ({ group, name }, namespaceId) => ({
     call: read('/v3/admin/ns/service', { namespaceId, groupName: group, serviceName: name }),
-    decode: (body) => decodeIsConfigured(decodeData(body)),
+    decode: (body) => decodeSettings(decodeData(body)),
   }),
   deleteService: ({ group, name }, namespaceId) => ({
     call: remove('/v3/admin/ns/service', { namespaceId, groupName: group, serviceName: name }),
@@ -241,9 +241,9 @@ export const readsV2: ReadDialect = {
     }),
     decode: () => undefined,
   }),
-  isConfigured: ({ group, name }, namespaceId) => ({
+  settings: ({ group, name }, namespaceId) => ({
     call: read('/v1/ns/service', { namespaceId, serviceName: `${group}@@${name}` }),
-    decode: decodeIsConfigured,
+    decode: decodeSettings,
   }),
   deleteService: ({ group, name }, namespaceId) => ({
     call: remove('/v1/ns/service', { namespaceId, serviceName: `${group}@@${name}` }),

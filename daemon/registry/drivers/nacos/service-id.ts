@@ -1,11 +1,12 @@
 // Ids of services. Nacos identifies a service by namespace, group and name, without a version. Ids
 // look like `orders`, or `orders:shop::1.2.3:production` (registry/codec/service-ids.ts).
 
+import { chassisVersionKey } from '../../../model/frameworks.ts';
 import type { ServiceKey, StringMap } from '../../../model/service.ts';
 import { dubboGroupKey, dubboServiceKey } from '../../codec/dubbo/metadata.ts';
 import { createServiceIds, defaultKey, type ServiceIds } from '../../codec/service-ids.ts';
-import { identityKeys } from './metadata-keys.ts';
-import type { ServiceLocation } from './wire.ts';
+import { hasStamp, identityKeys } from './metadata-keys.ts';
+import type { NacosInstance, ServiceLocation } from './wire.ts';
 
 /** A service, as its id describes it. */
 export interface Identity {
@@ -100,4 +101,12 @@ export function nameProblem(name: string): string | undefined {
   if (/[\s\u4e00-\u9fa5]/.test(name)) return 'white space and Chinese characters are refused';
   if (name.startsWith('@') || name.includes('@@')) return "a leading '@' and '@@' separate groups";
   return undefined;
+}
+
+/** java-chassis 3 has a key of its own for the version. Returns its instance with that where other frameworks have theirs. */
+export function withChassisVersion(instance: NacosInstance): NacosInstance {
+  const { metadata } = instance;
+  const version = metadata[chassisVersionKey];
+  if (version === undefined || hasStamp(metadata)) return instance;
+  return { ...instance, metadata: { version, ...metadata } };
 }

@@ -74,6 +74,11 @@ async function setUp() {
         tools: new ToolFilter({}),
         onFreed: () => undefined,
         observations: { listed: () => undefined, afterRead: () => undefined },
+        uncopied: {
+          listed: () => undefined,
+          of: () => undefined,
+          readNext: () => Promise.resolve(),
+        },
         history: { isRemoved: () => false },
         lists: { listed: () => undefined },
         withdrawInterruptions: () => undefined,

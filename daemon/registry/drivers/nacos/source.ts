@@ -34,6 +34,7 @@ import type { NacosIds } from './service-id.ts';
 import type { ServiceLists } from './service-lists.ts';
 import { Stalls } from './stalls.ts';
 import { freedCopies, toolEntryOf, toolIn, withoutToolCopies } from './tool-copies.ts';
+import type { UncopiedSettings } from './uncopied-settings.ts';
 import {
   locationKey,
   locationOf,
@@ -65,6 +66,7 @@ export interface SourceOptions {
   readonly settings: Pick<NacosSettings, 'addresses' | 'projects' | 'longestSilenceSeconds'>;
   readonly clock: Clock;
   readonly observations: Pick<Observations, 'listed' | 'afterRead'>;
+  readonly uncopied: Pick<UncopiedSettings, 'listed' | 'of' | 'readNext'>;
   readonly history: Pick<WriteHistory, 'isRemoved'>;
   readonly lists: Pick<ServiceLists, 'listed'>;
   warnings(): readonly Reason[];
@@ -152,6 +154,7 @@ export class NacosSource implements Source<Listing> {
     const servers = {
       api: withoutToolCopies(this.#options.api, this.#options.tools),
       history: this.#options.history,
+      uncopied: this.#options.uncopied,
       others: this.#others(),
       isBalanced: this.#isBalanced(),
     };
@@ -165,6 +168,7 @@ export class NacosSource implements Source<Listing> {
   /** Subscribes to the cached services. If there are too many, those with applications come first. */
   afterRead(read: Read, { servicesChanged }: { readonly servicesChanged: boolean }): void {
     this.#options.observations.afterRead();
+    void this.#options.uncopied.readNext();
     this.#subscriptions.followFailover();
     if (read.scope === 'all' && this.#servers.isComplete) this.stalls.afterCompleteRead();
     if (!servicesChanged && !this.#haveToolGroupsChanged) return;
@@ -344,7 +348,7 @@ export class NacosSource implements Source<Listing> {
     instances: readonly NacosInstance[],
     beganMs: number,
   ): void {
-    const { tools } = this.#options;
+    const { tools, uncopied } = this.#options;
     const hadToolCopies = tools.groups.has(group);
     const own: NacosInstance[] = [];
     const ofTools = new Map<NacosInstance, string>();
@@ -355,11 +359,12 @@ export class NacosSource implements Source<Listing> {
     }
     function* entries(): Generator<Entry<Listing>> {
       for (const [each, tool] of ofTools) yield toolEntryOf(each, tool);
-      yield* entriesOf(own);
+      yield* entriesOf(own, uncopied.of(group));
     }
     output.emit({ group, entries: entries(), complete: true });
     this.#options.observations.listed(group, own, [...ofTools.keys()]);
     this.#options.lists.listed(group, own, beganMs);
+    uncopied.listed(group, own);
     this.#haveToolGroupsChanged ||= hadToolCopies !== tools.groups.has(group);
     if (hadToolCopies) for (const copy of freedCopies(instances)) this.#options.onFreed(copy);
     this.#nativeAddresses.delete(group);

@@ -16,7 +16,13 @@ import type { NacosAddress } from './options.ts';
 import { currentGeneration } from './negotiation.ts';
 import type { PushEvents } from './push/subscriptions.ts';
 import type { Servers } from './servers.ts';
-import { locationKey, type Address, type NacosInstance, type ServiceLocation } from './wire.ts';
+import {
+  decodeSettings,
+  locationKey,
+  type Address,
+  type NacosInstance,
+  type ServiceLocation,
+} from './wire.ts';
 
 const listDelayMs = 500;
 const callMs = 2;
@@ -40,6 +46,7 @@ export function timedCluster(count: number, isDirect = true) {
   const registered = new Map<string, NacosInstance>();
   const lists = addresses.map(() => new Map<string, NacosInstance>());
   const keyOf = (target: Target): string => `${locationKey(target)}\n${target.ip}`;
+  const serviceSettings = new Map<string, object>();
   let calls: Record<string, number> = {};
   let failover: FailoverEvents | undefined;
   let push: PushEvents | undefined;
@@ -114,6 +121,8 @@ export function timedCluster(count: number, isDirect = true) {
         })),
       ),
     services,
+    settingsOf: ({ name }: ServiceLocation) =>
+      call('settings', () => decodeSettings({ protectThreshold: 0, ...serviceSettings.get(name) })),
     renew: (target: Target) => call('heartbeats', () => registered.get(keyOf(target))),
     claim: (copy: NacosInstance) =>
       call('writes', () => {
@@ -175,6 +184,8 @@ export function timedCluster(count: number, isDirect = true) {
     conditions,
     write,
     registered,
+    /** What an operator has set, by the name of the service. */
+    serviceSettings,
     /** Loses the pushes from now on. */
     unsubscribe: (except: readonly ServiceLocation[] = []) =>
       void (subscribed = new Set(except.map(locationKey))),

@@ -210,22 +210,28 @@ function count(json: Json, key: string): number {
   return value as number;
 }
 
-/** Returns whether a service has other settings than a registration gives it. 2.x has `clusters` for `clusterMap`. */
-export function decodeIsConfigured(data: unknown): boolean {
+/** Which settings of a service differ from those that a registration gives it. */
+export type ServiceSettings = Readonly<Record<'protectThreshold' | 'selector' | 'others', boolean>>;
+
+/** 2.x has `clusters` for `clusterMap`. */
+export function decodeSettings(data: unknown): ServiceSettings {
   const service = objectOf(data, 'service');
   const at = (from: unknown, key: string): unknown => objectOf(from ?? {}, 'setting')[key];
   const hasMetadata = (from: unknown): boolean =>
     Object.keys(at(from, 'metadata') ?? {}).length > 0;
   const clusters = Object.values(service.clusterMap ?? service.clusters ?? {});
-  return (
-    service.protectThreshold !== 0 ||
-    (at(service.selector, 'type') ?? 'none') !== 'none' ||
-    hasMetadata(service) ||
-    clusters.some(
-      (cluster) =>
-        hasMetadata(cluster) ||
-        (at(at(cluster, 'healthChecker'), 'type') ?? 'TCP') !== 'TCP' ||
-        at(cluster, 'useInstancePortForCheck') === false,
-    )
-  );
+  return {
+    protectThreshold: positive(service.protectThreshold) !== undefined,
+    selector: (at(service.selector, 'type') ?? 'none') !== 'none',
+    others:
+      // An answer of another form must not pass for a service that may be deleted.
+      typeof service.protectThreshold !== 'number' ||
+      hasMetadata(service) ||
+      clusters.some(
+        (cluster) =>
+          hasMetadata(cluster) ||
+          (at(at(cluster, 'healthChecker'), 'type') ?? 'TCP') !== 'TCP' ||
+          at(cluster, 'useInstancePortForCheck') === false,
+      ),
+  };
 }

@@ -38,9 +38,9 @@ const settings = {
 export const nacos: FieldCase = {
   kind: 'nacos',
   missing: nacosMissing,
-  named: {},
-  // No list has the first two, so they would take a request for each service. No lookup returns the third.
-  limits: ['service.protectThreshold', 'service.selector', 'service.metadata'],
+  named: { 'service.protectThreshold': 'protectThreshold', 'service.selector': 'selector' },
+  // No lookup returns it.
+  limits: ['service.metadata'],
   exempt: {
     'the lease of a copy is the syncer’s': [
       ...['instanceHeartBeatInterval', 'instanceHeartBeatTimeOut', 'ipDeleteTimeout'],
