@@ -37,6 +37,34 @@ it('follows its original and the rules, and callers have a copy all the time', a
   expect(engine().held()).toEqual([]);
 });
 
+it('leaves callers all copies if the plain port of each gets another scheme', async () => {
+  const { offer, registry, ids, clock, engine } = await site();
+  const withPlain = (scheme: string) =>
+    Array.from({ length: 20 }, (_, index) => ({
+      at: index + 1,
+      serviceId: 'pay',
+      endpoints: [
+        `${scheme}://10.0.0.${index + 1}:8080`,
+        `rest://10.0.0.${index + 1}:8443?sslEnabled=true`,
+      ],
+    }));
+  const listed = (index: number) =>
+    [...registry.services.values()].flatMap(({ instances }) =>
+      Array.from(instances.values(), ({ instance }) => instance.endpoints[index]),
+    );
+  await offer('eureka', withPlain('rest'));
+  let fewest = 20;
+  let timer = clock.after(1, function look() {
+    fewest = Math.min(fewest, new Set(listed(1)).size);
+    timer = clock.after(1, look);
+  });
+  await offer('eureka', withPlain('http'));
+  await clock.advanceAsync(2_000);
+  timer.cancel();
+  expect([fewest, ids().length, engine().held()]).toEqual([20, 20, []]);
+  expect(listed(0).filter((each) => each?.startsWith('http:'))).toHaveLength(20);
+});
+
 it('is kept across a restart, also by a copy that has had a rule from its start', async () => {
   const { offer, importRules, restart, ids, found } = await site();
   await importRules(toGateway);

@@ -60,7 +60,11 @@ const atServiceCenter: Destination = (copy, service, { name }) => {
   return {
     view: serviceCenterView(copy, service),
     isFound: fitService(service).name === name,
-    targets: endpoints.slice(0, 1).map(targetIn),
+    // No framework has a transport named `http`.
+    targets: endpoints
+      .filter((each) => !each.startsWith('http://'))
+      .slice(0, 1)
+      .map(targetIn),
     metadata: properties,
   };
 };

@@ -73,3 +73,12 @@ describe.each(kinds)('an application at %s', (from) => {
     fc.assert(property);
   });
 });
+
+it('an application with both ports at a Eureka is called with TLS, whichever `rest` endpoint a framework takes', () => {
+  const both: Application = { ...ordinary, others: [{ protocol: 'https', port: 8443 }] };
+  for (const to of kinds) expect(checkCopy(both, 'eureka', to), to).toEqual([]);
+  const { endpoints } = origins.eureka(both)!.instance;
+  expect(endpoints.filter((each) => each.startsWith('rest:'))).toEqual([
+    'rest://10.1.0.1:8443?sslEnabled=true',
+  ]);
+});

@@ -50,7 +50,7 @@ export function eurekaApplication(base: string, wish: NativeWish): Native {
       serviceId: version === undefined ? app : `${app}:::${version}`,
       instanceId,
       endpoints: [
-        `rest://${host}:${port}`,
+        `${isPlainOnly ? 'rest' : 'http'}://${host}:${port}`,
         ...(isPlainOnly ? [] : [`rest://${host}:${port + 1}?sslEnabled=true`]),
       ],
       hostName: host,

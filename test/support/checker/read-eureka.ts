@@ -45,14 +45,15 @@ export async function readEureka(url: string): Promise<RegistryContent> {
 }
 
 function instanceOf(raw: Json, metadata: Texts, serviceId: string): FoundInstance {
+  const isWritten = metadata['syncer-model'] !== undefined;
+  const plain = !isWritten && raw.securePort['@enabled'] === 'true' ? 'http' : 'rest';
   const ports = [
-    ...(raw.port['@enabled'] === 'true' ? [`rest://${raw.ipAddr}:${raw.port.$}`] : []),
+    ...(raw.port['@enabled'] === 'true' ? [`${plain}://${raw.ipAddr}:${raw.port.$}`] : []),
     ...(raw.securePort['@enabled'] === 'true'
       ? [`rest://${raw.ipAddr}:${raw.securePort.$}?sslEnabled=true`]
       : []),
   ];
   const endpoints = metadata['syncer-endpoints'];
-  const isWritten = metadata['syncer-model'] !== undefined;
   return {
     serviceId,
     instanceId: raw.instanceId,

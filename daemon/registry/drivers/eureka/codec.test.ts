@@ -114,7 +114,7 @@ describe('an ordinary application', () => {
     expect(decodeInstance(read)).toEqual({
       serviceId: 'ORDERS:::2.1.0',
       instanceId: 'host:orders:8080',
-      endpoints: ['rest://10.0.0.1:8080', 'rest://10.0.0.1:8443?sslEnabled=true'],
+      endpoints: ['http://10.0.0.1:8080', 'rest://10.0.0.1:8443?sslEnabled=true'],
       hostName: 'host',
       status: 'UP',
       properties: {

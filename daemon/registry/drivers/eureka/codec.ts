@@ -17,7 +17,14 @@ import {
 } from '../../codec/instance-fields.ts';
 import { markForNacosSync } from '../../codec/other-tools.ts';
 import { sameEndpoints } from '../../codec/endpoints.ts';
-import { endpointsOf, noAddress, addressOf, sameAddress, type Address } from './endpoints.ts';
+import {
+  endpointsOf,
+  nativeEndpointsOf,
+  noAddress,
+  addressOf,
+  sameAddress,
+  type Address,
+} from './endpoints.ts';
 import { contentKeys, identityKeys, modelVersion } from '../../codec/metadata-keys.ts';
 import type { InstanceRef } from '../../driver.ts';
 import { metadataToProperties, propertiesToMetadata } from './metadata-keys.ts';
@@ -58,7 +65,7 @@ export function decodeInstance(from: EurekaInstance, identity = identityIn(from)
   const { metadata } = from;
   const modelled = metadata[contentKeys.model] !== undefined;
   const properties = metadataToProperties(metadata);
-  const endpoints = endpointsOf(from);
+  const endpoints = modelled ? endpointsOf(from) : nativeEndpointsOf(from);
   const instance: Instance = {
     serviceId: serviceIdOf(identity),
     instanceId: from.id,

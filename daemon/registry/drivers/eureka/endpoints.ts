@@ -37,6 +37,16 @@ export function endpointsOf(address: Address): readonly string[] {
 }
 
 /**
+ * Returns the endpoints of an application. Among several with `rest`, Spring Cloud Huawei calls the first, go-chassis the last
+ * and Java Chassis each in turn. So a plain port beside a secure one has the scheme `http`, which they all pass over.
+ */
+export function nativeEndpointsOf(address: Address): readonly string[] {
+  const endpoints = endpointsOf(address);
+  const [plain = '', secure] = endpoints;
+  return secure === undefined ? endpoints : [plain.replace(/^rest/, 'http'), secure];
+}
+
+/**
  * Returns a property with the whole address if the endpoints do not contain all of it, so that a
  * copy gets the same address.
  */
@@ -58,7 +68,10 @@ export function addressOf(
   const match = /^(\S+) (-?\d{1,5}) (-?\d{1,5})$/.exec(properties[addressKey] ?? '');
   const [, ipAddr = '', port = '', securePort = ''] = match ?? [];
   const kept = { ipAddr, hostName, port: portIn(port), securePort: portIn(securePort) };
-  const isKept = match !== null && hostName !== '' && sameEndpoints(endpointsOf(kept), endpoints);
+  const isKept =
+    match !== null &&
+    hostName !== '' &&
+    [nativeEndpointsOf, endpointsOf].some((of) => sameEndpoints(of(kept), endpoints));
   if (!isKept) return addressAt(dialsOf(endpoints));
   // Any name is more likely to work than a loopback address.
   const isReplaced = hostOf(kept) !== hostName && !ownHost.test(ipAddr);
