@@ -14,7 +14,7 @@
   import { router } from '../lib/router.svelte.ts';
   import { serviceRoute } from '../service/service-route.ts';
   import Cell from './Cell.svelte';
-  import { cellAt } from './cells.ts';
+  import { cellAt, siteColumn } from './cells.ts';
   import FoundHere from './FoundHere.svelte';
   import {
     fixedColumns,
@@ -98,9 +98,8 @@
     if (event.altKey || event.metaKey) return;
     if (event.key === 'Enter' || event.key === ' ') {
       event.preventDefault();
-      const heading = focus.row < 0 ? headings[focus.column] : undefined;
-      if (heading === undefined) activate(focus);
-      else toggleSorting(heading.by);
+      if (focus.row >= 0) activate(focus);
+      else toggleSorting(headings[focus.column]?.by ?? siteColumn(siteAt(focus.column)));
       return;
     }
     const target = moved(focus, event, last);
@@ -118,7 +117,10 @@
     // Selecting a name to copy it must not open anything.
     if (cell === null || getSelection()?.isCollapsed === false) return;
     const row = Number(cell.parentElement?.dataset.index ?? -1);
-    activate({ row, column: Number(cell.ariaColIndex) - 1 });
+    const position = { row, column: Number(cell.ariaColIndex) - 1 };
+    // The name in a heading sorts, and the line below it opens the site.
+    if ((target as HTMLElement).closest('button') === null) activate(position);
+    else wanted = position;
   }
 </script>
 

@@ -1,13 +1,15 @@
-<!-- The name of a site above its column, with its problem or else the kind of its registry. -->
+<!-- The name of a site above its column, which sorts by it, with its problem or else the kind of its registry. -->
 <script lang="ts">
   import { renderText } from '../../proto/status/health.ts';
   import type { SiteState } from '../../proto/status/site-state.ts';
   import Name from '../components/Name.svelte';
   import Sign from '../components/Sign.svelte';
+  import SortButton from '../components/table/SortButton.svelte';
   import { clock } from '../lib/daemon-state.svelte.ts';
   import { formatBriefly } from '../lib/format.ts';
   import { registryLabel } from '../lib/labels.ts';
   import { language } from '../lib/language.svelte.ts';
+  import { siteColumn } from './cells.ts';
 
   interface Props {
     name: string;
@@ -18,7 +20,9 @@
   const { t } = language;
 </script>
 
-<b class="truncate" title={name}><Name text={name} /></b>
+{#snippet text()}<b class="truncate" title={name}><Name text={name} /></b>{/snippet}
+
+<span class="sort"><SortButton by={siteColumn(name)} {text} tabindex={-1} /></span>
 {#if isOwn}
   <span class="own medium">{t('ui.services.this-site')}</span>
 {:else if state?.tone === 'good'}
@@ -40,6 +44,10 @@
 {/if}
 
 <style>
+  .sort > :global(button) {
+    display: flex;
+    width: 100%;
+  }
   b {
     color: var(--text);
   }

@@ -82,6 +82,9 @@ export function sharingsOf(row: Pick<MatrixRow, 'cells'>, site: string, own: str
   return homes.length > maxImports ? [] : homes.flatMap((home) => between(home, own));
 }
 
+/** Returns the id of a site's column, for the order and the export. */
+export const siteColumn = (site: string): string => `site:${site}`;
+
 export function exportColumns(sites: readonly string[], t: Translate): ExportColumn<MatrixRow>[] {
   return [
     { id: 'service', title: t('ui.column.service'), value: (row) => row.name },
@@ -109,7 +112,7 @@ export function exportColumns(sites: readonly string[], t: Translate): ExportCol
     { id: 'kept', title: t('ui.state.kept'), value: (row) => row.kept },
     { id: 'homes', title: t('ui.services.homes'), value: (row) => row.homes },
     ...sites.map((site) => ({
-      id: `site:${site}`,
+      id: siteColumn(site),
       title: site,
       value: (row: MatrixRow) => cellText(cellAt(row, site), t),
     })),

@@ -76,6 +76,26 @@ it('is used with the keyboard alone, under fixed names, among 5,000 services and
   expect(complaints).toEqual([]);
 });
 
+it('sorts by the column of a site, also in the link and the export', async ({ open }) => {
+  const { page, complaints } = await open('loaded', 'services');
+  const heading = page.getByRole('columnheader', { name: /^shanghai/ });
+  await heading.getByRole('button').click();
+  await eventually(() => heading.getAttribute('aria-sort')).toBe('ascending');
+  await heading.press('Enter');
+  await page.reload();
+  await eventually(() => heading.getAttribute('aria-sort')).toBe('descending');
+  const rows = JSON.parse(await exported(page, 'JSON')) as readonly Record<string, string>[];
+  const counts = rows.map((row) => Number(/(\d+)\D*$/.exec(row['site:shanghai']!)?.[1] ?? 0));
+  expect(new Set(counts).size).toBeGreaterThan(2);
+  expect(counts).toEqual(counts.toSorted((a, b) => b - a));
+  expect(await rowAt(page, 0).getByRole('rowheader').innerText()).toContain(rows[0]!.service);
+  expect(await axeFindings(page)).toEqual([]);
+
+  await heading.locator('> :last-child').click();
+  await page.getByRole('heading', { level: 1, name: 'shanghai' }).waitFor();
+  expect(complaints).toEqual([]);
+});
+
 it('keeps the columns in the order of their names while a site is silent', async ({ open }) => {
   const { page } = await open('loaded', 'services');
   await page.setViewportSize({ width: 1_600, height: 800 });

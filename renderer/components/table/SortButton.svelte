@@ -1,10 +1,11 @@
 <!-- The content of a column's heading, which sorts the list by that column (sorting.ts). -->
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { sortingOf, toggleSorting } from './sorting.ts';
 
   interface Props {
     by: string;
-    text: string;
+    text: string | Snippet;
     /** Its key in the link, for a second list on a page. */
     list?: string;
     /** For a grid that moves the focus itself. */
@@ -25,7 +26,11 @@
 </script>
 
 <button type="button" {tabindex} onclick={() => toggleSorting(by, list)} {@attach markHeading}>
-  {text}{#if order !== null}<span aria-hidden="true">{order === 'ascending' ? '▴' : '▾'}</span>{/if}
+  {#if typeof text === 'string'}{text}{:else}{@render text()}{/if}{#if order !== null}<span
+      aria-hidden="true"
+    >
+      {order === 'ascending' ? '▴' : '▾'}
+    </span>{/if}
 </button>
 
 <style>

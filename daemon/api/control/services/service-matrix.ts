@@ -48,6 +48,7 @@ interface Overview extends Pick<ServiceMatrix, 'healths' | 'sites' | 'hasEnviron
 }
 
 const namesShown = 3;
+const siteColumn = 'site:';
 const attentionRanks = serviceHealths.indexOf('kept');
 /** Somebody who types a filter asks many times between two changes. Weak, because nobody may ask again. */
 let last: WeakRef<Overview> | undefined;
@@ -75,6 +76,9 @@ export function serviceMatrix(
       const homes = cells.homesOf(origins);
       return `${homes.length} ${homes.toSorted(compareStrings).join()}`;
     },
+    // Any name is accepted, so that a link still opens after its site is gone.
+    [sortBy.startsWith(siteColumn) ? sortBy : `${siteColumn}NAME`]: ({ origins, id }: Row) =>
+      sizeOf(cells.cellOf(sortBy.slice(siteColumn.length), origins, id)),
   };
 
   const { all, sites, healths, hasEnvironments, apps } = buildOverview(presence);
@@ -198,6 +202,12 @@ function worstFirst(left: Row, right: Row): number {
     compareStrings(left.key.name, right.key.name) ||
     compareStrings(left.id, right.id)
   );
+}
+
+/** Orders cells by their instances, then by how many are up. Cells without instances come first, each kind together. */
+function sizeOf({ kind, instances, up }: MatrixCell): number {
+  if (instances === 0) return ['unknown', 'none', 'left-out'].indexOf(kind) - 3;
+  return instances + up / (instances + 1);
 }
 
 function countHealths(rows: readonly Row[]): HealthCount[] {

@@ -33,7 +33,10 @@ export interface ServiceMatrixRequest {
   name?:
     | string
     | undefined;
-  /** `service`, `found` (instances that are up here) or `homes`. Absent: problems first, in `groups`. */
+  /**
+   * `service`, `found` (instances that are up here), `homes`, or `site:NAME` (the instances at that site).
+   * Absent: problems first, in `groups`.
+   */
   sortBy?: string | undefined;
   descending?:
     | boolean
