@@ -82,7 +82,8 @@
     dependOn(filterKey);
     untrack(() => {
       if (viewport !== undefined && top !== 0) viewport.scrollTop = 0;
-      wanted = { row: 0, column: 0 };
+      // A heading that has just sorted the matrix keeps the focus.
+      if (wanted.row >= 0) wanted = { row: 0, column: 0 };
     });
   });
 
