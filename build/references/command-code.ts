@@ -72,7 +72,7 @@ function reachedFrom(
     if (!ts.isCallExpression(node)) continue;
     const callee = node.expression;
     const isImported =
-      ts.isPropertyAccessExpression(callee) && callee.getText().startsWith('(await import(');
+      ts.isPropertyAccessExpression(callee) && callee.getText().startsWith('(await ');
     if (!ts.isIdentifier(callee) && !isImported) continue;
     for (const { declaration } of checker.getTypeAtLocation(callee).getCallSignatures()) {
       if (
