@@ -1,6 +1,6 @@
 // A service of which consumers here find no instance that is UP, although it has or had some.
 
-import { versionlessKey, withoutVersion, type ServiceKey } from './service.ts';
+import { versionlessKey, type ServiceKey } from './service.ts';
 import type { OriginCounts, Presence, ServicePresence } from './service-presence.ts';
 
 /** What one site had of a service shortly before its last instance went. */

@@ -124,7 +124,9 @@
       : daemonState.state === undefined
         ? t('ui.connection.never', { detail: failure?.text ?? '' })
         : t('ui.connection.lost', { time, detail: failure?.text ?? '' })}
-    remedy={failure?.remedy || t('ui.connection.retrying')}
+    remedy={failure === undefined || failure.remedy === ''
+      ? t('ui.connection.retrying')
+      : failure.remedy}
   />
 {:else if slowness.isSlow && connection.state !== 'lost'}
   <Notice

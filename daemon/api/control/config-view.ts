@@ -76,7 +76,7 @@ function viewEntry(entry: ConfigValue, field: ConfigField | undefined): ConfigEn
 }
 
 /** Splits the options of a built-in driver into one entry each. Those of external drivers are entries already. */
-export function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
+function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
   const kind = values.find(({ key }) => key === 'registry.kind')?.value;
   const whole = values.find(({ key }) => key === optionsKey);
   if (typeof whole?.value !== 'object' || whole.value === null) return [];

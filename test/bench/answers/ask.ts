@@ -103,7 +103,7 @@ export async function timePages(
   const show = async (address: string): Promise<void> => {
     const former = await page.locator('main h1').elementHandle();
     await page.evaluate(`location.hash = '#/${address}'`);
-    await former?.waitForElementState('hidden');
+    await former.waitForElementState('hidden');
     await waitForContent(page);
   };
   const pages: Record<string, Timing> = {};
