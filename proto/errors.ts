@@ -60,7 +60,7 @@ export function wrongArgument(
   expected: string | { readonly key: MessageKey },
   cause?: unknown,
 ): SyncerError {
-  const words =
+  const words: Record<string, string> =
     typeof expected === 'string'
       ? { expected }
       : { expected: english(expected.key), expects: JSON.stringify(expected) };
