@@ -339,7 +339,7 @@ export class ImporterSession {
       return true;
     }
     if (this.#heedsLists !== (sink.heedsAccessLists === true)) {
-      this.#end({ code: 'lost', reason: 'the registry here is another kind of server' });
+      this.#end({ code: 'lost', reason: 'the registry here has told whether it heeds access lists' });
       return true;
     }
     const refusedMs = this.#incoming.refusedMs ?? Infinity;

@@ -46,8 +46,11 @@ function isDecommissioned({ pool: { model }, condition: { subject } }: Case): bo
 
 const memberDaemons = ({ pool }: Case) => pool.daemons(pool.model.sites.filter(isMember));
 
-const subjectOf = (given: Case): Console | undefined =>
-  memberDaemons(given).find(({ registry }) => registry === given.condition.subject)?.syncer;
+/** The operator knows the site, also if it was renamed while it was out of reach. */
+function subjectOf(given: Case): Console | undefined {
+  const name = presentName(given.pool.model, given.condition.subject);
+  return memberDaemons(given).find(({ registry }) => registry === name)?.syncer;
+}
 
 const wasRenamed = ({ renamed }: Site): boolean => Object.keys(renamed).length > 0;
 
