@@ -63,10 +63,13 @@ export function describeCause(
   // The usual remedies are a manager's, and know nothing of the route from here.
   const isPlain = !managed.has(site) && !hasEffect && kind !== 'registry';
   const fitsBetter = isPlain || ofRoute.test(advice?.key ?? '');
+  const usual = textOf(`fleet.failure.${kind}.remedy`, values);
+  const mayHaveMoved = isLoss(cause) && conditions.some(reachesNoHub);
+  const general = mayHaveMoved ? textOf('fleet.or-moved', { remedy: usual }) : usual;
   const remedy =
     kind === 'handshake' || failed?.cause === 'handshake'
       ? textOf('health.route-remedy.handshake')
-      : ((fitsBetter ? advice : undefined) ?? textOf(`fleet.failure.${kind}.remedy`, values));
+      : ((fitsBetter ? advice : undefined) ?? general);
   const word = textOf('fleet.word', { kind });
   return {
     ...cause,
@@ -83,6 +86,10 @@ export function describeCause(
 }
 
 const ofRoute = /^health\.route-remedy\.(?:open|outside|workstation|no-relay|stalled)$/;
+
+/** Whether this daemon dials out and reaches nobody. It cannot tell a hub that is down from one at a new address. */
+const reachesNoHub = ({ code, remedy }: Condition): boolean =>
+  code === 'workstation-cut-off' || /route-remedy\.(?:cut-off|hub-left)$/.test(remedy?.key ?? '');
 
 /** Returns the condition that a site has for its registry, from its heartbeat. */
 function faultOf(peer: Peer | undefined): Coded | undefined {

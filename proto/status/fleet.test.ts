@@ -202,3 +202,14 @@ it('needs a person for a broken registry wherever it is seen, but not for a lost
   ];
   expect(passing.map(({ needsPerson }) => needsPerson)).toEqual([false, false, false]);
 });
+
+it('tells a workstation that reaches no site how to find a hub at a new address', () => {
+  const remedyWith = (...conditions: ReturnType<typeof conditionOf>[]): string => {
+    const state = State.fromPartial({ ...workstation, summary: { conditions } });
+    return say(failuresOf(fleetSites([away('a'), away('b')], state))[0]!.remedy);
+  };
+  expect(remedyWith(conditionOf('workstation-cut-off'))).toMatch(
+    /^The sites may be fine\. .* If a hub has a new address, run “syncer invite” there/,
+  );
+  expect(remedyWith()).not.toContain('new address');
+});
