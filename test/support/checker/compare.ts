@@ -74,7 +74,8 @@ function copiesByOrigin(site: Site, findings: Finding[]): Map<string, FoundInsta
   const copies = new Map<string, FoundInstance>();
   for (const instance of site.content.instances) {
     const siteName = instance.properties[`${stampPrefix}origin-cluster`];
-    if (siteName === undefined) continue;
+    // The canary is no copy. It appears once a test has run for some minutes.
+    if (siteName === undefined || `${stampPrefix}canary` in instance.properties) continue;
     const id = [
       siteName,
       instance.properties[`${stampPrefix}origin-service`],
