@@ -56,13 +56,14 @@ const wasRenamed = ({ renamed }: Site): boolean => Object.keys(renamed).length >
 
 /**
  * A restored backup may have an address from before the last recovery. Two sites that were both renamed while apart take each
- * other for strangers.
+ * other for strangers. A new RPC port stays if the manager has found another way to the hub.
  */
 const movedHub = (given: Case): Console | undefined =>
   memberDaemons(given).find(
     ({ site, machine }) =>
       site.recent.newAddress === true ||
       (machine.hasMoved && given.site.wasRestored) ||
+      (!isEdge(site) && machine.wrongKeys.has('rpc.bind')) ||
       (!isEdge(site) && site !== given.site && wasRenamed(site) && wasRenamed(given.site)),
   )?.syncer;
 
