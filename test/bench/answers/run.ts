@@ -36,7 +36,7 @@ const growthGoal = 11;
 /** The system counts processor time in steps of 10 ms. */
 const leastProcessorMs = 10;
 
-/** Runs the benchmark, or some of its shapes (`answers:large`). Takes about 35 minutes. */
+/** Runs the benchmark, or some of its shapes (`answers:large`). Takes about 20 minutes. */
 export async function runAnswersBench(context: BenchContext): Promise<object> {
   ensurePage();
   await using browser = await launchBrowser();
