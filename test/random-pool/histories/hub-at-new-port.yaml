@@ -5,6 +5,6 @@ sites:
   - { id: oslo }
   - { id: lima, network: nat }
 steps:
-  - { do: kill-daemon, at: lima }
+  - { do: stop, at: lima }
   - { do: start-move, at: oslo }
   - { do: wrong-reach, at: oslo, value: 'rpc.bind=0.0.0.0:31191' }
