@@ -7,7 +7,10 @@
  */
 export function compilePattern(pattern: string): (text: string) => readonly string[] | undefined {
   if (!/[*?]/.test(pattern)) return (text) => (text === pattern ? [] : undefined);
+  // Most texts do not match, and lack a piece.
+  const pieces = pattern.split(/[*?]+/).filter((piece) => piece !== '');
   return (text) => {
+    for (const piece of pieces) if (!text.includes(piece)) return undefined;
     const stars: { readonly from: number; to: number }[] = [];
     let textIndex = 0;
     let patternIndex = 0;

@@ -6,6 +6,8 @@ import type { Tagged } from './verdict.ts';
 
 /** Rules are found by a piece of this length of their pattern for the service or the app. */
 const pieceLength = 4;
+const bitsPerCharacter = 7;
+const pieceMask = 2 ** (pieceLength * bitsPerCharacter) - 1;
 /** Trying this many rules is faster than looking for them. */
 const fewRules = 32;
 
@@ -16,8 +18,8 @@ export function indexMatches(
   const all = [...matches.keys()];
   if (all.length <= fewRules) return () => all;
   const always: number[] = [];
-  const byPiece = new Map<string, number[]>();
-  const sharing = (piece: string): number => byPiece.get(piece)?.length ?? 0;
+  const byPiece = new Map<number, number[]>();
+  const sharing = (piece: number): number => byPiece.get(piece)?.length ?? 0;
   for (const [position, { service = '', app = '' }] of matches.entries()) {
     // Whatever fits a pattern contains each text between its wildcards.
     const pieces = piecesOf(`${service}*${app}`.split(/[*?]/));
@@ -36,11 +38,14 @@ export function indexMatches(
   };
 }
 
-function piecesOf(texts: readonly string[]): string[] {
-  const pieces: string[] = [];
+/** Returns a hash of each piece, which is cheaper than its text. Pieces that share one only add a rule to try. */
+function piecesOf(texts: readonly string[]): number[] {
+  const pieces: number[] = [];
   for (const text of texts) {
-    for (let end = pieceLength; end <= text.length; end++)
-      pieces.push(text.slice(end - pieceLength, end));
+    for (let at = 0, hash = 0; at < text.length; at++) {
+      hash = ((hash << bitsPerCharacter) ^ text.charCodeAt(at)) & pieceMask;
+      if (at >= pieceLength - 1) pieces.push(hash);
+    }
   }
   return pieces;
 }

@@ -243,7 +243,7 @@ it.each([
 });
 
 it('finds the first matching rule among many', () => {
-  const part = fc.constantFrom('order', 's-api', 'shop', '-', 'x');
+  const part = fc.constantFrom('order', 's-api', 'shop', '-', 'x', '订单服务');
   const name = fc.string({ unit: part, minLength: 1, maxLength: 3 });
   const pattern = fc.string({
     unit: fc.oneof(part, part, fc.constantFrom('*', '?')),

@@ -46,16 +46,15 @@ interface Judged {
 
 export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<RuleEffects> {
   const present = compileRules(inventory.rules);
-  const other = compileRules({ ...rules, moves: inventory.rules.moves });
+  const other =
+    rules === inventory.rules ? present : compileRules({ ...rules, moves: inventory.rules.moves });
   const own: Judged[] = [];
   const foreign: Judged[] = [];
   for (const subject of inventory.subjects) {
     yield;
     const { service, cluster } = subject;
-    const [before, after] = [
-      verdictOn(present, service, cluster),
-      verdictOn(other, service, cluster),
-    ];
+    const before = verdictOn(present, service, cluster);
+    const after = other === present ? before : verdictOn(other, service, cluster);
     const differs = contentOf(before) !== contentOf(after);
     (cluster === '' ? own : foreign).push({ subject, before, after, differs });
   }
@@ -68,12 +67,13 @@ export function* reviewRules(inventory: RuleInventory, rules: Rules): Steps<Rule
   const changedSites = new Set(changes.flatMap(({ sites }) => sites));
   const exportUses = yield* ruleUses(rules.export, own, inventory.subjects);
   const importUses = yield* ruleUses(rules.import, foreign, inventory.subjects);
+  const uses = { export: exportUses, import: importUses };
   return {
     changes,
     unchangedSites: inventory.sites.filter((site) => !changedSites.has(site)),
     exportUses,
     importUses,
-    warnings: yield* ruleWarnings(inventory, other, { export: exportUses, import: importUses }),
+    warnings: yield* ruleWarnings(inventory, other, uses, { export: own, import: foreign }),
     unknownSites: [...inventory.unknownSites],
     origins: { sites: originsOf(inventory, rules, isChange(here) ? changed : []) },
   };

@@ -9,25 +9,13 @@ import type {
 import { directions, type Direction } from '../../../proto/rules/rules-text.ts';
 import type { RuleInventory, RuleSubject } from '../../model/rule-inventory.ts';
 import type { Rule, Rules } from '../../model/rules.ts';
-import {
-  serviceKeyText,
-  versionlessKey,
-  withoutVersion,
-  type Service,
-} from '../../model/service.ts';
+import { serviceKeyText, versionlessKey, withoutVersion } from '../../model/service.ts';
 import { nearest } from '../../support/nearest.ts';
 import type { Steps } from '../../support/steps.ts';
 import { isWithin, offeredToOf } from '../rules/audience.ts';
 import { namesOf } from '../rules/dubbo-names.ts';
 import { compilePattern } from '../rules/patterns.ts';
-import {
-  choiceFor,
-  compileMatch,
-  partNames,
-  partOf,
-  verdictOn,
-  type CompiledRules,
-} from '../rules/rules.ts';
+import { choiceFor, compileMatch, partNames, partOf, type CompiledRules } from '../rules/rules.ts';
 import type { RuleVerdict } from '../rules/verdict.ts';
 
 /** Each warning searches all known names. Further unused rules still have their count of 0. */
@@ -35,10 +23,13 @@ const maxWarnings = 200;
 /** How many services a warning names. */
 const maxNamed = 3;
 
-/** Counts what each rule of a list decides about; `after` is the verdict of that list. */
+/** The subjects of one direction, each with the verdict of the rules under review. */
+type Judged = readonly { readonly subject: RuleSubject; readonly after: RuleVerdict }[];
+
+/** Counts what each rule of a list decides about. */
 export function* ruleUses(
   rules: readonly Rule[],
-  judged: readonly { readonly subject: RuleSubject; readonly after: RuleVerdict }[],
+  judged: Judged,
   subjects: readonly RuleSubject[],
 ): Steps<RuleUses> {
   const unused = () => ({
@@ -106,12 +97,13 @@ export function* ruleWarnings(
   inventory: RuleInventory,
   rules: CompiledRules,
   uses: Readonly<Record<Direction, RuleUses>>,
+  judged: Readonly<Record<Direction, Judged>>,
 ): Steps<RuleWarning[]> {
   const known = knownNames(inventory);
   const warnings: RuleWarning[] = [];
-  const offers = yield* offersByRule(rules, subjectsOf(inventory.subjects, 'export'));
+  const offers = offersByRule(rules, judged.export);
   for (const direction of directions) {
-    const subjects = subjectsOf(inventory.subjects, direction);
+    const decided = judged[direction].filter(({ after }) => after.position !== undefined);
     const knownOf = (field: string): readonly string[] =>
       known.find((each) => each.direction === direction && each.field === field)?.names ?? [];
     for (const [index, rule] of rules.source[direction].entries()) {
@@ -125,11 +117,11 @@ export function* ruleWarnings(
       ) =>
         patterns.flatMap((value) => {
           if (value === undefined) return [];
-          const fits = compilePattern(value);
-          if (names.some((name) => fits(name) !== undefined)) return [];
+          const [isPattern, fits] = [/[*?]/.test(value), compilePattern(value)];
+          if (isPattern ? names.some(fits) : names.includes(value)) return [];
           if (value === inventory.cluster && !partNames.some((part) => part === field))
             return [{ ...warning, kind: 'own', field, value }];
-          const suggestion = /[*?]/.test(value) ? '' : (nearest(value, names) ?? '');
+          const suggestion = isPattern ? '' : (nearest(value, names) ?? '');
           return [{ ...warning, kind: 'name', field, value, suggestion }];
         });
       for (const field of ['to', 'except'] as const) {
@@ -145,7 +137,7 @@ export function* ruleWarnings(
       const names = (['cluster', ...partNames] as const).flatMap((field) =>
         unknownIn(field, [rule.match[field]], knownOf(field)),
       );
-      const earlier = names.length > 0 ? undefined : earlierRule(rules, rule, index, subjects);
+      const earlier = names.length > 0 ? undefined : earlierRule(rule, index, decided);
       if (names.length > 0) warnings.push(...names);
       else
         warnings.push({ ...warning, kind: earlier === undefined ? 'idle' : 'shadowed', earlier });
@@ -155,19 +147,11 @@ export function* ruleWarnings(
 }
 
 /** Returns the services that each export rule offers, by its position. */
-function* offersByRule(
-  rules: CompiledRules,
-  subjects: readonly RuleSubject[],
-): Steps<ReadonlyMap<number, readonly Service[]>> {
-  const offers = new Map<number, Service[]>();
-  for (const { service } of subjects) {
-    yield;
-    const { position = -1 } = verdictOn(rules, service, '');
-    if (rules.source.export[position]?.action !== 'include') continue;
-    if (!offers.has(position)) offers.set(position, []);
-    offers.get(position)?.push(service);
-  }
-  return offers;
+function offersByRule({ source }: CompiledRules, own: Judged): ReadonlyMap<number, Judged> {
+  const offered = own.filter(
+    ({ after }) => source.export[after.position ?? -1]?.action === 'include',
+  );
+  return Map.groupBy(offered, ({ after }) => after.position ?? -1);
 }
 
 /** Returns the earlier rules that offer some of this rule's services to more sites, if only to those that join later. */
@@ -175,7 +159,7 @@ function widerRules(
   { source }: CompiledRules,
   rule: Rule,
   index: number,
-  offers: ReadonlyMap<number, readonly Service[]>,
+  offers: ReadonlyMap<number, Judged>,
 ): readonly Pick<RuleWarning, 'earlier' | 'value'>[] {
   const excludes = rule.action === 'exclude';
   const audience = excludes ? [] : offeredToOf(rule);
@@ -188,7 +172,9 @@ function widerRules(
     if ((excludes && other.except === undefined) || isWithin(offeredToOf(other), audience))
       return [];
     const names = [
-      ...new Set(services.flatMap((each) => (matches(each, '') ? each.name : []))),
+      ...new Set(
+        services.flatMap(({ subject: { service } }) => (matches(service, '') ? service.name : [])),
+      ),
     ].sort();
     const value = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ', …' : '');
     return names.length === 0 ? [] : { earlier, value };
@@ -196,19 +182,12 @@ function widerRules(
 }
 
 /** Returns the position of a rule that decides about a service before this one can. */
-function earlierRule(
-  rules: CompiledRules,
-  rule: Rule,
-  index: number,
-  subjects: readonly RuleSubject[],
-): number | undefined {
+function earlierRule(rule: Rule, index: number, decided: Judged): number | undefined {
   const matches = compileMatch(rule.match, rule.action);
-  for (const { service, cluster } of subjects) {
-    if (!matches(service, cluster)) continue;
-    const { position = index } = verdictOn(rules, service, cluster);
-    if (position < index) return position;
-  }
-  return undefined;
+  return decided.find(
+    ({ subject, after: { position = index } }) =>
+      position < index && matches(subject.service, subject.cluster),
+  )?.after.position;
 }
 
 /** Returns the rules that decide about nothing, as `rules.import[2]` with their names. */
