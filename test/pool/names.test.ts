@@ -146,7 +146,11 @@ it('a new key gets what is granted to its name only once it is accepted', async 
   await eventually(warningsAt(beijing), expect.arrayContaining(['peer-key-changed']));
   expect(await warningsAt(lab)()).not.toContain('peer-key-changed');
 
-  expect(await json(beijing, 'accept', 'shanghai')).toEqual({ peer: 'shanghai', accepted: true });
+  expect(await json(beijing, 'accept', 'shanghai')).toEqual({
+    peer: 'shanghai',
+    accepted: true,
+    addresses: [],
+  });
   await eventually(copiesAt(shanghai), ['common@beijing', 'secret@beijing']);
   expect(await warningsAt(beijing)()).not.toContain('peer-key-changed');
 }, 300_000);
