@@ -1,10 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { directoryWith } from '../directory/directory.fixture.ts';
 import type { GossipPool, PoolMember } from '../gossip/pool.ts';
 import { silentLogger } from '../../support/logger.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
-import { createMembership } from './membership.ts';
+import { createMembership, type MembershipOptions } from './membership.ts';
 import { writeTags, type SyncerTags } from '../directory/tags.ts';
 
 const keyProofs = {
@@ -56,7 +56,7 @@ it('publishes no sample of a registry that does not answer: its replicas would s
     own: tagsOf('a'),
     registrySample: () => sample,
     joinAddresses: [],
-    connector: { connect: () => undefined, disconnect: () => undefined },
+    connector: { connect: () => undefined, disconnect: () => undefined, streams: () => [] },
     followGoSites: () => undefined,
     claim,
     clock,
@@ -72,11 +72,10 @@ it('publishes no sample of a registry that does not answer: its replicas would s
   membership.stop();
 });
 
-it('stays connected to a site that gossip has not heard for a day, but not to one that left or was renamed', () => {
-  let members: readonly PoolMember[] = ['a', 'b', 'c', 'd'].map((name) => member(name, 'alive'));
-  const { directory, tell } = directoryWith({ node: 'a', members: () => members });
+/** Returns the arguments of each disconnection. */
+function startMembership(directory: MembershipOptions['directory'], withStream: string[] = []) {
   const pool = { onEvent: () => () => undefined } as Partial<GossipPool> as GossipPool;
-  const ended: string[] = [];
+  const ended: [site: string, left: boolean, awayForMs?: number | undefined][] = [];
   const membership = createMembership({
     askGossipAddress: async () => undefined,
     directory,
@@ -88,7 +87,8 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     joinAddresses: [],
     connector: {
       connect: () => undefined,
-      disconnect: (site) => ended.push(site),
+      disconnect: (...given) => ended.push(given),
+      streams: () => withStream.map((cluster) => ({ cluster, state: 'connected' })),
     },
     followGoSites: () => undefined,
     claim,
@@ -97,6 +97,14 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
     logger: silentLogger,
   });
   membership.start();
+  onTestFinished(() => membership.stop());
+  return ended;
+}
+
+it('stays connected to a site that gossip has not heard for a day, but not to one that left or was renamed', () => {
+  let members: readonly PoolMember[] = ['a', 'b', 'c', 'd'].map((name) => member(name, 'alive'));
+  const { directory, tell } = directoryWith({ node: 'a', members: () => members });
+  const ended = startMembership(directory);
   members = [
     member('a', 'alive'),
     member('b', 'failed'),
@@ -107,6 +115,19 @@ it('stays connected to a site that gossip has not heard for a day, but not to on
   const renamed = { ...member('d', 'alive'), tags: writeTags(tagsOf('new')) };
   members = [member('a', 'alive'), renamed];
   tell({ type: 'member-reaped', member: member('b', 'failed') });
-  expect(ended).toEqual(['c', 'd']);
-  membership.stop();
+  expect(ended.map(([site]) => site)).toEqual(['c', 'd']);
+});
+
+it('waits for the successor of a running machine, also if only its stream shows that it runs', () => {
+  const own = member('a', 'alive');
+  let members = [own, member('b', 'alive'), member('c', 'failed'), member('dead', 'failed')];
+  const { directory, tell } = directoryWith({ node: 'a', members: () => members });
+  directory.isDismissed = (site) => !members.some(({ name }) => name === site);
+  const ended = startMembership(directory, ['c']);
+  members = [own];
+  tell({ type: 'member-reaped', member: member('b', 'alive') });
+  expect(ended).toEqual([
+    ['b', true, 120_000],
+    ['c', true, 120_000],
+  ]);
 });

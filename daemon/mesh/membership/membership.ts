@@ -34,6 +34,7 @@ interface PeerConnector {
   }): void;
   /** `left` is true if the site has announced its departure. */
   disconnect(site: string, left: boolean, awayForMs?: number): void;
+  streams(): readonly { readonly cluster: string; readonly state: string }[];
 }
 
 export interface MembershipOptions {
@@ -120,6 +121,10 @@ export function createMembership(options: MembershipOptions): Membership {
     changed,
   });
 
+  /** Gossip may take a busy or firewalled syncer for failed, while its stream works. */
+  const hasStream = (site: string): boolean =>
+    connector.streams().some(({ cluster, state }) => cluster === site && state === 'connected');
+
   const refresh = (): void => {
     const members = listMembers();
     lastAddresses = new Map(members.map(({ name, address }) => [name, address]));
@@ -156,7 +161,7 @@ export function createMembership(options: MembershipOptions): Membership {
       if (present.has(site)) continue;
       const isReplaced =
         directory.admits(site) && syncers.every((name) => directory.isDismissed(site, name));
-      if (isReplaced && live.delete(site)) {
+      if (isReplaced && (live.delete(site) || hasStream(site))) {
         connected.delete(site);
         connector.disconnect(site, true, successorMs);
         continue;
