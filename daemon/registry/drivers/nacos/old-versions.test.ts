@@ -41,7 +41,9 @@ describe.for([
     await driver.renew([refOf(copy)], never);
     const types = cluster.consumed(0, 'orders').map(({ metadata }) => metadata['sy-type']);
     expect(types).toEqual([undefined, 'persistent']);
-    expect(cluster.calls.map(({ path }) => path)).not.toContain('/v1/ns/service');
+    const requests = cluster.calls.map(({ method, path }) => `${method} ${path}`);
+    expect(requests).toContain('DELETE /v1/ns/instance');
+    expect(requests).not.toContain('DELETE /v1/ns/service');
   });
 });
 
