@@ -63,13 +63,13 @@ export function describeCause(
   // The usual remedies are a manager's, and know nothing of the route from here.
   const isPlain = !managed.has(site) && !hasEffect && kind !== 'registry';
   const fitsBetter = isPlain || ofRoute.test(advice?.key ?? '');
-  const usual = textOf(`fleet.failure.${kind}.remedy`, values);
-  const mayHaveMoved = isLoss(cause) && conditions.some(reachesNoHub);
-  const general = mayHaveMoved ? textOf('fleet.or-moved', { remedy: usual }) : usual;
+  const orMoved = (remedy: Text): Text =>
+    isLoss(cause) && conditions.some(reachesNoHub) ? textOf('fleet.or-moved', { remedy }) : remedy;
   const remedy =
     kind === 'handshake' || failed?.cause === 'handshake'
       ? textOf('health.route-remedy.handshake')
-      : ((fitsBetter ? advice : undefined) ?? general);
+      : ((fitsBetter ? advice : undefined) ??
+        orMoved(textOf(`fleet.failure.${kind}.remedy`, values)));
   const word = textOf('fleet.word', { kind });
   return {
     ...cause,

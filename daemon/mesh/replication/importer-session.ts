@@ -339,7 +339,10 @@ export class ImporterSession {
       return true;
     }
     if (this.#heedsLists !== (sink.heedsAccessLists === true)) {
-      this.#end({ code: 'lost', reason: 'the registry here has told whether it heeds access lists' });
+      this.#end({
+        code: 'lost',
+        reason: 'the registry here has told whether it heeds access lists',
+      });
       return true;
     }
     const refusedMs = this.#incoming.refusedMs ?? Infinity;
