@@ -83,7 +83,7 @@ describe.skipIf(missing !== '')(`a Kubernetes site and a ServiceCenter site${mis
   /** Returns the addresses behind a Service, from the same source as kube-proxy and DNS. */
   const behind = async (name: string): Promise<readonly string[]> => {
     const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
-    const path = `/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=${selector}`;
+    const path = `/apis/discovery.k8s.io/v1/namespaces/imported/endpointslices?labelSelector=${selector}`;
     const { items } = (await server.call('GET', path)) as { readonly items: readonly Slice[] };
     return items.flatMap(({ endpoints }) =>
       (endpoints ?? []).flatMap(({ addresses }) => addresses),
@@ -131,13 +131,13 @@ describe.skipIf(missing !== '')(`a Kubernetes site and a ServiceCenter site${mis
       return found.length > 0 ? found : undefined;
     }, limitMs);
     expect(addresses).toEqual(['10.1.2.3']);
-    const made = await server.call('GET', '/api/v1/namespaces/default/services/orders');
+    const made = await server.call('GET', '/api/v1/namespaces/imported/services/orders');
     expect(made).toMatchObject({
       spec: { type: 'ClusterIP', ports: [{ name: 'http', port: 80 }] },
     });
     // Spring Cloud Kubernetes reads these.
     await poll(async () => {
-      const path = '/api/v1/namespaces/default/endpoints/orders';
+      const path = '/api/v1/namespaces/imported/endpoints/orders';
       return server.call('GET', path).catch(() => undefined);
     }, limitMs);
   });

@@ -45,6 +45,8 @@ async function startSyncers(kind: string, { sites }: Pair): Promise<string> {
       await daemon.stop();
     }, 120_000);
     daemons.push(daemon);
+    // A site whose registry needs a login, as every Kubernetes does, admits nobody by itself.
+    await askSyncer(daemon.dataDir, ['accept', '127.0.0.1']);
   }
   return daemons[1]!.dataDir;
 }
