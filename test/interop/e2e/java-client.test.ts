@@ -42,7 +42,7 @@ it(
 
     await here.applications.setStatus(provider, instanceId, 'OUTOFSERVICE');
     await poll(
-      async () => ((await find())[0]?.status === 'OUTOFSERVICE' ? true : undefined),
+      async () => ((await find())[0]?.status === 'DOWN' ? true : undefined),
       30_000,
     );
     await here.applications.remove(provider, instanceId);

@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { defaultAddress } from '../../../daemon/registry/drivers/kubernetes/find-context.ts';
 import { startDaemon, type TestDaemon } from '../../support/daemon.ts';
+import { askSyncer } from '../../support/run-syncer.ts';
 import type { ApiServer } from './api-server.ts';
 import type { ClusterClients } from './programs.ts';
 
@@ -64,10 +65,13 @@ export async function startSyncer(
   const file = join(folder, `${cluster}.yaml`);
   const registry = { kind: 'kubernetes', options: { kubeconfig, isolate: false, ...options } };
   await writeFile(file, JSON.stringify({ registry, reach: { try: ['off'] } }));
-  return startDaemon({
+  const daemon = await startDaemon({
     cluster,
     registries: [defaultAddress],
     flags: ['--config', file],
     ...(others.length > 0 && { join: others.map(({ gossip }) => gossip) }),
   });
+  // A Kubernetes site admits nobody by itself.
+  await askSyncer(daemon.dataDir, ['accept', '127.0.0.1']);
+  return daemon;
 }

@@ -106,6 +106,8 @@ describe.skipIf(skipped !== '')(
       );
       // Without this option, an upgrade leaves the Services of the earlier version as they are until their next change.
       await site.restartSyncer({ env: { SYNCER_REGISTRY_DEFAULTS: 'isolate: true' } });
+      // A site of 0.1.0 is paused after its upgrade, for a look at its rules.
+      await site.said('resume');
       for (const { name } of cases.filter((each) => each.name.startsWith('old'))) {
         const isTakenOver = async () =>
           JSON.stringify(await site.get('services', name)).includes('"manager":"kubectl"') ||

@@ -45,6 +45,8 @@ describe.skipIf(skipped !== '')(
       withdrawOldOwner = await provide('old-name');
       await answers('old-name-default', 'old-name');
       await site.restartSyncer();
+      // A site of 0.1.0 is paused after its upgrade, for a look at its rules.
+      await site.said('resume');
     }, startLimitMs);
     afterAll(async () => {
       for (const end of undo.reverse()) await end();
