@@ -41,10 +41,7 @@ it(
     expect(found[0]?.properties?.['syncer-origin-instance']).toBe(instanceId);
 
     await here.applications.setStatus(provider, instanceId, 'OUTOFSERVICE');
-    await poll(
-      async () => ((await find())[0]?.status === 'DOWN' ? true : undefined),
-      30_000,
-    );
+    await poll(async () => ((await find())[0]?.status === 'DOWN' ? true : undefined), 30_000);
     await here.applications.remove(provider, instanceId);
     await poll(async () => ((await find()).length === 0 ? true : undefined), 30_000);
   },
