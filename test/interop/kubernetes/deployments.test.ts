@@ -114,14 +114,14 @@ describe.skipIf(skipped !== '')(
           undefined;
         await poll(isTakenOver, patience.timeout, patience.interval);
       }
-      await site.restartSyncer();
+      await site.restartSyncer({ env: { SYNCER_REGISTRY_DEFAULTS: 'isolate: false' } });
       await provide(cases.map(({ name }) => name).filter((name) => name.startsWith('new')));
     }, startLimitMs);
     afterAll(async () => {
       for (const end of undo.reverse()) await end();
     }, 120_000);
 
-    it('is warned of with the default settings', async () => {
+    it('is warned of without isolate', async () => {
       expect(await site.said('doctor')).toMatch(/Helm .* REDIS_PORT .* registry\.options\.isolate/);
     });
 
