@@ -62,14 +62,13 @@ export function describeCause(
   const advice = conditions.find((one) => isAbout(one, cause))?.remedy;
   // The usual remedies are a manager's, and know nothing of the route from here.
   const isPlain = !managed.has(site) && !hasEffect && kind !== 'registry';
-  const fitsBetter = isPlain || ofRoute.test(advice?.key ?? '');
+  const fitting = isPlain || ofRoute.test(advice?.key ?? '') ? advice : undefined;
   const orMoved = (remedy: Text): Text =>
     isLoss(cause) && conditions.some(reachesNoHub) ? textOf('fleet.or-moved', { remedy }) : remedy;
   const remedy =
     kind === 'handshake' || failed?.cause === 'handshake'
       ? textOf('health.route-remedy.handshake')
-      : ((fitsBetter ? advice : undefined) ??
-        orMoved(textOf(`fleet.failure.${kind}.remedy`, values)));
+      : (fitting ?? orMoved(textOf(`fleet.failure.${kind}.remedy`, values)));
   const word = textOf('fleet.word', { kind });
   return {
     ...cause,
