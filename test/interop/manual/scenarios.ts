@@ -142,8 +142,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await register(guangzhou, 'stock');
     await beijing.until('syncer status', 'imported 3');
     await loseData(guangzhou);
-    await guangzhou.run('syncer stop-waiting');
-    await beijing.until(page.take('syncer held'), 'orders');
+    const held = page.take('syncer held');
+    // The command only gives up what is missing by then, and the status may doubt the registry before that is known.
+    const afterWait = async () => {
+      await guangzhou.run('syncer stop-waiting');
+      return beijing.run(held);
+    };
+    await expect.poll(afterWait, { timeout: 120_000, interval: 2_000 }).toMatch('orders');
     const list = await beijing.run(page.take('held list'));
     await beijing.run(page.take('--service orders'));
     const [, id = ''] = /(\S+) \S*payments/.exec(list) ?? [];
