@@ -18,8 +18,9 @@ export function runSyncer(
   dataDir: string,
   words: readonly string[],
   variables: Readonly<Record<string, string>> = {},
+  program = syncerProgram,
 ): Promise<SyncerRun> {
-  const argv = [syncerProgram, ...words, '--lang', 'en', '--data-dir', dataDir];
+  const argv = [program, ...words, '--lang', 'en', '--data-dir', dataDir];
   return new Promise((resolve) => {
     execFile(
       process.execPath,

@@ -1,19 +1,16 @@
 // A released program that is too old, in a pool with this one.
 
-import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import type { State } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { startApplications } from '../../support/application.ts';
-import { cleanEnvironment } from '../../support/clean-environment.ts';
 import { copiesIn } from '../../support/copies-in.ts';
 import { startDaemon, type DaemonOptions, type TestDaemon } from '../../support/daemon.ts';
 import { startRegistry } from '../../support/registry.ts';
 import { releasedMissing, releasedProgram, third } from '../../support/released-program.ts';
-import { syncerProgram } from '../../support/syncer-program.ts';
+import { runSyncer } from '../../support/run-syncer.ts';
 
 const patience = { timeout: 60_000, interval: 500 };
 
@@ -27,7 +24,7 @@ it('keeps the copies at both sites, says why at both, and goes on after the upgr
     const dataDir = await mkdtemp(join(tmpdir(), 'syncer-'));
     const service = await applications.service({ serviceName: cluster });
     let daemon: TestDaemon | undefined;
-    let program = syncerProgram;
+    let program: string | undefined;
     context.onTestFinished(async () => {
       await daemon?.stop();
       applications.stop();
@@ -37,20 +34,15 @@ it('keeps the copies at both sites, says why at both, and goes on after the upgr
     return {
       async restart(options: Partial<DaemonOptions>) {
         await daemon?.stop();
-        program = options.program ?? syncerProgram;
+        program = options.program;
         daemon = await startDaemon({ cluster, registries: [registry.url], dataDir, ...options });
         return daemon.gossip;
       },
       register: (host: string) =>
         applications.instance(service, { endpoints: [`rest://${host}:80`] }),
       copies: () => copiesIn(registry.url),
-      async ask(...words: string[]) {
-        const argv = [program, ...words, '--lang', 'en', '--data-dir', dataDir];
-        const { stdout } = await promisify(execFile)(process.execPath, argv, {
-          env: cleanEnvironment(),
-        });
-        return stdout.replaceAll(/\s+/g, ' ');
-      },
+      ask: async (...words: string[]) =>
+        (await runSyncer(dataDir, words, {}, program)).out.replaceAll(/\s+/g, ' '),
     };
   };
   const [north, south] = await Promise.all([createSite('north'), createSite('south')]);
