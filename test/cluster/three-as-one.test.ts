@@ -127,15 +127,16 @@ describe('a site of three', () => {
         far.log.filter(({ msg }) => msg.startsWith('snapshot of beijing')).length;
       const first = snapshots();
       expect(first).toBeGreaterThan(0);
-      const address = came(connected).at(-1)?.address;
-      const served = [...site.replicas.values()].find(({ rpc }) => rpc === address)!;
+      // Not by its address, which is no listening port if the replica pushes.
+      const serving = () => String(came(connected).at(-1)?.replica);
+      const served = site.replicas.get(serving())!;
       served.signal('SIGSTOP');
       try {
         await poll(() => came(connected).length > before || undefined, 60_000);
       } finally {
         served.signal('SIGCONT');
       }
-      expect(came(connected).at(-1)?.address).not.toBe(address);
+      expect(serving()).not.toBe(served.node);
       await goesOn(guide, 'after-the-move');
       expect(snapshots()).toBe(first);
     },
@@ -145,12 +146,13 @@ describe('a site of three', () => {
     const replicas = [...site.replicas];
     for (const [node] of replicas.slice(0, 2)) {
       await isWhole(site);
-      const { out } = await askSyncer(replicas[0]![1].dataDir, [
+      const { out, error } = await askSyncer(replicas[0]![1].dataDir, [
         'replicas',
         'transfer-leader',
         node,
         '--json',
       ]);
+      expect(error).toBe('');
       expect(JSON.parse(out)).toMatchObject({ to: node });
       // The other site reports to one replica, which cannot be both of these leaders.
       const copiesThere = async () =>

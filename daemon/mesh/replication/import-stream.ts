@@ -292,8 +292,11 @@ export class ImportStream {
     if (state !== this.#state) {
       this.#since = new Moment(this.#options.clock);
       const { sink, logger } = this.#options;
-      const about = { peer: sink.cluster, state, reason, via: this.#via, address: this.#address };
-      logger.info(about, `import from ${sink.cluster}: ${state}`);
+      const stream = { via: this.#via, address: this.#address, replica: this.#node };
+      logger.info(
+        { peer: sink.cluster, state, reason, ...stream },
+        `import from ${sink.cluster}: ${state}`,
+      );
     }
     this.#state = state;
     this.#reason = reason;
