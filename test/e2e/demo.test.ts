@@ -29,7 +29,7 @@ async function copyWithoutPage(folder: string): Promise<string> {
 it(
   'runs without a built page, and ends and removes its folders, although npm forwards a second signal for one Ctrl-C',
   { tags: 'posix' },
-  async ({ onTestFinished }) => {
+  async ({ task, onTestFinished }) => {
     const temporary = await mkdtemp(path.join(tmpdir(), 'demo-'));
     const demo = spawn(process.execPath, [await copyWithoutPage(temporary), 'demo'], {
       env: { ...cleanEnvironment(), TMPDIR: temporary },
@@ -42,7 +42,9 @@ it(
     const printed = { out: '', error: '' };
     demo.stdout.on('data', (text: Buffer) => (printed.out += String(text)));
     demo.stderr.on('data', (text: Buffer) => (printed.error += String(text)));
-    await poll(() => printed.out.includes('orders') || undefined, 120_000);
+    // Five syncers start in one process, which has a small share of a busy machine. Only the test's limit applies.
+    await poll(() => printed.out.includes('orders') || demo.exitCode || undefined, task.timeout);
+    expect(printed.error).toBe('');
     const demoFolders = async (): Promise<string[]> =>
       (await readdir(temporary)).filter((name) => name.startsWith('syncer-demo-'));
     expect(await demoFolders()).toHaveLength(1);
