@@ -57,7 +57,7 @@
   {#if answer.error !== undefined}
     <Failed what={t('ui.lookup.title')} error={answer.error} onretry={() => void ask()} />
   {:else if answer.value !== undefined}
-    {@const { answers, answered } = answer.value}
+    {@const { answers, answered, lastKnown } = answer.value}
     <p>
       {t('ui.lookup.outcome', { sites: answered.length, holding: answers.length, service: asked })}
     </p>
@@ -65,17 +65,21 @@
       <Notice tone="unknown" word={stateLabel('unknown')} {text} />
     {/each}
     {#each answers as one (one.cluster)}
+      {@const isOutdated = lastKnown.some(({ cluster }) => cluster === one.cluster)}
       <h3>{t('ui.lookup.cluster', { cluster: one.cluster, total: one.instances })}</h3>
       {#if one.truncated && one.error === ''}<p class="quiet">{t('ui.lookup.first')}</p>{/if}
       {#if one.error !== ''}<p class="quiet">{plainReason(one.error, t)}</p>{/if}
       <ul>
         {#each one.hits as hit (hit.serviceId)}
-          {#each hit.instances as instance (instance.instanceId)}
+          {#each hit.instances as { instanceId, endpoints, hostName, status } (instanceId)}
             <li>
               {hit.service?.app}/{hit.service?.name}
               {hit.service?.version}
-              <code>{instance.endpoints[0]}</code>
-              <span class="quiet">{instance.hostName} {instance.status}</span>
+              <code>{endpoints[0]}</code>
+              <span class="quiet">
+                {hostName}
+                {isOutdated ? t('cli.say.query-status-then', { status }) : status}
+              </span>
             </li>
           {/each}
         {/each}
