@@ -104,15 +104,18 @@ it('names the sites that were not asked, even one that was stopped on purpose', 
 });
 
 it.each([
-  [{}, [{ cluster: 'shanghai', instances: 40 }], []],
-  [{ provenEqualMs: 1 }, [], ['shanghai']],
-  [{ link: 'silent' }, [], ['shanghai']],
+  ['failed', {}, [{ cluster: 'shanghai', instances: 40 }], []],
+  ['failed', { provenEqualMs: 1 }, [], ['shanghai']],
+  ['failed', { link: 'silent' }, [], ['shanghai']],
+  ['alive', {}, [], ['shanghai']],
 ] as const)(
-  'answers for a site that gossip has lost only from its present export: %o',
-  async (peer, answers, silent) => {
+  'answers from its present export only for a site that gossip has lost: %s, %o',
+  async (health, peer, answers, silent) => {
     const one = backend('sh-1');
+    const members = one.pool!.members().map((each) => ({ ...each, status: health }));
     const status = { ...one.sites.status(), peers: [peerStatus(peer)] };
-    const pool = { ...one.pool!, query: async () => ({ asked: 0, acks: [], responses: [] }) };
+    const query = async () => ({ asked: 0, acks: [], responses: [] });
+    const pool = { ...one.pool!, members: () => members, query };
     const sites = { ...one.sites, status: () => status };
     expect(await runQuery({ ...one, pool, sites }, request)).toMatchObject({ answers, silent });
   },

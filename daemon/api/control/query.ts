@@ -65,19 +65,20 @@ export async function runQuery(
     const isRefused = link !== 'connected' && linkReason === notAdmitted;
     if (isRefused && heard.get(cluster)?.response === undefined) heard.delete(cluster);
   }
+  const running = members.flatMap((one) =>
+    one.status === 'alive' && one.info ? one.info.cluster : [],
+  );
   // Without their relay, edges cannot be asked, but they may still push their export here. `withOffered` reads that.
+  // A site that was asked in vain may be frozen, which its stream shows only later.
   for (const { cluster } of status.peers.filter(isUpToDate)) {
     const node = members.find(({ info }) => info?.cluster === cluster)?.name ?? '';
-    if (!heard.has(cluster)) heard.set(cluster, { node });
+    if (!heard.has(cluster) && !running.includes(cluster)) heard.set(cluster, { node });
   }
   const answers = await Promise.all(
     Array.from(heard, async ([site, reply]) => {
       const answer = await completeAnswer(backend, site, reply, request, limit);
       return withOffered(backend, answer, request, limit);
     }),
-  );
-  const running = members.flatMap((one) =>
-    one.status === 'alive' && one.info ? one.info.cluster : [],
   );
   const known = [
     ...running,
