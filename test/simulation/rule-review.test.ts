@@ -78,6 +78,7 @@ it('plans what follows for every service, although it looks only at those that a
       { action: 'exclude' },
       { rename: { service: 'pay' } },
       { rename: { service: '{service}-far' } },
+      { rename: { service: 'here' }, reserve: 1 },
       { merge: true },
       {},
     ),
@@ -86,7 +87,7 @@ it('plans what follows for every service, although it looks only at those that a
     ...defaultRules,
     import: list.map(({ match, effect }): Rule => ({ ...include, match, ...effect })),
   }));
-  const { offer, engine, clock, found } = await started({ ...byName, kind: 'consul' });
+  const { offer, native, engine, clock, found } = await started({ ...byName, kind: 'consul' });
   await offer('servicecenter', [
     { at: 1, environment: 'production' },
     { at: 2, environment: 'testing' },
@@ -100,6 +101,7 @@ it('plans what follows for every service, although it looks only at those that a
   const copies = (): number => Object.values(found()).flat().length;
 
   for (const next of fc.sample(rules, { seed: 1, numRuns: 60 })) {
+    await native({ at: 7, name: 'here' });
     const { items } = engine().plan(next);
     const count = (action: string): number => items.filter((item) => item.action === action).length;
     const [here] = finish(reviewRules(engine().ruleInventory(), next)).changes;
@@ -108,8 +110,8 @@ it('plans what follows for every service, although it looks only at those that a
     await clock.advanceAsync(3_000);
     const announced = (here?.gains?.instanceCount ?? 0) - (here?.losses?.instanceCount ?? 0);
     expect(announced, JSON.stringify(next.import)).toBe(copies() - before);
-    // A copy that moves is only removed once its replacement exists, which a plan does not list.
     expect(count('add')).toBe(here?.gains?.instanceCount ?? 0);
+    expect(count('remove')).toBe(here?.losses?.instanceCount ?? 0);
     expect(engine().plan().items).toEqual([]);
   }
 });

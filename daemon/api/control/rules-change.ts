@@ -17,8 +17,10 @@ export function lossesUnder(engine: Pick<SyncEngine, 'plan'>, rules: Rules): rea
     losses.set(id, { service, cluster: site, count: (losses.get(id)?.count ?? 0) + count });
   };
   const { items, withdrawn = [] } = engine.plan(rules);
-  for (const { action, instanceId, service, cluster } of items) {
+  for (const { action, instanceId, service, cluster, reason } of items) {
     if (action !== 'remove' || going.has(action + instanceId)) continue;
+    // A copy that gets another name is not lost.
+    if (reason.key === 'reason.place-later') continue;
     add(serviceTitle(service), cluster, 1);
   }
   for (const { service, count } of withdrawn) add(serviceTitle(service), '', count);

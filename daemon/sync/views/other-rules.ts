@@ -3,7 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Steps } from '../../support/steps.ts';
 import type { DesiredState } from '../plan/desired-state.ts';
+import type { Unwanted } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
+import { firstIdOf } from '../rules/copy.ts';
 import { roughName } from '../rules/dubbo-names.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { contentOf } from '../rules/verdict.ts';
@@ -42,4 +44,25 @@ export function namesakesIn(states: readonly DesiredState[], names: Iterable<str
   return new Set(
     [...names].flatMap((name) => states.flatMap(({ bars }) => [...bars.namesakes(name)])),
   );
+}
+
+/** Returns the test whether a copy that waits for its replacement will go, because that will be written or withheld. */
+export function replacedUnder(
+  { view }: SyncState,
+  under: DesiredState,
+): (unwanted: Unwanted) => boolean {
+  /** By service, because thousands of services may be renamed to the same one. */
+  const refused = new Map<string, ReadonlySet<string>>();
+  const refusedIn = (keyText: string): ReadonlySet<string> => {
+    const ids = under
+      .desired(keyText, view)
+      .leftOut.flatMap(({ code, copyId }) => (code === 'fallback' ? [] : firstIdOf(copyId)));
+    return new Set(ids);
+  };
+  return ({ copy, cause }) => {
+    if (cause.kind !== 'unproven' || cause.awaitedKey === undefined) return false;
+    const ids = refused.get(cause.awaitedKey) ?? refusedIn(cause.awaitedKey);
+    refused.set(cause.awaitedKey, ids);
+    return !ids.has(firstIdOf(copy.instance.instanceId));
+  };
 }

@@ -19,6 +19,7 @@ export interface PlanViewOptions {
   readonly plans: Iterable<ServicePlan>;
   readonly local: (keyText: string) => LocalService | undefined;
   readonly isHeld: (unwanted: Unwanted) => boolean;
+  readonly isReplaced: (unwanted: Unwanted) => boolean;
   /** Builds the content of a copy; may throw `RecordError`. */
   readonly build: (wanted: DesiredInstance) => Instance;
 }
@@ -72,9 +73,11 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
       const reason = because('application-in-it');
       updated.push(serviceItem('release-service', site, local.service, reason));
     }
+    const changed = new Set(updates.map(({ actual }) => actual));
     for (const unwanted of plan.unwanted) {
       const held = options.isHeld(unwanted);
-      if (unwanted.cause.kind === 'unproven' && !held) continue;
+      const moves = options.isReplaced(unwanted) && !changed.has(unwanted.copy);
+      if (unwanted.cause.kind === 'unproven' && !held && !moves) continue;
       removed.push(removalItem(unwanted, local, held));
     }
     if (plan.remove) {

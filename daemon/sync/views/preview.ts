@@ -9,7 +9,7 @@ import type { Plans } from '../plan/plans.ts';
 import type { SyncState } from '../plan/state.ts';
 import type { HeldRemovals } from '../removal/held-removals.ts';
 import type { PlanView } from '../types.ts';
-import { underRules } from './other-rules.ts';
+import { replacedUnder, underRules } from './other-rules.ts';
 import { planView } from './plan-view.ts';
 import { offersUnder, withdrawn } from './rule-effects.ts';
 
@@ -41,6 +41,7 @@ export function* previewPlan(
     plans: allPlans(),
     local: (keyText) => view.byKey(keyText),
     isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
+    isReplaced: replacedUnder(state, desired),
     build: (wanted) => desired.build(wanted, role.epoch, ''),
   });
   const sites = [...peers.all.keys()];

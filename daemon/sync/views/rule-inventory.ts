@@ -17,7 +17,7 @@ import type { SyncState } from '../plan/state.ts';
 import type { Visibility } from '../plan/visibility.ts';
 import { endpointKeys, firstIdOf } from '../rules/copy.ts';
 import { roughName } from '../rules/dubbo-names.ts';
-import { namesakesIn, underRules } from './other-rules.ts';
+import { namesakesIn, replacedUnder, underRules } from './other-rules.ts';
 
 interface InventorySources {
   readonly state: SyncState;
@@ -68,6 +68,10 @@ function* compareCopies(
     const local = unwanted.length === 0 ? undefined : state.view.byKey(keyText);
     return local === undefined ? [] : roughName(local.service);
   });
+  const [copiesBefore, copiesAfter] = [
+    copiesUnder(state, state.desired),
+    copiesUnder(state, desired),
+  ];
   for (const keyText of new Set([...touched, ...namesakesIn([desired], withUnwanted)])) {
     const local = state.view.byKey(keyText);
     const [source] = [...desired.withAliases(keyText), ...state.desired.withAliases(keyText)];
@@ -77,51 +81,39 @@ function* compareCopies(
       service,
       natives: local?.natives.size ?? 0,
       isInvisible: visibility.hides(keyText),
-      before: copiesAfter(state, keyText, state.desired),
-      after: copiesAfter(state, keyText, desired),
+      before: copiesBefore(keyText),
+      after: copiesAfter(keyText),
     };
   }
 }
 
-/** Returns the copies that exist once a plan has been carried out. */
-function copiesAfter(
-  state: SyncState,
-  keyText: string,
-  under: DesiredState,
-): ReadonlyMap<string, Copy> {
-  const { desired, unwanted } = computePlan(state, keyText, under);
-  const awaited = new Set(
-    unwanted.flatMap(({ cause }) => (cause.kind === 'unproven' ? (cause.awaitedKey ?? []) : [])),
-  );
-  const leftOutThere = new Set(
-    [...awaited].flatMap((key) =>
-      under.desired(key, state.view).leftOut.map(({ copyId }) => firstIdOf(copyId)),
-    ),
-  );
-  const copies = new Map<string, Copy>();
-  for (const wanted of desired.instances) {
-    const { copyId, contribution, quarantined } = wanted;
-    const endpoints = endpointKeys(wanted);
-    copies.set(firstIdOf(copyId), {
-      origin: contribution.peer.cluster,
-      endpoints,
-      isMarked: quarantined,
-    });
-  }
-  for (const { copy, cause } of unwanted) {
-    const { instance, stamp } = copy;
-    if (cause.kind !== 'unproven') continue;
-    // A copy that moves to another service stays until its replacement exists.
-    if (cause.awaitedKey !== undefined && !leftOutThere.has(firstIdOf(instance.instanceId)))
-      continue;
-    const endpoints = endpointKeys(instance);
-    copies.set(firstIdOf(instance.instanceId), {
-      origin: stamp.originCluster,
-      endpoints,
-      isMarked: false,
-    });
-  }
-  return copies;
+/** Returns a function that gives the copies of a service once its plan has been carried out. */
+function copiesUnder(state: SyncState, under: DesiredState) {
+  const isReplaced = replacedUnder(state, under);
+  return (keyText: string): ReadonlyMap<string, Copy> => {
+    const { desired, unwanted } = computePlan(state, keyText, under);
+    const copies = new Map<string, Copy>();
+    for (const wanted of desired.instances) {
+      const { copyId, contribution, quarantined } = wanted;
+      const endpoints = endpointKeys(wanted);
+      copies.set(firstIdOf(copyId), {
+        origin: contribution.peer.cluster,
+        endpoints,
+        isMarked: quarantined,
+      });
+    }
+    for (const each of unwanted) {
+      if (each.cause.kind !== 'unproven' || isReplaced(each)) continue;
+      const { instance, stamp } = each.copy;
+      const endpoints = endpointKeys(instance);
+      copies.set(firstIdOf(instance.instanceId), {
+        origin: stamp.originCluster,
+        endpoints,
+        isMarked: false,
+      });
+    }
+    return copies;
+  };
 }
 
 function* readable(instances: Iterable<PeerInstance>): Iterable<Instance> {
