@@ -20,6 +20,8 @@ export interface CliIo {
   readonly interrupt: AbortSignal;
   /** Runs work that blocks the thread, and so cannot notice `interrupt`. Meanwhile, Ctrl-C ends the process at once. */
   readonly killable?: <Result>(work: () => Result) => Result;
+  /** From now on, Ctrl-C ends the process at once. */
+  readonly endAtSignal?: () => void;
   /** Reports each key without Enter, until the returned function is called. Missing without a keyboard. */
   readonly onKey?: ((listener: (key: string) => void) => () => void) | undefined;
   /** From now on, the process goes on if its output cannot be written, as on a full disk. */
@@ -55,6 +57,9 @@ export function processIo(): CliIo {
     process.on(signal, stop);
     return { signal, stop };
   });
+  const endAtSignal = (): void => {
+    for (const { signal, stop } of listeners) process.off(signal, stop);
+  };
   let isLog = false;
   // `syncer instances | head` closes the pipe early, which is not an error.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -79,8 +84,9 @@ export function processIo(): CliIo {
     },
     clock: systemClock,
     interrupt: interrupt.signal,
+    endAtSignal,
     killable(work) {
-      for (const { signal, stop } of listeners) process.off(signal, stop);
+      endAtSignal();
       try {
         return work();
       } finally {

@@ -171,6 +171,8 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     const own = command.args;
     const options = received.at(-2) as OptionValues;
     if (parts.io.ownsProcess === true) await guardProcess(pathOf(command), options);
+    // A list has nothing to clean up, and its answer may take long.
+    if (spec.list === true && options.watch !== true) parts.io.endAtSignal?.();
     const session = createSession(
       parts.io,
       parts,
