@@ -1,6 +1,6 @@
 // Networks as people write them (`10.0.0.0/8`), and whether an address is in one.
 
-import { BlockList, isIP, isIPv6 } from 'node:net';
+import { BlockList, isIP, isIPv4, isIPv6 } from 'node:net';
 
 export interface Network {
   readonly family: 'ipv4' | 'ipv6';
@@ -19,20 +19,30 @@ export function readNetwork(text: string): Network | undefined {
   return prefix > bits ? undefined : { family: kind === 6 ? 'ipv6' : 'ipv4', net, prefix };
 }
 
+/** Many rules ask about the same host in a row. */
+let last: { readonly host: string; readonly number?: number | undefined } = { host: '' };
+
 /** Returns the test for a list of networks, which ignores invalid ones. */
 export function inNetworks(networks: readonly string[]): (host: string) => boolean {
-  // One list per family, because a common one would confuse IPv4 addresses with mapped IPv6 ones.
-  const lists = { ipv4: new BlockList(), ipv6: new BlockList() };
-  for (const text of networks) {
-    const network = readNetwork(text);
-    if (network === undefined) continue;
-    lists[network.family].addSubnet(network.net, network.prefix, network.family);
+  // `BlockList` takes microseconds for each address, and confuses IPv4 addresses with mapped IPv6 ones.
+  const ipv4: { readonly first: number; readonly size: number }[] = [];
+  const ipv6 = new BlockList();
+  for (const { family, net, prefix } of networks.flatMap((text) => readNetwork(text) ?? [])) {
+    const size = 2 ** (32 - prefix);
+    if (family === 'ipv6') ipv6.addSubnet(net, prefix, family);
+    else ipv4.push({ first: Math.floor(ipv4Number(net) / size) * size, size });
   }
   return (host) => {
-    if (isIP(host) === 0 || host.includes('%')) return false;
-    const family = isIPv6(host) ? 'ipv6' : 'ipv4';
-    return lists[family].check(host, family);
+    if (host !== last.host) last = { host, number: isIPv4(host) ? ipv4Number(host) : undefined };
+    const { number } = last;
+    if (number === undefined)
+      return isIPv6(host) && !host.includes('%') && ipv6.check(host, 'ipv6');
+    return ipv4.some(({ first, size }) => number >= first && number < first + size);
   };
+}
+
+export function ipv4Number(ipv4: string): number {
+  return ipv4.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
 /** Whether a text is meant as a network, right or wrong: no host or port looks like this. */

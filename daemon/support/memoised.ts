@@ -23,7 +23,8 @@ export function withLastResults<Args extends readonly unknown[], Result>(
       key,
       result: compute(...args),
     };
-    known = [found, ...known.filter((one) => one !== found)].slice(0, count);
+    if (found !== known[0])
+      known = [found, ...known.filter((one) => one !== found)].slice(0, count);
     return found.result;
   };
 }

@@ -195,7 +195,7 @@ export class DerivedCopies {
 
   /** Whether other rules lead to the same copy. Most do, and deriving 150,000 again takes seconds. */
   #derivesAlike(
-    { contribution: before, problem, minLeaseSeconds }: Derived,
+    { contribution: before, source, problem, minLeaseSeconds }: Derived,
     after: Contribution,
   ): boolean {
     return (
@@ -203,7 +203,9 @@ export class DerivedCopies {
       problem === undefined &&
       minLeaseSeconds === this.#minLeaseSeconds &&
       before.exported === after.exported &&
-      copyingOf(before.verdict) === copyingOf(after.verdict)
+      copyingOf(before.verdict) === copyingOf(after.verdict) &&
+      (choosingOf(after.verdict) === choosingOf(before.verdict) ||
+        !importable(after, source).problem)
     );
   }
 
@@ -278,9 +280,14 @@ export class DerivedCopies {
   }
 }
 
-/** All that `importable` and `copyOf` read of a verdict. */
-const copyingOf = memoised(({ included, choose, sources, endpoints, absence }: RuleVerdict) =>
-  JSON.stringify([included, choose && sources, endpoints, leaseSecondsFor(absence)]),
+/** All that `copyOf` reads of a verdict. */
+const copyingOf = memoised(({ endpoints, absence }: RuleVerdict) =>
+  JSON.stringify([endpoints, leaseSecondsFor(absence)]),
+);
+
+/** All that `importable` reads of it. */
+const choosingOf = memoised(({ included, choose, sources }: RuleVerdict) =>
+  JSON.stringify([included, choose && sources]),
 );
 
 /** Returns the instance as its peer exports it, or why it can have no copy. */

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { inNetworks, readNetwork } from '../../model/network.ts';
 import type { Rule } from '../../model/rules.ts';
 import { readAddress } from '../../support/address.ts';
+import { withLastResults } from '../../support/memoised.ts';
 import { compilePattern } from './patterns.ts';
 
 export function compileAddress(
@@ -12,15 +13,19 @@ export function compileAddress(
   action: Rule['action'],
 ): (endpoints: readonly string[]) => boolean {
   const isAt = compileHost(address);
-  if (action === 'exclude') return (endpoints) => endpoints.flatMap(hostsOf).some(isAt);
-  return (endpoints) =>
-    endpoints.length > 0 &&
-    endpoints.every((endpoint) => {
-      const [written, resolved] = hostsOf(endpoint);
-      // Clients may disagree about an unusual spelling, such as `010.2.0.6`.
-      return isAt(resolved) && (isIP(written) === 6 || isAt(written));
-    });
+  if (action === 'exclude') return (endpoints) => hostsIn(endpoints).spellings.some(isAt);
+  return (endpoints) => endpoints.length > 0 && hostsIn(endpoints).readings.every(isAt);
 }
+
+/** Read once for all rules that are tried on an instance. */
+const hostsIn = withLastResults(1, (endpoints: readonly string[]) => {
+  const hosts = endpoints.map(hostsOf);
+  return {
+    spellings: [...new Set(hosts.flat())],
+    // Clients may disagree about an unusual spelling, such as `010.2.0.6`, but not about one of IPv6.
+    readings: [...new Set(hosts.flatMap((both) => (isIP(both[0]) === 6 ? both[1] : both)))],
+  };
+});
 
 function compileHost(address: string): (host: string) => boolean {
   if (readNetwork(address) !== undefined) return inNetworks([address]);

@@ -1,7 +1,7 @@
 // Applies the `endpoints` of a rule: other addresses for other networks, such as behind a NAT or a gateway. Pure.
 
 import { isIPv6 } from 'node:net';
-import { inNetworks, isNetworkText, readNetwork } from '../../model/network.ts';
+import { inNetworks, ipv4Number, isNetworkText, readNetwork } from '../../model/network.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import { sameEndpoints } from '../../registry/codec/endpoints.ts';
@@ -94,10 +94,6 @@ function translateHost(to: string, host: string): string {
   const network = isNetworkText(to) ? readNetwork(to) : undefined;
   if (network?.family !== 'ipv4') return to;
   const size = 2 ** (32 - network.prefix);
-  const address = Math.floor(numberOf(network.net) / size) * size + (numberOf(host) % size);
+  const address = Math.floor(ipv4Number(network.net) / size) * size + (ipv4Number(host) % size);
   return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
-}
-
-function numberOf(address: string): number {
-  return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
