@@ -60,6 +60,15 @@ interface Rival extends Holder {
   readonly ports: ReadonlySet<number | undefined>;
 }
 
+/** All that callers get under the name of a service, including itself. */
+interface Beside {
+  readonly members: readonly Member[];
+  /** Whether they are all versions of one service, so that none keeps the name from another. */
+  readonly isOneFamily: boolean;
+  /** The results of `#rivalOf`, by protocols. */
+  readonly rivals: Map<string, Rival | undefined>;
+}
+
 type Lingering<Cause> = { readonly cause: Cause; endedMs?: number } | undefined;
 
 export class Bars {
@@ -92,7 +101,15 @@ export class Bars {
     );
   }
 
-  of(contribution: Contribution): Bar {
+  /** Returns the bar of each contribution to one service, during one plan. There may be thousands. */
+  inOneService(): (contribution: Contribution) => Bar {
+    let last: Beside | undefined;
+    const beside = (own: Member): Beside =>
+      last?.isOneFamily === true ? last : (last = this.#beside(own));
+    return (contribution) => this.#of(contribution, beside);
+  }
+
+  #of(contribution: Contribution, besideOf: (own: Member) => Beside): Bar {
     const { verdict, peer, service } = contribution;
     const rules = this.#contributions.rules.source;
     // What moves away from here had its name here before.
@@ -104,8 +121,8 @@ export class Bars {
       return () => reason;
     }
     if (verdict.merge) return () => undefined;
-    const members = this.#membersBeside(own);
-    const member = this.#holderFor(own, members);
+    const beside = besideOf(own);
+    const member = beside.isOneFamily ? undefined : this.#holderFor(own, beside.members);
     const holder = this.#linger(this.#environments, contribution, member && { member });
     if (holder !== undefined) {
       const reason = barredByEnvironment(own, holder, rules, isTaken);
@@ -118,7 +135,7 @@ export class Bars {
       const protocols = protocolsAt(this.#options.driver.kind, instance.protocols);
       const slot = protocols.join();
       if (slot === '') return undefined;
-      if (!found.has(slot)) found.set(slot, this.#mixed(own, instance, members, isTaken));
+      if (!found.has(slot)) found.set(slot, this.#mixed(own, instance, beside, isTaken));
       const { reason, ports } = found.get(slot) ?? {};
       const port = reason && tellingPortOf(instance);
       return port !== undefined && ports?.has(port) === true ? undefined : reason;
@@ -140,7 +157,7 @@ export class Bars {
     const home = { cluster, kind: undefined, ignoresCase: undefined };
     const family = withoutVersion(keyText);
     const own = { service, here: service, family, local, home, isNative: false };
-    const natives = this.#membersBeside(own).filter(({ isNative }) => isNative);
+    const natives = this.#beside(own).members.filter(({ isNative }) => isNative);
     const isTaken = (name: string): boolean => this.isTaken(name, service.name);
     // Without the original's key, nothing tells which parts of this one a rule has set.
     const mayBeRenamed = rules.import.some(({ rename }) => rename !== undefined);
@@ -157,7 +174,7 @@ export class Bars {
 
   /** Returns the services whose natives callers get together with a contribution. */
   nativesBeside(contribution: Contribution): readonly LocalService[] {
-    const members = this.#membersBeside(memberOf(contribution));
+    const { members } = this.#beside(memberOf(contribution));
     return members.flatMap(({ isNative, local }) => (isNative ? (local ?? []) : []));
   }
 
@@ -179,14 +196,14 @@ export class Bars {
     return (view.byKey(keyText)?.natives.size ?? 0) === 0;
   }
 
-  /** Returns all that callers get under the name of `own`, including itself. */
-  #membersBeside(own: Member): readonly Member[] {
-    const members = [...this.namesakes(roughName(own.here))].flatMap((key) => this.#membersIn(key));
-    if (members.every(({ family }) => family === own.family)) return members;
-    const name = this.#nameOf(own);
-    return members.filter(
+  #beside(own: Member): Beside {
+    const all = [...this.namesakes(roughName(own.here))].flatMap((key) => this.#membersIn(key));
+    const isOneFamily = all.every(({ family }) => family === own.family);
+    const name = isOneFamily ? undefined : this.#nameOf(own);
+    const members = all.filter(
       (each) => each.family === own.family || (name !== undefined && this.#nameOf(each) === name),
     );
+    return { members, isOneFamily, rivals: new Map() };
   }
 
   #membersIn(keyText: string): readonly Member[] {
@@ -250,7 +267,7 @@ export class Bars {
   #mixed(
     own: Member,
     { protocols: all, source, contribution }: Derived,
-    members: readonly Member[],
+    { members, rivals }: Beside,
     isTaken: (name: string) => boolean,
   ): { reason: Reason; ports: Rival['ports'] } | undefined {
     const { kind } = this.#options.driver;
@@ -259,11 +276,13 @@ export class Bars {
       protocols[0] === dubbo && isDubboApplication(originalOf(source).properties);
     // Its driver writes no node for an application of Dubbo.
     if (isApplication && kind === 'zookeeper') return undefined;
-    const found = this.#rivalOf(protocols, members);
+    const slot = protocols.join();
+    if (!rivals.has(slot)) rivals.set(slot, this.#rivalOf(protocols, members));
+    const found = rivals.get(slot);
     const lingering = this.#rivals.get(contribution) ?? new Map<string, Lingering<Rival>>();
     const isOwn = found?.member.contribution === contribution;
     // A service may change its own protocol.
-    const rival = isOwn ? found : this.#linger(lingering, protocols.join(), found);
+    const rival = isOwn ? found : this.#linger(lingering, slot, found);
     if (lingering.size > 0) this.#rivals.set(contribution, lingering);
     if (rival === undefined) return undefined;
     const isWhole = [...this.#speakersOf(own)].every((each) => each.protocols[0] === all[0]);

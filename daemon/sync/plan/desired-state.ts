@@ -12,7 +12,7 @@ import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { copiesUnderList } from './access-lists.ts';
 import type { Alternatives } from './alternatives.ts';
-import { Bars, type BarsOptions } from './bars.ts';
+import { Bars, type Bar, type BarsOptions } from './bars.ts';
 import { Contributions } from './contributions.ts';
 import { DerivedCopies, type DerivedOptions } from './derived-copies.ts';
 import type {
@@ -129,27 +129,28 @@ export class DesiredState extends Contributions {
     const instances: DesiredInstance[] = [];
     const leftOut: LeftOut[] = [];
     const sites = new Set<string>();
+    const barOf = this.bars.inOneService();
     for (const contribution of this.withAliases(keyText)) {
       sites.add(contribution.peer.cluster);
       const { reserve } = contribution.verdict;
       const natives = reserve === undefined ? [] : this.bars.nativesBeside(contribution);
       const enough = this.#reserves.enough(keyText, reserve, natives);
-      this.#collect(contribution, enough, instances, leftOut);
+      if (contribution.peer.isClosed) continue;
+      this.#collect(contribution, barOf(contribution), enough, instances, leftOut);
     }
     return { instances, leftOut, clusters: sites };
   }
 
   #collect(
     contribution: Contribution,
+    bar: Bar,
     enough: number | undefined,
     instances: DesiredInstance[],
     leftOut: LeftOut[],
   ): void {
     const { peer, source, verdict } = contribution;
-    if (peer.isClosed) return;
     const copies = this.#view.byKey(contribution.keyText)?.copies;
     const permitted = this.#permittedCopies(contribution);
-    const bar = this.bars.of(contribution);
     const phase = absencePhase(verdict.absence, peer);
     const quarantined = phase.phase === 'quarantined';
     const { cluster } = peer;

@@ -54,8 +54,9 @@ export class Spellings {
     const id = inAllSpellings(member.keyText);
     const group = this.#groups.get(id) ?? { members: new Set(), left: undefined, isMixed: false };
     this.#groups.set(id, group);
-    group.members.add(member);
-    group.isMixed = this.#isMixed(group);
+    // The members of a group that is not mixed all have the spelling of the first.
+    const [first = member] = group.members.add(member);
+    group.isMixed ||= this.#isMixed({ ...group, members: new Set([first, member]) });
   }
 
   /** `hasLeft`: the service is gone at its origin, and not only changed. */
