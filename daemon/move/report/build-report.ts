@@ -11,7 +11,7 @@ import type { Move, SiteService } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import { pageOf } from '../../api/control/page-request.ts';
 import { takePage } from '../../api/control/page.ts';
-import { finish } from '../../support/steps.ts';
+import type { Steps } from '../../support/steps.ts';
 import { tellsCallers } from './caller-index.ts';
 import { failingCallers } from './calls.ts';
 import { clientFinder } from './clients.ts';
@@ -35,10 +35,11 @@ export interface ReportInput {
 
 const maxOtherCallers = 100;
 
-export function buildReport(
+/** Takes one step per service, which is shown as it is at its step. */
+export function* buildReport(
   { old, fresh, move, known, nowMs }: ReportInput,
   request: Omit<MoveRequest, 'from' | 'to'>,
-): MoveReport {
+): Steps<MoveReport> {
   const matches = matchServices(old, fresh);
   const leftOut = leftOutOf(matches, [old, fresh], request.except);
   const listed = matches.all.filter((match) => !leftOut.has(match));
@@ -56,7 +57,11 @@ export function buildReport(
   const named = Map.groupBy(fresh.facts?.services ?? [], ({ origins: [origin = 0] }) =>
     matches.byOrigin.get(origin),
   );
-  const rows = listed.map((match) => buildRow(match, atOld, atNew, named.get(match) ?? []));
+  const rows: ServiceRow[] = [];
+  for (const match of listed) {
+    yield;
+    rows.push(buildRow(match, atOld, atNew, named.get(match) ?? []));
+  }
   const [oldContent, newContent] = [old.facts?.content, fresh.facts?.content];
   const counts = countsOf(rows);
   const from = sideOf(
@@ -79,8 +84,10 @@ export function buildReport(
       (request.states.length === 0 || request.states.includes(state)) &&
       (name.toLowerCase().includes(text) || app.toLowerCase().includes(text)),
   );
-  const page = finish(
-    takePage(wanted, inOrder, pageOf({ ...request, sortBy: '', descending: false })),
+  const page = yield* takePage(
+    wanted,
+    inOrder,
+    pageOf({ ...request, sortBy: '', descending: false }),
   );
   return {
     from,

@@ -1,8 +1,10 @@
 // Looks up host names for a report, which may be about two sites without a recorded move.
 
 import { setTimeout } from 'node:timers/promises';
+import { atOnce, inSlices } from '../../api/control/scheduler.ts';
 import type { SiteService } from '../../model/move.ts';
 import { systemClock } from '../../support/clock.ts';
+import type { Steps } from '../../support/steps.ts';
 import { HostNames } from '../../sync/plan/host-names.ts';
 import { bareName } from '../../sync/rules/former-names.ts';
 
@@ -13,13 +15,19 @@ const hostNames = new HostNames(systemClock);
 export async function resolveHosts(
   old: Iterable<SiteService>,
   fresh: Iterable<SiteService>,
+  inTurn = atOnce,
 ): Promise<void> {
-  const atNew = Map.groupBy(fresh, ({ here }) => bareName(here));
-  const providers = [...old]
-    .flatMap((service) => atNew.get(bareName(service.here))?.concat(service) ?? [])
-    .flatMap((service) => [...service.providers()]);
-  for (const provider of providers) hostNames.complete(provider);
+  await inSlices(noteHosts(old, fresh), inTurn);
   await Promise.race([hostNames.refresh(), setTimeout(timeoutMs, undefined, { ref: false })]);
+}
+
+function* noteHosts(old: Iterable<SiteService>, fresh: Iterable<SiteService>): Steps<void> {
+  const atNew = Map.groupBy(fresh, ({ here }) => bareName(here));
+  const atBoth = [...old].flatMap((each) => atNew.get(bareName(each.here))?.concat(each) ?? []);
+  for (const service of new Set(atBoth)) {
+    yield;
+    for (const provider of service.providers()) hostNames.complete(provider);
+  }
 }
 
 /** Returns the service with the addresses of its host names as further aliases. */

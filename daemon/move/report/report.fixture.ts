@@ -7,6 +7,7 @@ import type { RuleInventory } from '../../model/rule-inventory.ts';
 import { defaultRules } from '../../model/rules.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
+import { finish } from '../../support/steps.ts';
 import { providerOf } from '../../sync/plan/twins.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { originDigest } from './content.ts';
@@ -79,7 +80,7 @@ export function reportOf(
 ) {
   const side = { services: [], own: false, state: 'current', hidden: 0, facts: undefined };
   const facts = MoveFacts.create({ answering: true, callers: 'never', content: {} });
-  return buildReport(
+  const steps = buildReport(
     {
       old: { ...side, site: 'old', kind: 'eureka', facts, ...old },
       fresh: { ...side, site: 'new', kind: 'nacos', ...fresh },
@@ -100,4 +101,5 @@ export function reportOf(
     },
     { text: '', states: [], except: [], offset: 0, limit: 0, ...request },
   );
+  return finish(steps);
 }

@@ -13,7 +13,7 @@ import type { Move } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
 import type { PeerStatus, SyncStatus } from '../../sync/types.ts';
 import type { ControlBackend } from '../../api/control/ports.ts';
-import { atOnce, type InTurn } from '../../api/control/scheduler.ts';
+import { atOnce, inSlices, type InTurn } from '../../api/control/scheduler.ts';
 import { buildReport, type ReportSide } from './build-report.ts';
 import { tellsCallers } from './caller-index.ts';
 import { resolveHosts, withResolvedHosts } from './host-names.ts';
@@ -60,9 +60,9 @@ export async function moveReport(
   const [oldFacts, newFacts] = await Promise.all([
     factsOf(from, to),
     factsOf(to, from),
-    resolveHosts(engine.siteServices(from), engine.siteServices(to)),
+    resolveHosts(engine.siteServices(from), engine.siteServices(to), inTurn),
   ]);
-  return inTurn(() => {
+  const steps = await inTurn(() => {
     // A site may have fallen silent while it was asked.
     const status = withHeardPeers(sources.sites.status());
     const sites = sitesOf(sources, status);
@@ -86,6 +86,7 @@ export async function moveReport(
     const known = { sites: sites.map(({ name }) => name), copied: engine.copiedServices() };
     return buildReport({ ...sides, known, move, nowMs: sources.clock.nowMs() }, request);
   });
+  return inSlices(steps, inTurn);
 }
 
 function chosenPair(status: SyncStatus, { from, to }: MoveRequest): Move {

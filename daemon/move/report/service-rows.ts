@@ -120,9 +120,9 @@ function countInstances(match: Match, keepsDead: boolean) {
   const unsafe = old.filter((each) => twins.get(each)?.some(({ isUp }) => isUp) !== true);
   return {
     atOld: old.length,
-    atNew,
+    atNew: fresh.length,
     onlyOld: unsafe.length,
-    onlyNew: atNew - new Set(safeAtOld).size,
+    onlyNew: fresh.length - new Set(safeAtOld).size,
     notUpAtNew: unsafe.filter((each) => twins.has(each)).length,
     onlyOldAddresses: addressesOf(unsafe),
     deadAddresses: addressesOf(dead),

@@ -32,7 +32,6 @@ export interface ApiQuestion {
 
 /** Reading methods that need what these sites lack, with that. */
 const notAsked: Readonly<Record<string, string>> = {
-  move: 'a move',
   tryAddresses: 'instances that exist',
   testWebhooks: 'a webhook',
   probeRegistry: 'the wizard',
@@ -40,6 +39,9 @@ const notAsked: Readonly<Record<string, string>> = {
   probeListen: 'the wizard',
   probeInvitation: 'the wizard',
 };
+
+/** It has to look at every instance. */
+const addressRule = 'import: [{ match: { address: 192.0.2.0/24 }, action: exclude }]';
 
 /** Throws if a reading method is missing, so that a new one cannot be forgotten. */
 export async function apiQuestionsAt(site: AskedSite): Promise<readonly ApiQuestion[]> {
@@ -78,9 +80,19 @@ export async function apiQuestionsAt(site: AskedSite): Promise<readonly ApiQuest
     serviceUse: { id },
     suggest: { text: 'or' },
     'plan with rules': { rules: site.rulesText },
+    'plan with an address rule': { rules: addressRule },
     previewRules: { rules: site.rulesText },
     planCalls: { action: 'cancel', site: site.other, services: [], serve: [] },
     differences: { cluster: '', except: [], limit: 200 },
+    move: {
+      from: 'beijing',
+      to: 'shanghai',
+      text: '',
+      states: [],
+      except: [],
+      offset: 0,
+      limit: 50,
+    },
     held: { cluster: '' },
     reviewHeld: held,
     heldCopies: { ...held, originServiceId: serviceId },
