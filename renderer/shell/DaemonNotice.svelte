@@ -33,8 +33,10 @@
   );
   let isBrief = $state(false);
   $effect(() => {
-    isBrief = lostSinceMs !== undefined;
-    const timer = setTimeout(() => (isBrief = false), briefMs);
+    // Each page has its own notice, which may appear long after the loss.
+    const leftMs = lostSinceMs === undefined ? 0 : lostSinceMs + briefMs - Date.now();
+    isBrief = leftMs > 0;
+    const timer = setTimeout(() => (isBrief = false), leftMs);
     return () => clearTimeout(timer);
   });
   /** The page says already that it restarts, and that it was asked to. */
