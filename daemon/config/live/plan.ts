@@ -20,6 +20,7 @@ interface PlanInput {
   readonly text: string | undefined;
   readonly atStart: LoadedConfig;
   readonly rules: ActiveRules;
+  /** Only for a validation, because it may have to look at every copy. */
   readonly losses?: ((rules: RuleConfig) => readonly RuleLoss[]) | undefined;
 }
 

@@ -54,10 +54,11 @@ export class ConfigWriter {
 
   validate(edits: readonly ConfigEdit[], how: ValidateOptions = {}): ConfigValidation {
     const { rules } = this.#parts;
+    const { losses } = this.#options;
     const request = how.backTo
       ? this.#rollBackRequest(how.backTo, how.requester)
       : { ...how, edits };
-    const { verdict, change } = planChange(this.#planInput(), request);
+    const { verdict, change } = planChange({ ...this.#planInput(), losses }, request);
     if (how.withValues !== true || change === undefined) return verdict;
     const after = { ...rules.values, ...change.ruleChange.values };
     const before = snapshotOf(change.loadBefore());
@@ -119,8 +120,7 @@ export class ConfigWriter {
 
   #planInput() {
     const { file, rules } = this.#parts;
-    const { loaded: atStart, losses } = this.#options;
-    return { file, text: file.read(), atStart, rules, losses };
+    return { file, text: file.read(), atStart: this.#options.loaded, rules };
   }
 
   /** The edits that lead to another version. Hidden values are left out. */
