@@ -134,8 +134,8 @@ export default defineConfig({
       project('system', ['test/**/*.test.ts'], {
         globalSetup: buildProgram,
         exclude: ['test/{simulation,random-pool,ui,interop,desktop}/**', journey, ...alone],
-        // More workers than cores, because the quick tests spend much of their time waiting. Six of the others exceed their time limits.
-        maxWorkers: suite === 'quick' ? 6 : 3,
+        // More workers than cores, because these tests spend much of their time waiting. With six, some exceed their time limits.
+        maxWorkers: suite === 'quick' ? 5 : 3,
         sequence: { groupOrder: 1 },
       }),
       project('browser', ['test/ui/**/*.test.ts'], {

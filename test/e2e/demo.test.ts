@@ -43,7 +43,8 @@ it(
     demo.stdout.on('data', (text: Buffer) => (printed.out += String(text)));
     demo.stderr.on('data', (text: Buffer) => (printed.error += String(text)));
     // Five syncers start in one process, which has a small share of a busy machine. Only the test's limit applies.
-    await poll(() => printed.out.includes('orders') || demo.exitCode || undefined, task.timeout);
+    const hasEnded = (): boolean => demo.exitCode !== null;
+    await poll(() => printed.out.includes('orders') || hasEnded() || undefined, task.timeout);
     expect(printed.error).toBe('');
     const demoFolders = async (): Promise<string[]> =>
       (await readdir(temporary)).filter((name) => name.startsWith('syncer-demo-'));
