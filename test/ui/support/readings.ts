@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { Locator, Page } from 'playwright';
-import { causesOf } from '../../../main/notifications/notice-policy.ts';
+import { causesOf, isPresent } from '../../../main/notifications/notice-policy.ts';
 import { chooseWords } from '../../../main/notifications/notice-text.ts';
 import { trayView } from '../../../main/tray/tray-view.ts';
 import { createTranslator } from '../../../proto/text/translate.ts';
@@ -60,7 +60,9 @@ export async function readWithoutWindow(site: Site): Promise<Readings & { notice
   if (managed.length > 0) readings.headlines.sites = (await run(site, 'sites')).split('\n')[0]!;
   // A service with nothing up is an incident of its own, here and on the pages.
   const causes = causesOf(running, state, managed).filter(({ key }) => key !== 'service-down');
-  const notices = causes.map((cause) => chooseWords(cause, known, t, state.nowMs).title);
+  // The last words of a site that is away, such as of the hub's death just before its own, are never shown.
+  const shown = causes.filter(({ reported }) => reported?.some(isPresent) !== false);
+  const notices = shown.map((cause) => chooseWords(cause, known, t, state.nowMs).title);
   return { ...readings, notices };
 }
 
