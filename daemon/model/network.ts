@@ -25,12 +25,11 @@ let last: { readonly host: string; readonly number?: number | undefined } = { ho
 /** Returns the test for a list of networks, which ignores invalid ones. */
 export function inNetworks(networks: readonly string[]): (host: string) => boolean {
   // `BlockList` takes microseconds for each address, and confuses IPv4 addresses with mapped IPv6 ones.
-  const ipv4: { readonly first: number; readonly size: number }[] = [];
+  const ipv4: ReturnType<typeof ipv4Range>[] = [];
   const ipv6 = new BlockList();
-  for (const { family, net, prefix } of networks.flatMap((text) => readNetwork(text) ?? [])) {
-    const size = 2 ** (32 - prefix);
-    if (family === 'ipv6') ipv6.addSubnet(net, prefix, family);
-    else ipv4.push({ first: Math.floor(ipv4Number(net) / size) * size, size });
+  for (const network of networks.flatMap((text) => readNetwork(text) ?? [])) {
+    if (network.family === 'ipv6') ipv6.addSubnet(network.net, network.prefix, 'ipv6');
+    else ipv4.push(ipv4Range(network));
   }
   return (host) => {
     if (host !== last.host) last = { host, number: isIPv4(host) ? ipv4Number(host) : undefined };
@@ -39,6 +38,11 @@ export function inNetworks(networks: readonly string[]): (host: string) => boole
       return isIPv6(host) && !host.includes('%') && ipv6.check(host, 'ipv6');
     return ipv4.some(({ first, size }) => number >= first && number < first + size);
   };
+}
+
+export function ipv4Range({ net, prefix }: Network): { first: number; size: number } {
+  const size = 2 ** (32 - prefix);
+  return { first: Math.floor(ipv4Number(net) / size) * size, size };
 }
 
 export function ipv4Number(ipv4: string): number {

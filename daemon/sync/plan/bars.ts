@@ -198,12 +198,13 @@ export class Bars {
 
   #beside(own: Member): Beside {
     const all = [...this.namesakes(roughName(own.here))].flatMap((key) => this.#membersIn(key));
-    const isOneFamily = all.every(({ family }) => family === own.family);
-    const name = isOneFamily ? undefined : this.#nameOf(own);
+    if (all.every(({ family }) => family === own.family))
+      return { members: all, isOneFamily: true, rivals: new Map() };
+    const name = this.#nameOf(own);
     const members = all.filter(
       (each) => each.family === own.family || (name !== undefined && this.#nameOf(each) === name),
     );
-    return { members, isOneFamily, rivals: new Map() };
+    return { members, isOneFamily: false, rivals: new Map() };
   }
 
   #membersIn(keyText: string): readonly Member[] {

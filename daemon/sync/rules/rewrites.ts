@@ -1,7 +1,13 @@
 // Applies the `endpoints` of a rule: other addresses for other networks, such as behind a NAT or a gateway. Pure.
 
 import { isIPv6 } from 'node:net';
-import { inNetworks, ipv4Number, isNetworkText, readNetwork } from '../../model/network.ts';
+import {
+  inNetworks,
+  ipv4Number,
+  ipv4Range,
+  isNetworkText,
+  readNetwork,
+} from '../../model/network.ts';
 import type { EndpointRewrite } from '../../model/rules.ts';
 import type { Instance } from '../../model/service.ts';
 import { sameEndpoints } from '../../registry/codec/endpoints.ts';
@@ -93,7 +99,7 @@ function compile({ from, to, ports = {} }: EndpointRewrite): Rewrite {
 function translateHost(to: string, host: string): string {
   const network = isNetworkText(to) ? readNetwork(to) : undefined;
   if (network?.family !== 'ipv4') return to;
-  const size = 2 ** (32 - network.prefix);
-  const address = Math.floor(ipv4Number(network.net) / size) * size + (ipv4Number(host) % size);
+  const { first, size } = ipv4Range(network);
+  const address = first + (ipv4Number(host) % size);
   return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }
