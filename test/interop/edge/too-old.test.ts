@@ -41,8 +41,11 @@ it('keeps the copies at both sites, says why at both, and goes on after the upgr
       register: (host: string) =>
         applications.instance(service, { endpoints: [`rest://${host}:80`] }),
       copies: () => copiesIn(registry.url),
-      ask: async (...words: string[]) =>
-        (await runSyncer(dataDir, words, {}, program)).out.replaceAll(/\s+/g, ' '),
+      async ask(...words: string[]) {
+        const { code, out, error } = await runSyncer(dataDir, words, {}, program);
+        expect(code, error).toBe(0);
+        return out.replaceAll(/\s+/g, ' ');
+      },
     };
   };
   const [north, south] = await Promise.all([createSite('north'), createSite('south')]);
