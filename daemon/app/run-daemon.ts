@@ -165,7 +165,6 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
       syncer.setRules(rulesOf(applied), applied.guard);
       syncer.setMove(applied.move);
     },
-    losses: (other) => syncer.lossesUnder(rulesOf(other)),
     knowsLosses: () => syncer.knowsLosses(),
     copiesAtStake(other) {
       const losses = syncer.lossesUnder(rulesOf(other));

@@ -1,13 +1,14 @@
 // One syncer: starts its parts in order, and stops them in reverse.
 
 import { asSyncerError } from '../../proto/errors.ts';
+import type { RuleLoss } from '../../proto/gen/syncer/control/v1/control.ts';
 import { isMassLoss, knowsLosses, lossesUnder } from '../api/control/rules-change.ts';
-import type { RuleLoss } from '../config/live/types.ts';
 import type { Config } from '../config/schema.ts';
 import { moveOf } from '../model/move.ts';
 import type { GuardLimits, Rules } from '../model/rules.ts';
 import { hostPort } from '../support/address.ts';
 import { systemRandom } from '../support/random.ts';
+import { finish } from '../support/steps.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import { shareWithFirst } from '../move/shared-decisions.ts';
 import { followDismissal } from './dismissal.ts';
@@ -173,7 +174,7 @@ export function createSyncer(config: Config, deps: SyncerDependencies): Syncer {
     setRules: (rules, limits) => engine?.setRules(rules, limits),
     setWebhooks: (settings) => context.webhooks.set(settings),
     setMove: (settings) => engine?.setMove(moveOf(settings)),
-    lossesUnder: (rules) => (engine === undefined ? [] : lossesUnder(engine, rules)),
+    lossesUnder: (rules) => (engine === undefined ? [] : finish(lossesUnder(engine, rules))),
     knowsLosses: () => engine !== undefined && knowsLosses(engine, context.clock.nowMs()),
     isMassLoss: (losses, limits) => engine !== undefined && isMassLoss(engine, losses, limits),
   };

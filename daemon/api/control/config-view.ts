@@ -7,6 +7,7 @@ import type {
   ConfigEntry,
   ConfigProblem,
   ConfigState,
+  RuleLoss,
   Text,
   ValidateConfigResponse,
 } from '../../../proto/gen/syncer/control/v1/control.ts';
@@ -95,13 +96,14 @@ function driverOptionsOf(values: readonly ConfigValue[]): ConfigEntry[] {
 
 export function viewValidation(
   verdict: ConfigValidation,
+  losses: RuleLoss[] = [],
   checks: AddressCheck[] = [],
 ): ValidateConfigResponse {
   const { trialSeconds: seconds, notices } = verdict;
   return {
     problems: verdict.problems.map(viewProblem),
     restartKeys: [...verdict.restartKeys],
-    losses: (verdict.losses ?? []).map((loss) => ({ ...loss })),
+    losses,
     values: [...(verdict.values ?? [])],
     ...(notices && { notices: { texts: notices.map(viewMessage) } }),
     ...(seconds === undefined

@@ -1,22 +1,27 @@
 // What other rules would remove: copies here, and our own services at other sites.
 
+import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
-import type { RuleLoss } from '../../config/live/types.ts';
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import { serviceTitle } from '../../model/service.ts';
+import type { Steps } from '../../support/steps.ts';
 import type { SyncEngine } from '../../sync/types.ts';
 import { judgeAbsences } from '../../sync/plan/guard.ts';
 import type { ReplicaEngine } from '../../sync/engine.ts';
 
 /** Returns the copies that `rules` would remove and the present rules would not, the most first. */
-export function lossesUnder(engine: Pick<SyncEngine, 'plan'>, rules: Rules): readonly RuleLoss[] {
-  const going = new Set(engine.plan().items.map(({ action, instanceId }) => action + instanceId));
+export function* lossesUnder(
+  engine: Pick<SyncEngine, 'planInSteps'>,
+  rules: Rules,
+): Steps<RuleLoss[]> {
+  const present = yield* engine.planInSteps();
+  const going = new Set(present.items.map(({ action, instanceId }) => action + instanceId));
   const losses = new Map<string, RuleLoss>();
   const add = (service: string, site: string, count: number): void => {
     const id = `${site} ${service}`;
     losses.set(id, { service, cluster: site, count: (losses.get(id)?.count ?? 0) + count });
   };
-  const { items, withdrawn = [] } = engine.plan(rules);
+  const { items, withdrawn = [] } = yield* engine.planInSteps(rules);
   for (const { action, instanceId, service, cluster, reason } of items) {
     if (action !== 'remove' || going.has(action + instanceId)) continue;
     // A copy that gets another name is not lost.

@@ -14,8 +14,14 @@ const manager = {
   inPool: true,
   formerNames: [],
 };
-const loss = { service: 'orders', cluster: 'shanghai', count: 2 };
+const orders = { app: 'shop', name: 'orders', version: '1.0.0', environment: '' };
+const loss = { service: 'shop/orders 1.0.0', cluster: '', count: 2 };
+const { plan } = backend.engine;
 
+given.engine.plan = (rules: never) => ({
+  ...plan(rules),
+  withdrawn: [{ service: orders, count: 2 }],
+});
 given.fleet = {
   managers: {
     list: () => [manager],
@@ -74,7 +80,11 @@ beforeEach(() => {
     cancel: endMove,
     finished: () => (isOver ? { finishedMs: 1, backup: '' } : undefined),
   });
-  given.config.validate = () => ({ problems: [], restartKeys: [], losses: [loss] });
+  given.config.validate = () => ({
+    problems: [],
+    restartKeys: [],
+    rulesAfter: { rules: {}, calls: {} },
+  });
   given.config.apply = async () => (
     order('apply'),
     { version: 'v2', problems: [], restartKeys: [] }
@@ -132,7 +142,7 @@ describe('in a script', () => {
     ];
     const view = { ...given.config.view(), values };
     given.config.view = () => view;
-    given.config.validate = () => ({ problems: [], restartKeys: [], losses: [] });
+    given.config.validate = () => ({ problems: [], restartKeys: [] });
     const { code, out } = await run(['config', 'set', assignment]);
     expect([code, out]).toEqual(
       isDone

@@ -15,6 +15,7 @@ const { directory, backend, run } = cliFixture();
 const file = join(directory, 'syncer.yaml');
 const text = (): string => readFileSync(file, 'utf8');
 const hide = 'rules.export=[{"match":{"service":"payroll"},"action":"exclude"}]';
+const payroll = { app: 'hr', name: 'payroll', version: '1.0.0', environment: '' };
 let inForce: Config;
 
 beforeEach(async () => {
@@ -35,11 +36,15 @@ beforeEach(async () => {
     loaded,
     rules: await openRules({ input, loaded, config: inForce }, vi.fn()),
     onApplied: (config) => (inForce = config),
-    losses: ({ rules }) =>
-      rules.export.length > 0 ? [{ service: 'payroll', cluster: '', count: 12 }] : [],
     copiesAtStake: ({ rules }) => 12 * rules.export.length,
   });
   Object.assign(backend.config, access);
+  backend.engine.plan = (rules) => ({
+    items: [],
+    unchanged: 0,
+    leftOut: [],
+    withdrawn: rules?.export.length ? [{ service: payroll, count: 12 }] : [],
+  });
 });
 afterEach(() => vi.restoreAllMocks());
 

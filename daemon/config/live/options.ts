@@ -7,7 +7,6 @@ import type { RuleConfig } from '../rule-values.ts';
 import type { Config } from '../schema.ts';
 import type { ActiveRules } from './active-rules.ts';
 import type { Trials } from './trials.ts';
-import type { RuleLoss } from './types.ts';
 
 export interface ConfigAccessOptions {
   /** Loads and checks a configuration as the start of the daemon does (app/load-checked.ts). */
@@ -23,8 +22,6 @@ export interface ConfigAccessOptions {
   readonly knowsLosses?: () => boolean;
   /** Default: those of `loaded`. */
   readonly rules?: ActiveRules;
-  /** The copies that these rules would remove, by service. */
-  readonly losses?: (rules: RuleConfig) => readonly RuleLoss[];
   /** Who writes the file, if this process is not its daemon. */
   readonly author?: Person;
   /** Only a daemon has them. With their `failure`, `loaded` is the configuration that ran before. */

@@ -4,7 +4,7 @@ import { isManager } from '../../model/person.ts';
 import { withLastResults } from '../../support/memoised.ts';
 import type { LoadedConfig } from '../load.ts';
 import { sourceName } from '../problems.ts';
-import { defaultRuleValues, ruleKeys, type RuleConfig } from '../rule-values.ts';
+import { defaultRuleValues, ruleKeys } from '../rule-values.ts';
 import { ruleSettingsOf, type ActiveRules } from './active-rules.ts';
 import { changedKeys, isLocked, isLive, restartKeysOf } from './diff.ts';
 import { configErrorOf, lockedKeyError, memberNameErrors, noFile } from './errors.ts';
@@ -12,7 +12,7 @@ import type { ConfigFile } from './file.ts';
 import { remoteProblems } from './remote-change.ts';
 import { partsOf } from './trial-parts.ts';
 import { trialSeconds } from './trial.ts';
-import type { ApplyOptions, ConfigEdit, ConfigValidation, RuleLoss } from './types.ts';
+import type { ApplyOptions, ConfigEdit, ConfigValidation } from './types.ts';
 
 interface PlanInput {
   readonly file: Omit<ConfigFile, 'read' | 'write'>;
@@ -20,8 +20,6 @@ interface PlanInput {
   readonly text: string | undefined;
   readonly atStart: LoadedConfig;
   readonly rules: ActiveRules;
-  /** Only for a validation, because it may have to look at every copy. */
-  readonly losses?: ((rules: RuleConfig) => readonly RuleLoss[]) | undefined;
 }
 
 export interface ChangeRequest extends ApplyOptions {
@@ -75,12 +73,12 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
 
   const judge = (): ConfigValidation => {
     const renames = request.changesMembership === true ? [] : memberNameErrors(after, edits);
-    if (renames.length > 0) return { problems: renames, restartKeys: [], losses: [] };
+    if (renames.length > 0) return { problems: renames, restartKeys: [] };
     const locked = after.entries
       .filter(({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key))
       .map(({ key, source }) => lockedKeyError(key, sourceName(source)));
     const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
-    const mayRemove =
+    const changesRules =
       after.config !== undefined &&
       Object.keys(ruleChange.values).some((key) => key.startsWith('rules.'));
     return {
@@ -88,7 +86,7 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
       restartKeys: restartKeysOf(input.atStart, after),
       ...(request.withNotices === true && { notices: after.notices }),
       ...(isTrialShown(triedKeysFrom(text)) && { trialSeconds }),
-      losses: mayRemove ? (input.losses?.(rules.configAfter(ruleChange)) ?? []) : [],
+      ...(changesRules && { rulesAfter: rules.configAfter(ruleChange) }),
     };
   };
   const verdict = judge();

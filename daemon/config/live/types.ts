@@ -8,7 +8,7 @@ import type { Config } from '../schema.ts';
 import type { Person } from '../../model/person.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { LoadedConfig } from '../load.ts';
-import type { RuleValues } from '../rule-values.ts';
+import type { RuleConfig, RuleValues } from '../rule-values.ts';
 import type { ValueChange } from '../../../proto/gen/syncer/control/v1/changes.ts';
 
 interface ConfigValue {
@@ -60,20 +60,12 @@ export interface ConfigError {
   readonly expects?: { readonly key: MessageKey; readonly parameters: MessageParameters };
 }
 
-/** Copies of one service that other rules would remove. */
-export interface RuleLoss {
-  readonly service: string;
-  /** The cluster of their originals. Empty for copies of our own instances at other clusters. */
-  readonly cluster: string;
-  readonly count: number;
-}
-
 export interface ConfigValidation {
   readonly problems: readonly ConfigError[];
   /** Changed keys that need a restart. */
   readonly restartKeys: readonly string[];
-  /** The copies that the change would remove at once, if any. */
-  readonly losses?: readonly RuleLoss[];
+  /** Set if the rules would change. */
+  readonly rulesAfter?: RuleConfig;
   /** What would change, if that was asked for. */
   readonly values?: readonly ValueChange[];
   /** What is odd about the file, if that was asked for. */
@@ -82,7 +74,7 @@ export interface ConfigValidation {
   readonly trialSeconds?: number | undefined;
 }
 
-export interface ConfigResult extends Omit<ConfigValidation, 'losses'> {
+export interface ConfigResult extends ConfigValidation {
   /** The version that applies afterwards. With problems, it is still the old one. */
   readonly version: string;
 }

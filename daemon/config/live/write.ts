@@ -54,11 +54,10 @@ export class ConfigWriter {
 
   validate(edits: readonly ConfigEdit[], how: ValidateOptions = {}): ConfigValidation {
     const { rules } = this.#parts;
-    const { losses } = this.#options;
     const request = how.backTo
       ? this.#rollBackRequest(how.backTo, how.requester)
       : { ...how, edits };
-    const { verdict, change } = planChange({ ...this.#planInput(), losses }, request);
+    const { verdict, change } = planChange(this.#planInput(), request);
     if (how.withValues !== true || change === undefined) return verdict;
     const after = { ...rules.values, ...change.ruleChange.values };
     const before = snapshotOf(change.loadBefore());

@@ -4,6 +4,7 @@ import type { ControlServiceServer } from '../../../../proto/gen/syncer/control/
 import { codeOf } from '../../../../proto/actions/action.ts';
 import { SyncerError, wrongArgument } from '../../../../proto/errors.ts';
 import { errorOf } from '../../../config/live/errors.ts';
+import { rulesOf } from '../../../config/rule-values.ts';
 import { because } from '../../../model/reason.ts';
 import { probeInvitation } from '../../../mesh/trust/invitation-probe.ts';
 import { sendTest } from '../../../monitor/notify/notifier.ts';
@@ -24,6 +25,8 @@ import {
   viewValidation,
 } from '../config-view.ts';
 import type { ControlBackend } from '../ports.ts';
+import { lossesUnder } from '../rules-change.ts';
+import { inSlices } from '../scheduler.ts';
 import { type Serve } from '../serve.ts';
 import { audit } from './audit.ts';
 import { reservedProblem } from '../../../config/live/remote-change.ts';
@@ -68,7 +71,7 @@ export function daemonHandlers(
       const state = viewConfig(config.view());
       return isManager(by) ? forManager(state) : state;
     }),
-    validateConfig: serve.unary(async (request, _signal, by) => {
+    validateConfig: serve.unary(async (request, _signal, by, inTurn) => {
       const { changes, withValues, withChecks } = request;
       const [edits, backTo] = [editsOf(changes), rollBackTo(request)];
       const isPlan = withChecks === true || withValues === true;
@@ -86,7 +89,9 @@ export function daemonHandlers(
       if (problems.length > 0) return viewValidation({ problems, restartKeys: [] });
       const after = isTried ? config.withEdits(edits) : undefined;
       const checks = after && (await checkAddresses(config.withEdits([]), after, backend.clock));
-      return viewValidation(verdict, checks);
+      const rules = verdict.rulesAfter && rulesOf(verdict.rulesAfter);
+      const losses = rules && (await inSlices(lossesUnder(backend.engine, rules), inTurn));
+      return viewValidation(verdict, losses, checks);
     }),
     applyConfig: serve.unary(async (request, _signal, by) => {
       const { expectedVersion, changes, unconfirmed = false, overwrite = false } = request;
