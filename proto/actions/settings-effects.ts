@@ -10,8 +10,9 @@ import type { Effects, Summary } from './action.ts';
 
 export interface Consequences {
   readonly site: string;
+  /** Without the copies that only get another name. */
   readonly losses: readonly RuleLoss[];
-  /** Known for a change of rules. It tells renamed copies from lost ones, unlike `losses`. */
+  /** Known for a change of rules. */
   readonly effects?: RuleEffects | undefined;
   /** Whether the copies at this site may change. */
   readonly changesImport?: boolean;
@@ -27,10 +28,10 @@ export function describeConsequences(
   const renamed = sum(({ renames }) => renames?.instanceCount);
   const lost = sum((one) => one.losses?.instanceCount) - renamed;
   // The effects lack what a policy for silent sites removes.
-  const count = lost > 0 ? 0 : losses.reduce((all, loss) => all + loss.count, 0) - renamed;
+  const count = lost > 0 ? 0 : losses.reduce((all, loss) => all + loss.count, 0);
   const services = listOf([...new Set(losses.map(({ service }) => service))], t);
   // These losses do not say which services would end.
-  const typed = typedCount(Math.max(0, count), true, t);
+  const typed = typedCount(count, true, t);
   const warnings = count > 0 ? [t('ui.many.removes', { count, services })] : [];
   const removes = Math.max(lost, count);
   if (effects === undefined) return { lines: [], warnings, removes, typed };

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { countOf, lossesUnder } from '../../daemon/api/control/rules-change.ts';
 import { defaultGuardLimits, defaultRules, type Rule } from '../../daemon/model/rules.ts';
 import { finish } from '../../daemon/support/steps.ts';
 import { reviewRules } from '../../daemon/sync/views/rule-review.ts';
@@ -105,6 +106,7 @@ it('plans what follows for every service, although it looks only at those that a
     const { items } = engine().plan(next);
     const count = (action: string): number => items.filter((item) => item.action === action).length;
     const [here] = finish(reviewRules(engine().ruleInventory(), next)).changes;
+    const lost = countOf(finish(lossesUnder(engine(), next)));
     const before = copies();
     engine().setRules(next, { ...defaultGuardLimits, share: 1 });
     await clock.advanceAsync(3_000);
@@ -112,6 +114,9 @@ it('plans what follows for every service, although it looks only at those that a
     expect(announced, JSON.stringify(next.import)).toBe(copies() - before);
     expect(count('add')).toBe(here?.gains?.instanceCount ?? 0);
     expect(count('remove')).toBe(here?.losses?.instanceCount ?? 0);
+    expect(lost, JSON.stringify(next.import)).toBe(
+      count('remove') - (here?.renames?.instanceCount ?? 0),
+    );
     expect(engine().plan().items).toEqual([]);
   }
 });
