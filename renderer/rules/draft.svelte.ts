@@ -12,9 +12,9 @@ class RulesDraft {
 
   readonly base = $derived(this.#edited?.base ?? this.present);
   readonly text = $derived(this.#edited?.text ?? this.present?.rules ?? '');
-  /** `undefined` while the text cannot be read as rules. */
-  readonly rules = $derived(readRules(this.text));
   readonly baseRules = $derived(readRules(this.base?.rules ?? ''));
+  /** `undefined` while the text cannot be read as rules. */
+  readonly rules = $derived(this.isEdited ? readRules(this.text) : this.baseRules);
 
   get isEdited(): boolean {
     return this.#edited !== undefined;
