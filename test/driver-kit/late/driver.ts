@@ -1,4 +1,4 @@
-// A driver with one fault: once it has written a copy, it reports every change 15 s late.
+// A driver with one fault: once it has written a copy, it reports every change 30 s late.
 
 import { defineDriver } from '@servicecenter-syncer/driver-kit';
 import { driver as template } from '../../../daemon/driver-kit/template/driver.ts';
@@ -19,7 +19,7 @@ export const driver = defineDriver({
         inner.start({ ...observer, changed }, memory);
       },
       putInstance(service, copy, signal) {
-        delayMs = 15_000;
+        delayMs = 30_000;
         return inner.putInstance(service, copy, signal);
       },
     };
