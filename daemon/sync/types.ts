@@ -103,8 +103,6 @@ export interface Queries {
   /** The endpoints of a site's copies here, except those of services whose addresses a rule rewrites. */
   originalEndpoints(site: string): Iterable<string>;
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
-  plan(rules?: Rules): PlanView;
-  /** The same in steps of one service, between which other work may run. */
   planInSteps(rules?: Rules): Steps<PlanView>;
   held(): readonly HeldRow[];
   quarantineEffect(site: string): QuarantineResponse;

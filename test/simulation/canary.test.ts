@@ -19,6 +19,7 @@ import { VirtualClock } from '../../daemon/support/virtual-clock.fixture.ts';
 import { createSyncEngine, type ReplicaEngine } from '../../daemon/sync/engine.ts';
 import { buildCanary, canaryService } from '../../daemon/sync/measure/canary.ts';
 import { copyHash } from '../../daemon/sync/rules/copy.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { Application } from './application.ts';
 import { driverOver } from './assembled-driver.ts';
 import { MemoryStream } from './memory-stream.ts';
@@ -121,7 +122,7 @@ function shownBy(engine: ReplicaEngine): unknown {
     known: [...engine.knownServices()].map(({ name }) => name),
     instances: [...engine.instances({})].map(({ originInstanceId }) => originInstanceId),
     differences: [...engine.differences(undefined)],
-    plan: engine.plan(),
+    plan: finish(engine.planInSteps()),
     exported: engine.exportSource.size,
   };
 }

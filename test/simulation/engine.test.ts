@@ -6,6 +6,7 @@ import { decodeInstance, encodeInstance, encodeService } from '../../daemon/mode
 import { defaultRules } from '../../daemon/model/rules.ts';
 import { readInstanceStamp, stampInstance } from '../../daemon/model/stamp.ts';
 import type { RegistryDriver } from '../../daemon/registry/driver.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
@@ -169,14 +170,14 @@ describe('the engine', () => {
     snapshot(engine, 3);
     await clock.advanceAsync(3000);
     expect(copies()).toBe(0);
-    expect(engine.plan().items.map(({ action }) => action)).toEqual([
+    expect(finish(engine.planInSteps()).items.map(({ action }) => action)).toEqual([
       'create-service',
       'add',
       'add',
       'add',
     ]);
     const rules = { ...defaultRules, import: [{ match: {}, action: 'exclude' as const }] };
-    expect(engine.plan(rules)).toMatchObject({ items: [], leftOut: [{ count: 3 }] });
+    expect(finish(engine.planInSteps(rules))).toMatchObject({ items: [], leftOut: [{ count: 3 }] });
     // A change does not get slow by waiting for the end of the pause.
     engine.peer('b').upsert([{ ...instanceRecord(3), originTimeMs: clock.nowMs() }], clock.nowMs());
     await clock.advanceAsync(3000);
@@ -273,7 +274,7 @@ describe('the engine', () => {
       await clock.advanceAsync(60_000);
       expect(copies()).toBe(5);
     }
-    expect(lone.plan().items).toEqual([]);
+    expect(finish(lone.planInSteps()).items).toEqual([]);
     // Once the syncer that maintained them has gone too, their leases expire.
     void first.stop(0);
     await clock.advanceAsync(25 * 60_000);

@@ -6,6 +6,7 @@ import { silentLogger } from '../../daemon/support/logger.ts';
 import { seededRandom } from '../../daemon/support/random.ts';
 import { Emitter } from '../../proto/system/emitter.ts';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { MemoryDisk, MemoryStore } from './memory-store.ts';
 import { coordinatorOf, instanceRecord, record, service } from './one-engine.ts';
 import { Gateway, hourMs, reasons, rulesWith, to, world } from './routed-world.ts';
@@ -66,7 +67,7 @@ describe('the port of a copy', () => {
     const w = world(defaultRules);
     const engine = await w.start();
     await w.offer(engine, 1);
-    expect(engine.plan(rulesWith()).items).toMatchObject([{ action: 'update' }]);
+    expect(finish(engine.planInSteps(rulesWith())).items).toMatchObject([{ action: 'update' }]);
     await w.wait();
     expect([w.gateway.table, engine.importedCalls()]).toEqual([undefined, undefined]);
     engine.setRules(rulesWith(), defaultGuardLimits);

@@ -103,7 +103,7 @@ it('plans what follows for every service, although it looks only at those that a
 
   for (const next of fc.sample(rules, { seed: 1, numRuns: 60 })) {
     await native({ at: 7, name: 'here' });
-    const { items } = engine().plan(next);
+    const { items } = finish(engine().planInSteps(next));
     const count = (action: string): number => items.filter((item) => item.action === action).length;
     const [here] = finish(reviewRules(engine().ruleInventory(), next)).changes;
     const lost = countOf(finish(lossesUnder(engine(), next)));
@@ -117,6 +117,6 @@ it('plans what follows for every service, although it looks only at those that a
     expect(lost, JSON.stringify(next.import)).toBe(
       count('remove') - (here?.renames?.instanceCount ?? 0),
     );
-    expect(engine().plan().items).toEqual([]);
+    expect(finish(engine().planInSteps()).items).toEqual([]);
   }
 });

@@ -7,6 +7,7 @@ import { defaultGuardLimits, defaultRules, type Rules } from '../../daemon/model
 import type { Instance, Service } from '../../daemon/model/service.ts';
 import { failedAs } from '../../daemon/registry/write-failure.ts';
 import { startGraceMs } from '../../daemon/sync/rules/absence.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { instanceRecord, record, service, setUp } from './one-engine.ts';
 
 describe('an engine with rules', () => {
@@ -23,11 +24,13 @@ describe('an engine with rules', () => {
     snapshot(engine, 1);
     await clock.advanceAsync(3000);
     const named = because('named-by-rule', { name: 'shop/orders 1.0.0', rule: name });
-    const { items } = engine.plan();
+    const { items } = finish(engine.planInSteps());
     expect(items.map(({ reason }) => reason)).toEqual([named, named]);
     expect(items[1]?.service).toMatchObject({ app: 'default', name: 'shop-ORDERS' });
     // Without the rule it would have its own name.
-    expect(engine.plan(defaultRules).items[1]?.service).toMatchObject({ name: 'orders' });
+    expect(finish(engine.planInSteps(defaultRules)).items[1]?.service).toMatchObject({
+      name: 'orders',
+    });
     engine.resume('b');
     await clock.advanceAsync(3000);
     expect([...registry.services.values()].map((there) => there.service.name)).toEqual([

@@ -195,9 +195,9 @@ it('accepts a policy that removes copies only after their number was typed', asy
   await page.getByLabel('When a site is silent').selectOption('Remove its copies at once');
   await page.getByRole('button', { name: 'Review and apply' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByRole('row', { name: 'shop/orders 1.4.0 shanghai 18' }).waitFor();
+  await dialog.getByRole('row', { name: 'shop/orders 1.0.0 (production) shanghai 12' }).waitFor();
   expect(await dialog.getByRole('button', { name: 'Apply' }).isDisabled()).toBe(true);
-  await dialog.getByLabel('This removes 18 copies. Type 18').fill('18');
+  await dialog.getByLabel('This removes 12 copies. Type 12').fill('12');
   await dialog.getByRole('button', { name: 'Apply' }).click();
   await page.getByText(/^Applied\./).waitFor();
 });

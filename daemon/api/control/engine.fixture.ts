@@ -119,39 +119,38 @@ export function engineOf(
         ? [{ timeMs: startedMs, code: 'native', text: because('application-in-it') }]
         : [],
     refusedSteps: () => [],
-    plan: (rules) => ({
-      items: [
-        {
-          action: 'remove',
-          cluster: 'shanghai',
-          service: instanceRow(1).key,
-          originInstanceId: 'o-1',
-          instanceId: 'i-1',
-          reason:
-            rules === undefined
-              ? because('tombstone', { revision: 812 })
-              : because('excluded', { rule: 'no-lab' }),
-          held: false,
-          changes: [],
-        },
-      ],
-      unchanged: 211,
-      leftOut: [{ reason: because('excluded', { rule: 'no-lab' }), count: 2 }],
-      offers: [
-        {
-          everybody: false,
-          clusters: ['shanghai'],
-          rule: 'for-shanghai',
-          services: [instanceRow(1).key],
-          instances: 3,
-        },
-      ],
-    }),
-    ruleInventory: () => inventoryOf({}),
     *planInSteps(rules) {
       yield;
-      return this.plan(rules);
+      return {
+        items: [
+          {
+            action: 'remove',
+            cluster: 'shanghai',
+            service: instanceRow(1).key,
+            originInstanceId: 'o-1',
+            instanceId: 'i-1',
+            reason:
+              rules === undefined
+                ? because('tombstone', { revision: 812 })
+                : because('excluded', { rule: 'no-lab' }),
+            held: false,
+            changes: [],
+          },
+        ],
+        unchanged: 211,
+        leftOut: [{ reason: because('excluded', { rule: 'no-lab' }), count: 2 }],
+        offers: [
+          {
+            everybody: false,
+            clusters: ['shanghai'],
+            rule: 'for-shanghai',
+            services: [instanceRow(1).key],
+            instances: 3,
+          },
+        ],
+      };
     },
+    ruleInventory: () => inventoryOf({}),
     held: () => [
       {
         id: '3f1c',

@@ -16,12 +16,14 @@ const manager = {
 };
 const orders = { app: 'shop', name: 'orders', version: '1.0.0', environment: '' };
 const loss = { service: 'shop/orders 1.0.0', cluster: '', count: 2 };
-const { plan } = backend.engine;
+const { planInSteps } = backend.engine;
 
-given.engine.plan = (rules: never) => ({
-  ...plan(rules),
-  withdrawn: [{ service: orders, count: 2 }],
-});
+given.engine.planInSteps = function* (rules: never) {
+  return {
+    ...(yield* planInSteps(rules)),
+    withdrawn: [{ service: orders, count: 2 }],
+  };
+};
 given.fleet = {
   managers: {
     list: () => [manager],

@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { exitCodes, SyncerError } from '../../../proto/errors.ts';
+import { instanceRow } from '../../api/control/samples.fixture.ts';
 import { loadChecked } from '../../app/load-checked.ts';
 import { createConfigAccess } from '../../config/live/access.ts';
 import { openRules } from '../../config/live/active-rules.ts';
@@ -15,7 +16,7 @@ const { directory, backend, run } = cliFixture();
 const file = join(directory, 'syncer.yaml');
 const text = (): string => readFileSync(file, 'utf8');
 const hide = 'rules.export=[{"match":{"service":"payroll"},"action":"exclude"}]';
-const payroll = { app: 'hr', name: 'payroll', version: '1.0.0', environment: '' };
+const payroll = { ...instanceRow(1).key, name: 'payroll' };
 let inForce: Config;
 
 beforeEach(async () => {
@@ -39,12 +40,15 @@ beforeEach(async () => {
     copiesAtStake: ({ rules }) => 12 * rules.export.length,
   });
   Object.assign(backend.config, access);
-  backend.engine.plan = (rules) => ({
-    items: [],
-    unchanged: 0,
-    leftOut: [],
-    withdrawn: rules?.export.length ? [{ service: payroll, count: 12 }] : [],
-  });
+  backend.engine.planInSteps = function* (rules) {
+    yield;
+    return {
+      items: [],
+      unchanged: 0,
+      leftOut: [],
+      withdrawn: rules?.export.length ? [{ service: payroll, count: 12 }] : [],
+    };
+  };
 });
 afterEach(() => vi.restoreAllMocks());
 

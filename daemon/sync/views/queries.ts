@@ -130,7 +130,6 @@ export function createQueries(deps: QueryDependencies): Queries {
     }),
     rewrittenAt: (host) => rewrittenAt(state, host),
     originalEndpoints: (site) => originalEndpoints(state, deps.plans, site),
-    plan: (rules) => finish(previewPlan(deps, rules)),
     planInSteps: (rules) => previewPlan(deps, rules),
     held() {
       const list = held.list();

@@ -67,10 +67,6 @@ export function openConfiguration(
       onApplied(config) {
         rules = rulesOf(config);
       },
-      losses: (after) =>
-        after.rules.absence.kind === 'drop'
-          ? [{ service: 'shop/orders 1.4.0', cluster: 'shanghai', count: 18 }]
-          : [],
     });
   };
   const access = start();

@@ -83,20 +83,28 @@ export function engineOf(situation: Situation, changed: () => void) {
       heldRows()
         .filter(({ originCluster }) => site === undefined || originCluster === site)
         .map((row) => ({ kind: 'held', row, reason: reasonOf(row), sinceMs: row.sinceMs })),
-    plan: () => ({
-      items: heldRows().map((row) => ({
-        action: 'remove',
-        cluster: row.originCluster,
-        service: row.key,
-        originInstanceId: row.originInstanceId,
-        instanceId: row.instance.instanceId,
-        reason: reasonOf(row),
-        held: true,
-        changes: [],
-      })),
-      unchanged: situation.rows.length - heldRows().length,
-      leftOut: [],
-    }),
+    *planInSteps(rules) {
+      yield;
+      const dropped = situation.rows.filter(
+        ({ key, originCluster }) =>
+          rules?.absence.kind === 'drop' && key.name === 'orders' && originCluster === 'shanghai',
+      );
+      const rows = [...heldRows(), ...dropped];
+      return {
+        items: rows.map((row) => ({
+          action: 'remove',
+          cluster: row.originCluster,
+          service: row.key,
+          originInstanceId: row.originInstanceId,
+          instanceId: row.instance.instanceId,
+          reason: reasonOf(row),
+          held: row.state === 'held',
+          changes: [],
+        })),
+        unchanged: situation.rows.length - rows.length,
+        leftOut: [],
+      };
+    },
     closing(site) {
       const copies = situation.rows.filter(({ originCluster }) =>
         site === undefined ? originCluster !== ownSiteName : originCluster === site,
