@@ -80,13 +80,10 @@ async function inviteBoth(): Promise<void> {
   );
 }
 
-/** Changes settings of the first machine, and waits until they are in force. */
+/** Changes settings of the first machine. Replacing a rule needs a confirmation. */
 async function configure(...settings: string[]): Promise<void> {
-  const { log } = site.replicas.get(first)!;
-  const before = log.length;
-  expect((await run(first, 'config', 'set', ...settings)).error).toBe('');
-  const isRead = ({ msg }: { msg: string }): boolean => msg === 'the configuration was read again';
-  await poll(() => log.slice(before).find(isRead), limitMs);
+  const outcome = await run(first, 'config', 'set', '--yes', ...settings);
+  expect(outcome).toMatchObject({ code: 0, error: '' });
 }
 
 async function isReady(): Promise<void> {
