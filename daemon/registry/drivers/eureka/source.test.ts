@@ -149,6 +149,22 @@ it('waits for the owner of an instance that only the list lacks, because another
   expect(states.at(-1)).toBe('unknown');
 });
 
+it('reports the instances of another server only once its list has shown what that lacks', async () => {
+  const { api, server, clock, changes } = await started();
+  const [entry] = server.all.entries;
+  const other = { ...entry!, instance: { ...entry!.instance, id: 'b' } };
+  server.delta = { ...server.all, entries: [other] };
+  const list = Promise.withResolvers<Awaited<ReturnType<typeof api.all>>>();
+  api.all = () => list.promise;
+  changes.length = 0;
+  await clock.advanceAsync(2_000);
+  const early = [...changes];
+  list.resolve({ ok: true, value: server.delta });
+  await clock.advanceAsync(1_000);
+  expect(early).toEqual([]);
+  expect(changes).toMatchObject([{ instances: [{ instanceId: 'b' }] }]);
+});
+
 it('limits full reads if the hash of the deltas stays wrong', async () => {
   const { server, clock } = await started();
   server.delta = { ...server.delta, hash: 'UP_2_' };

@@ -151,9 +151,12 @@ export function createSource(options: SourceOptions): Source<App> {
     const copies = delta.value.entries.map(({ instance }) => instance).filter(isCopy);
     const repeated = new Set(copies.filter(isRepeated));
     const { present, deleted } = cursor.advance(delta.value.entries);
-    const changed = present.filter((each) => !repeated.has(each));
+    const fits = cursor.hash === delta.value.hash;
+    // A delta that does not fit may be from another site's registry, and only the list shows that ours is gone.
+    const isTaken = (each: EurekaInstance): boolean => fits || cache.get(keyOf(each)) !== undefined;
+    const changed = present.filter((each) => !repeated.has(each) && isTaken(each));
     output.emit({ entries: entriesOf(changed, options), deleted: unproven.settle(deleted) });
-    if (cursor.hash === delta.value.hash) return { ok: true };
+    if (fits) return { ok: true };
     repairs += 1;
     read.requestAll(repairLimit);
     return { ok: true, exhaustive: false };
