@@ -174,8 +174,11 @@ describe.skipIf(skipped !== '')(title + skipped, () => {
         // A loop would keep writing.
         expect(await revisions(sites)).toEqual(before);
         const { instances } = await site.read();
-        const home = instances.filter(({ properties }) =>
-          [site.kind, cluster].includes(properties['syncer-origin-cluster'] ?? ''),
+        // The first syncer shows its canary to prove that the registry is its own.
+        const home = instances.filter(
+          ({ properties }) =>
+            !('syncer-canary' in properties) &&
+            [site.kind, cluster].includes(properties['syncer-origin-cluster'] ?? ''),
         );
         expect(home).toEqual([]);
       } finally {
