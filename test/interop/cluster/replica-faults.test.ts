@@ -8,6 +8,7 @@ import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { goesOn, nothingHappened } from '../../support/cluster-checks.ts';
+import { daemonState } from '../../support/daemon-state.ts';
 import { startDaemon, type LogLine, type TestDaemon } from '../../support/daemon.ts';
 import { etcdPid } from '../../support/etcd-process.ts';
 import { poll } from '../../support/poll.ts';
@@ -100,16 +101,9 @@ describe('one replica of three', () => {
       ['-3600', 'an-hour-back'],
       ['+0', 'right-again'],
     ] as const) {
-      const before = Date.now();
-      const since = site.replicas.get(node)!.log.length;
       step(node, offset);
-      // Its own log shows that the clock has jumped.
-      await poll(() => {
-        const last = site.replicas.get(node)!.log.slice(since).at(-1)?.time;
-        const aheadMs = Number(last) - before;
-        const wantedMs = Number(offset) * 1_000;
-        return last !== undefined && Math.abs(aheadMs - wantedMs) < 600_000 ? true : undefined;
-      }, 60_000);
+      const { nowMs } = await daemonState(site.replicas.get(node)!.dataDir);
+      expect(Math.abs(nowMs - Date.now() - Number(offset) * 1_000)).toBeLessThan(600_000);
       await goesOn(guide, name);
     }
     await nothingHappened(guide, site, proof);
