@@ -142,7 +142,8 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
         const found = await client.find({ consumerId, appId: 'default', serviceName: name });
         expect(found.instances).toHaveLength(1);
         expect(found.instances?.[0]).toMatchObject({ status: 'UP' });
-        expect(found.instances?.[0]?.endpoints?.[0]).toBe(`rest://${host}:8080`);
+        const called = found.instances?.[0]?.endpoints?.find((one) => one.startsWith('rest:'));
+        expect(called?.split('?')[0]).toBe(`rest://${host}:${portOf(kind)}`);
       }
     } finally {
       await client.close();
