@@ -412,6 +412,15 @@ describe('a status', () => {
     expect(site.offered()).toEqual(all);
   });
 
+  it('keeps callers away during a move, beside a provider that has moved and has no version', async () => {
+    const site = await besideSite(2, { kind: 'consul', native: '0.0.1' });
+    site.engine.setMove({ from: 'b', to: 'a' });
+    await site.pass(2);
+    site.change(1, { status: 'DOWN' });
+    await site.pass(1);
+    expect(site.offered()).toEqual(['10.0.0.0', 'own']);
+  });
+
   it.each([false, true])(
     'is not enough for a quarantine there; after a restart: %s',
     async (restarts) => {

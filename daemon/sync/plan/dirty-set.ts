@@ -54,9 +54,11 @@ export class DirtySet {
   }
 
   mark(keyText: string): void {
-    this.#dirty.add(keyText);
-    for (const related of this.#state.moves.noteChange(keyText)) this.#dirty.add(related);
+    for (const related of this.#state.moves.noteChange(keyText))
+      if (related !== keyText) this.#dirty.add(related);
     for (const former of this.#plans.keysAwaiting(keyText)) this.#dirty.add(former);
+    // Last, because a service withholds no copy while another one of its name is still to be planned.
+    this.#dirty.add(keyText);
     this.#schedule();
   }
   /** Marks a service a little later, after a write of our own. */
