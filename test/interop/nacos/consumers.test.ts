@@ -69,7 +69,7 @@ describe.skipIf(missing !== '')(`the official client at a Nacos${missing}`, () =
 
   it('registers as persistent beside copies once its service is listed, and before that there is a warning', async () => {
     const [{ port, at, put }, own] = await Promise.all([copyIn('db-main'), listen()]);
-    const before = await start();
+    const before = await start({ copyType: 'ephemeral' });
     await put(before);
     expect(before.driver.facts().warnings).toMatchObject([
       { key: 'reason.nacos-ephemeral-copies' },
@@ -140,18 +140,18 @@ describe.skipIf(missing !== '')(`the official client at a Nacos${missing}`, () =
     }
   });
 
-  it('gets copies in a persistent service with per-service, and otherwise a defect names that', async () => {
+  it('gets copies in a persistent service, and with ephemeral ones a defect names that', async () => {
     const [legacy, own] = await Promise.all([copyIn('legacy'), listen()]);
     await register('legacy', own.port);
     await untilFound('legacy', own.port);
-    const before = await start();
+    const before = await start({ copyType: 'ephemeral' });
     expect(await before.driver.putInstance(legacy.service, legacy.copy, never)).toMatchObject({
       failure: { code: 'conflict', detail: expect.stringContaining('copyType') },
     });
     expect(legacy.defectsAt(before)).toEqual(['reason.view-nacos-persistent']);
     await before.stop();
 
-    const after = await start({ copyType: 'per-service' });
+    const after = await start();
     await legacy.put(after);
     await untilFound('legacy', legacy.port, own.port);
     expect(legacy.defectsAt(after)).toBeUndefined();
