@@ -141,18 +141,18 @@ describe('conditions', () => {
   it.each([
     [
       ...(['waiting-for-owners', left] as const),
-      'Reading was interrupted by a restart, an outage or a change of server, and applications have another 23 s to register again; still missing: 12 instances, 1 service.',
-      '读取曾因重启、故障或更换服务器而中断；各应用还可在 23 秒内重新注册；仍缺失 12 个实例、1 个服务。',
+      'A restart, an outage or a change of server may have lost instances, so applications have another 23 s to register again; still missing: 12 instances, 1 service.',
+      '重启、故障或更换服务器可能导致实例丢失；各应用还可在 23 秒内重新注册；仍缺失 12 个实例、1 个服务。',
     ],
     [
       ...(['waiting-for-owners', { untilMs: nowMs + 23_000 }] as const),
-      'Reading was interrupted by a restart, an outage or a change of server, and applications have another 23 s to register again.',
-      '读取曾因重启、故障或更换服务器而中断；各应用还可在 23 秒内重新注册。',
+      'A restart, an outage or a change of server may have lost instances, so applications have another 23 s to register again.',
+      '重启、故障或更换服务器可能导致实例丢失；各应用还可在 23 秒内重新注册。',
     ],
     [
       ...(['waiting-for-owners', undefined] as const),
-      'Reading was interrupted by a restart, an outage or a change of server, and applications have time to register again: words of a driver.',
-      '读取曾因重启、故障或更换服务器而中断；各应用有一个完整租约的时间重新注册：words of a driver。',
+      'A restart, an outage or a change of server may have lost instances, so applications have time to register again: words of a driver.',
+      '重启、故障或更换服务器可能导致实例丢失；各应用有一个完整租约的时间重新注册：words of a driver。',
     ],
     [
       ...(['suspicious-loss', left] as const),
