@@ -1,7 +1,7 @@
 // The settings of a daemon that was started by flags alone: written by its page, in force after a restart,
 // and left behind where the daemon would not start with them.
 
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import type { ConfigState, State } from '../../proto/gen/syncer/control/v1/control.ts';
@@ -15,7 +15,9 @@ import { openLink, post, syncer } from './ui-session.ts';
 it('a page changes what no flag fixes, restarts the daemon, and continues', async () => {
   ensurePage();
   const registry = await startRegistry('lab');
-  const taken = createServer().listen(0, '127.0.0.1');
+  // Not one that the system chooses: any outgoing connection could take that while it is closed.
+  const wanted = await freePort();
+  const taken = createServer().listen(wanted, '127.0.0.1');
   await once(taken, 'listening');
   const port = await freePort();
   const daemon = await startDaemon({
@@ -48,7 +50,6 @@ it('a page changes what no flag fixes, restarts the daemon, and continues', asyn
       return codes.filter((code) => code.startsWith('config-')).sort();
     };
 
-    const { port: wanted } = taken.address() as AddressInfo;
     const inUse = [{ key: 'metrics.bind', valueJson: `"127.0.0.1:${wanted}"` }];
     expect(await call('validateConfig', { changes: inUse })).toMatchObject({
       problems: [{ code: 'listen.in-use' }],
