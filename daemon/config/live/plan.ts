@@ -78,15 +78,11 @@ export function planChange(input: PlanInput, request: ChangeRequest) {
       .filter(({ key, source }) => isLocked(source) && edits.some((edit) => edit.key === key))
       .map(({ key, source }) => lockedKeyError(key, sourceName(source)));
     const problems = [...(file.path === '' ? [noFile] : []), ...after.problems].map(configErrorOf);
-    const changesRules =
-      after.config !== undefined &&
-      Object.keys(ruleChange.values).some((key) => key.startsWith('rules.'));
     return {
       problems: [...locked, ...problems],
       restartKeys: restartKeysOf(input.atStart, after),
       ...(request.withNotices === true && { notices: after.notices }),
       ...(isTrialShown(triedKeysFrom(text)) && { trialSeconds }),
-      ...(changesRules && { rulesAfter: rules.configAfter(ruleChange) }),
     };
   };
   const verdict = judge();

@@ -74,7 +74,7 @@ export interface ConfigValidation {
   readonly trialSeconds?: number | undefined;
 }
 
-export interface ConfigResult extends ConfigValidation {
+export interface ConfigResult extends Omit<ConfigValidation, 'rulesAfter' | 'values'> {
   /** The version that applies afterwards. With problems, it is still the old one. */
   readonly version: string;
 }

@@ -58,11 +58,19 @@ export class ConfigWriter {
       ? this.#rollBackRequest(how.backTo, how.requester)
       : { ...how, edits };
     const { verdict, change } = planChange(this.#planInput(), request);
-    if (how.withValues !== true || change === undefined) return verdict;
+    if (change === undefined) return verdict;
+    const changesRules = Object.keys(change.ruleChange.values).some((key) =>
+      key.startsWith('rules.'),
+    );
+    const validation = {
+      ...verdict,
+      ...(changesRules && { rulesAfter: rules.configAfter(change.ruleChange) }),
+    };
+    if (how.withValues !== true) return validation;
     const after = { ...rules.values, ...change.ruleChange.values };
     const before = snapshotOf(change.loadBefore());
     const own = settingChanges(before, snapshotOf(change.after, before.salt));
-    return { ...verdict, values: [...ruleChanges({ before: rules.values, after }), ...own] };
+    return { ...validation, values: [...ruleChanges({ before: rules.values, after }), ...own] };
   }
 
   async apply(expected: string, request: ChangeRequest): Promise<ConfigResult> {
