@@ -258,9 +258,12 @@ export class World {
   async untilCopy(placement: Placement, isUp: boolean): Promise<void> {
     const port = this.#providers.get(placement)?.port ?? 0;
     const wanted = this.#state.import?.via === 'pool' ? 'pool' : (this.#ports[port] ?? port);
-    // A ZooKeeper loses most of its services with the killed providers, so these get a lease of two minutes to return.
+    // A ZooKeeper loses most of its services with the killed providers, so these get a lease to return.
+    const getsLease =
+      this.#there.registry.kind === 'zookeeper' && this.#state.provider === 'killed';
+    const timeout = limitMs + (getsLease ? 120_000 : 0);
     await expect
-      .poll(() => this.#portsOfCopies(placement), { timeout: 2 * limitMs, interval: 500 })
+      .poll(() => this.#portsOfCopies(placement), { timeout, interval: 500 })
       .toEqual(isUp ? [wanted] : []);
   }
 

@@ -143,7 +143,8 @@ describe.skipIf(skipped !== '')(`consumers of each kind${skipped}`, () => {
         expect(found.instances).toHaveLength(1);
         expect(found.instances?.[0]).toMatchObject({ status: 'UP' });
         const called = found.instances?.[0]?.endpoints?.find((one) => one.startsWith('rest:'));
-        expect(called?.split('?')[0]).toBe(`rest://${host}:${portOf(kind)}`);
+        const query = kind === 'eureka' ? '?sslEnabled=true' : '';
+        expect(called).toBe(`rest://${host}:${portOf(kind)}${query}`);
       }
     } finally {
       await client.close();

@@ -3,6 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isCanary } from '../../../daemon/model/canary.ts';
 import type { TestDaemon } from '../../support/daemon.ts';
 import { skipNote } from '../../support/missing.ts';
 import { poll } from '../../support/poll.ts';
@@ -177,7 +178,7 @@ describe.skipIf(skipped !== '')(title + skipped, () => {
         // The first syncer shows its canary to prove that the registry is its own.
         const home = instances.filter(
           ({ properties }) =>
-            !('syncer-canary' in properties) &&
+            !isCanary({ properties }) &&
             [site.kind, cluster].includes(properties['syncer-origin-cluster'] ?? ''),
         );
         expect(home).toEqual([]);
