@@ -6,7 +6,7 @@ import { isWorkstation } from '../../proto/status/workstation.ts';
 import type { ReplicaGuide } from '../ha/guide/guide.ts';
 import type { ClosedPool } from '../mesh/trust/closed-pool.ts';
 import { markDismissed } from '../store/data-dir/dismissed.ts';
-import { every } from '../support/clock.ts';
+import { every, type Timer } from '../support/clock.ts';
 import type { ReplicaEngine } from '../sync/engine.ts';
 import type { StartContext } from './start-context.ts';
 
@@ -24,6 +24,7 @@ export function followDismissal(
   // Expelled replicas do not trust each other, so none of them leads.
   const canWithdraw = config.mode === 'single' && !isWorkstation(config);
   let progress = { left: -1, atMs: 0 };
+  let timer: Timer | undefined;
 
   /** Returns whether nothing more can be done. */
   const withdraw = (): boolean => {
@@ -36,7 +37,7 @@ export function followDismissal(
   const check = async (): Promise<void> => {
     const { dismissal: why, by = '', atMs = 0 } = pool.expulsion ?? {};
     if (why === undefined || (why === 'removed' && canWithdraw && !withdraw())) return;
-    timer.cancel();
+    timer?.cancel();
     logger.warn({ why, by }, `${by} has taken this machine out of the pool: stopping for good`);
     try {
       markDismissed(config.dataDir, { why, by, atMs });
@@ -47,6 +48,14 @@ export function followDismissal(
     }
     requestExit('dismissed');
   };
-  const timer = every(clock, checkMs, () => void check());
-  onStop('dismissal', () => timer.cancel());
+  const follow = (): void => {
+    if (pool.expulsion?.dismissal !== undefined)
+      timer ??= every(clock, checkMs, () => void check());
+  };
+  follow();
+  const stopListening = pool.onChange(follow);
+  onStop('dismissal', () => {
+    stopListening();
+    timer?.cancel();
+  });
 }

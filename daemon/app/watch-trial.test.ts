@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SyncerError } from '../../proto/errors.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';
@@ -324,4 +324,18 @@ it('goes on with a trial of version 0.4.0', () => {
   const record = { by: 'alice@ops', keys: ['gossip.profile'], starts: 2, texts };
   writeFileSync(dataPath(dataDir, 'trial.json'), JSON.stringify(record));
   expect([1, 2].map(() => start().config?.gossip.profile)).toEqual(['wan', 'lan']);
+});
+
+it('looks at an idle syncer every five seconds only, and notes its health as soon as a change is made', async () => {
+  const machine = managedMachine(former);
+  const site = { examined: examinedSite({}).examined, reach: undefined };
+  const syncer = vi.fn(() => site);
+  const trial = machine.trials.change;
+  const watch = watchTrial(trial, syncer, machine.clock);
+  await machine.clock.advanceAsync(61_000);
+  expect(syncer).toHaveBeenCalledTimes(12);
+  expect(await machine.set(change)).toEqual([]);
+  await machine.clock.advanceAsync(500);
+  expect(trial.record?.health).toMatchObject({ readsRegistry: true });
+  watch.stop();
 });

@@ -12,6 +12,7 @@ import { Trials } from '../config/live/trials.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { because, type Reason } from '../model/reason.ts';
 import type { Health } from '../store/data-dir/health-schema.ts';
+import { untilAborted } from '../support/abort.ts';
 import { sleep, type Clock } from '../support/clock.ts';
 import { compareWith, measureHealth, type Examined } from '../upgrade/health.ts';
 import { loadChecked } from './load-checked.ts';
@@ -51,9 +52,12 @@ export function watchTrial(trial: Trial, syncer: () => OnTrial | undefined, cloc
   );
   stopping.signal.addEventListener('abort', () => timer.cancel());
   /** Ends when the syncer stops. A trial whose step has failed is undone at its deadline. */
-  const repeat = async (everyMs: number, step: (site: OnTrial) => Promise<void>): Promise<void> => {
+  const repeat = async (
+    pause: () => Promise<void>,
+    step: (site: OnTrial) => Promise<void>,
+  ): Promise<void> => {
     while (
-      await sleep(clock, everyMs, stopping.signal).then(
+      await pause().then(
         () => true,
         () => false,
       )
@@ -62,13 +66,18 @@ export function watchTrial(trial: Trial, syncer: () => OnTrial | undefined, cloc
       if (site !== undefined) await step(site).catch(() => undefined);
     }
   };
+  const untilRound = async (): Promise<void> => {
+    await untilAborted(trial.untilOpen(), stopping.signal);
+    await sleep(clock, roundMs, stopping.signal);
+  };
+  const untilRollCall = (): Promise<void> => sleep(clock, missingMs, stopping.signal);
 
   const judge = trial.running && judgeOf(trial.running, clock);
-  void repeat(roundMs, async ({ examined }) => {
+  void repeat(untilRound, async ({ examined }) => {
     if (trial.running === undefined) await noteHealth(trial, examined);
     else if (judge !== undefined && verdict !== true) verdict = await judge(examined);
   });
-  void repeat(missingMs, async ({ reach }) => {
+  void repeat(untilRollCall, async ({ reach }) => {
     const { record } = trial;
     if (record === undefined || clock.nowMs() - (record.passedMs ?? -Infinity) >= reportedMs)
       return;

@@ -51,6 +51,7 @@ export class Trial {
   #next: TrialRecord | undefined;
   /** A pool may refuse the syncer shortly after it was reached. */
   #passed: { readonly record: TrialRecord; readonly untilMs: number } | undefined;
+  #begun = Promise.withResolvers<undefined>();
 
   constructor(name: 'trial.json' | 'switch.json', file: ConfigFile, dataDir: string, clock: Clock) {
     [this.#name, this.#file, this.#dataDir, this.#clock] = [name, file, dataDir, clock];
@@ -72,6 +73,11 @@ export class Trial {
     return this.#running?.keys ?? [];
   }
 
+  /** Resolves once a change is on trial, or waits for its restart. */
+  async untilOpen(): Promise<void> {
+    if (this.#running === undefined && this.#record?.texts === undefined) await this.#begun.promise;
+  }
+
   /** Call it before the file is written. Changes that have not passed are undone together. Throws `data-dir.unusable`. */
   begin(change: Change): void {
     if (this.#record?.texts !== undefined && !areTriedTogether(this.#record, change)) {
@@ -84,6 +90,8 @@ export class Trial {
     else writeJson(this.#dataDir, this.#name, record);
     this.#next = this.#running && this.#joined(this.#next, change);
     this.#record = record;
+    this.#begun.resolve(undefined);
+    this.#begun = Promise.withResolvers();
   }
 
   /** Call it before each start. Returns what to start with: `loaded`, unless the change is undone. */
