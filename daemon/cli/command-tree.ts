@@ -2,10 +2,14 @@
 
 import type { Command } from 'commander';
 
+/** The command that a group runs if none is named. Commander keeps that private. */
+export const defaultCommands = new WeakMap<Command, Command>();
+
 /** Returns the innermost command on the command line. */
 export function commandIn(root: Command, argv: readonly string[]): Command {
   let command = root;
   for (const word of argv) {
+    if (word.startsWith('-')) return defaultCommands.get(command) ?? command;
     const next = subcommand(command, word);
     if (next === undefined) break;
     command = next;

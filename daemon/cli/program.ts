@@ -4,7 +4,14 @@ import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import { exitCodes, SyncerError, type ExitCodeName } from '../../proto/errors.ts';
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { nearest } from '../support/nearest.ts';
-import { commandIn, flagsOf, namesOf, pathOf, subcommand } from './command-tree.ts';
+import {
+  commandIn,
+  defaultCommands,
+  flagsOf,
+  namesOf,
+  pathOf,
+  subcommand,
+} from './command-tree.ts';
 import {
   type CommandEntry,
   type CommandSpec,
@@ -155,7 +162,11 @@ function build(spec: CommandSpec, parts: ProgramOptions, done: (code: number) =>
     for (const argument of list) command.addArgument(argument);
   }
   for (const sub of spec.subcommands ?? []) {
-    command.addCommand(build(sub, parts, done), { isDefault: sub.name === spec.defaultSubcommand });
+    const [built, isDefault] = [build(sub, parts, done), sub.name === spec.defaultSubcommand];
+    command.addCommand(built, { isDefault });
+    if (!isDefault) continue;
+    defaultCommands.set(command, built);
+    command.addHelpText('after', () => helpEnd(sub, parts.t));
   }
   const { run } = spec;
   if (run === undefined) return command;
@@ -264,6 +275,7 @@ function dress(command: Command, { io, t }: ProgramOptions): Command {
         boxWrap: (text, width) => wrap(text, width).join('\n'),
         // Commander would list `help` even for a command without subcommands.
         visibleCommands: (of) => (of.commands.length === 0 ? [] : new Help().visibleCommands(of)),
+        visibleOptions: (of) => new Help().visibleOptions(defaultCommands.get(of) ?? of),
         subcommandTerm: (of) => new Help().subcommandTerm(of).replace(/\|\S+/, ''),
         styleTitle: (title) => titleIn(title, t),
       })

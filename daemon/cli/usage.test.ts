@@ -22,6 +22,9 @@ describe('words', () => {
 
   it.each([
     [['held', 'aprove', '3f1c'], 'Did you mean approve?'],
+    [['sites', '--output', 'wide', 'beijing'], 'syncer sites list does not take beijing.'],
+    [['sites', '--jsno'], 'Did you mean --json?'],
+    [['sites', '--at', '--lang', 'en'], 'needs --at <sites>'],
     [['daemon', 'beijing', '--node', 'a'], 'syncer daemon does not take beijing.'],
     [['daemon', 'syncer.yaml'], 'Did you mean --config syncer.yaml?'],
     [['daemon', 'my syncer.yaml'], "Did you mean --config 'my syncer.yaml'?"],
@@ -98,6 +101,14 @@ describe('help', () => {
       expect(out).toMatch(/Exit codes:\n {4}0 {2}done/);
     }
   });
+
+  it.each(commands.filter((spec) => spec.defaultSubcommand !== undefined))(
+    'shows the options and examples of what $name does by itself',
+    async ({ name }) => {
+      const { out } = await run([name, '--help']);
+      expect(out).toMatch(/Options:.*--json.*Commands:.*Examples:\n {2}syncer.*Exit codes:/s);
+    },
+  );
 });
 
 describe('completion', () => {
