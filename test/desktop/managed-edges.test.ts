@@ -186,9 +186,10 @@ async function switchToThree({ page, hub, edges: [lab], addMachine }: ManagedPoo
   await navigate(page, 'Peers');
   await page.getByRole('link', { name: /^Add/ }).click();
   await button(page, 'Make two invitations').click();
+  // The daemons of these machines run already, so they only need the code of the line.
+  await page.getByRole('radiogroup').getByText('Only join').click();
   const lines = page.locator('main .code code');
   await lines.nth(1).waitFor();
-  // The daemons of these machines run already, so they only need the code of the line.
   const joining = (await lines.allInnerTexts()).map(async (line, index) =>
     askJson(await addMachine(`spare-${index + 1}`), `join ${/--invitation (\S+)/.exec(line)![1]}`),
   );
