@@ -29,29 +29,38 @@ export function createHandOver(options: HandOverOptions) {
   const { node, queries, alive, leadership, leaderChanges, clock } = options;
   const isAlive = (replica: string): boolean => alive().some(({ name }) => name === replica);
 
-  const answer = (query: string, act: (payload: string) => void): void => {
-    queries.answer(query, ({ from, payload }) => {
-      if (!isAlive(from)) return undefined;
-      act(Buffer.from(payload).toString());
-      return Buffer.from('understood');
-    });
+  const prefer = (to: string): boolean => leadership()?.prefer(to) ?? to !== node;
+
+  /** `act` refuses by returning false. */
+  const answer = (query: string, act: (payload: string) => unknown): void => {
+    queries.answer(query, ({ from, payload }) =>
+      isAlive(from) && act(Buffer.from(payload).toString()) !== false
+        ? Buffer.from('understood')
+        : undefined,
+    );
   };
   // The hand-over may take longer than the query. The other side sees the result in etcd.
   answer(handOverQuery, () => void leadership()?.handOver());
-  answer(preferQuery, (to) => leadership()?.prefer(to));
+  answer(preferQuery, prefer);
   answer(announceQuery, () => leaderChanges.noteRequest());
 
-  /** Returns whether the replica has answered. Gossip may lose a query. */
+  /** Returns whether the replica has agreed. */
   const ask = async (replica: string, query: string, payload = ''): Promise<boolean> => {
     const options = { timeoutMs: queryTimeoutMs, filterNodes: [replica] };
     return (await queries.query(query, Buffer.from(payload), options)).responses.length > 0;
   };
 
-  const prefer = async (to: string, leader: string): Promise<void> => {
-    const others = alive().filter(({ name }) => name !== node && name !== leader);
-    await Promise.all(others.map(({ name }) => ask(name, preferQuery, to)));
-    leadership()?.prefer(to);
+  /** Tells every replica who leads next. Returns one that has not agreed, and might take the lead itself. */
+  const choose = async (to: string): Promise<string | undefined> => {
+    const names = alive().map(({ name }) => name);
+    const agreed = await Promise.all(
+      names.map(async (name) => (name === node ? prefer(to) : ask(name, preferQuery, to))),
+    );
+    return names.includes(to) ? names.find((_, index) => !agreed[index]) : to;
   };
+
+  const request = async (leader: string): Promise<boolean> =>
+    leader === node ? (await leadership()?.handOver()) === true : ask(leader, handOverQuery);
 
   /** Waits for no answer. */
   const announce = (): void => {
@@ -72,7 +81,8 @@ export function createHandOver(options: HandOverOptions) {
     }
     announce();
     const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
-    let isRequested = false;
+    /** The replica whose answer is missing, until the leader has agreed to hand over. */
+    let awaited: string | undefined = from;
     for (;;) {
       const { leader } = own;
       if (leader !== undefined && leader.lease !== before.lease) {
@@ -80,14 +90,14 @@ export function createHandOver(options: HandOverOptions) {
         return { from, to: leader.node };
       }
       if (clock.monotonicMs() >= endMs) {
-        throw isRequested
-          ? new SyncerError('cluster.no-leader')
-          : new SyncerError('cluster.no-answer', { node: from });
+        if (awaited === undefined) throw new SyncerError('cluster.no-leader');
+        throw awaited === to
+          ? cannotLead(to, from)
+          : new SyncerError('cluster.no-answer', { node: awaited });
       }
-      if (!isRequested) {
-        if (to !== undefined) await prefer(to, from);
-        if (from === node) await own.handOver();
-        isRequested = from === node || (await ask(from, handOverQuery));
+      if (awaited !== undefined) {
+        awaited = to === undefined ? undefined : await choose(to);
+        if (awaited === undefined && !(await request(from))) awaited = from;
       }
       await sleep(clock, 50);
     }

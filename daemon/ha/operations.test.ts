@@ -16,6 +16,8 @@ function setUp(
     readonly etcd?: Partial<EtcdView>;
     readonly damage?: string;
     readonly ownsEtcd?: boolean;
+    /** A replica that answers no query until then. */
+    readonly silent?: { readonly node: string; readonly untilMs: number };
   } = {},
 ) {
   const clock = new VirtualClock();
@@ -32,7 +34,7 @@ function setUp(
     leader: more.leader === undefined ? undefined : entry(more.leader, 1),
     foreign: undefined,
     leaderlessMs: more.leader === undefined ? 700 : undefined,
-    prefer: (node: string) => void calls.push(`prefer ${node}`),
+    prefer: (node: string) => calls.push(`prefer ${node}`) > 0,
     async handOver() {
       calls.push('hand over');
       clock.after(200, () => (leadership.leader = entry('two', 2)));
@@ -58,7 +60,9 @@ function setUp(
   } as unknown as EtcdClient;
   const pool = {
     answer: () => undefined,
-    async query(name: string) {
+    async query(name: string, _: Buffer, { filterNodes }: { filterNodes: string[] }) {
+      const { node, untilMs = 0 } = more.silent ?? {};
+      if (filterNodes[0] === node && clock.monotonicMs() < untilMs) return { responses: [] };
       if (name === 'syncer-hand-over') await leadership.handOver();
       return { responses: [{ from: 'two', payload: Buffer.from('done') }] };
     },
@@ -180,6 +184,26 @@ describe('the operations of a cluster', () => {
       parameters: { node: 'three', leader: 'two' },
     });
     expect(calls).toEqual(['prefer three', 'hand over']);
+  });
+
+  it('hands over only when every replica knows the choice', async () => {
+    const silent = { node: 'three', untilMs: 5_000 };
+    const { operations, settle, clock } = setUp({ leader: 'one', silent });
+    expect(await settle(operations.transferLeader('two'))).toEqual({ from: 'one', to: 'two' });
+    expect(clock.monotonicMs()).toBeGreaterThan(silent.untilMs);
+  });
+
+  it.each([
+    ['two', 'cluster.cannot-lead'],
+    ['three', 'cluster.no-answer'],
+  ])('keeps the leader if %s never agrees', async (node, code) => {
+    const silent = { node, untilMs: Infinity };
+    const { operations, calls, settle } = setUp({ leader: 'one', silent });
+    await expect(settle(operations.transferLeader('two'))).rejects.toMatchObject({
+      code,
+      parameters: { node },
+    });
+    expect(calls).not.toContain('hand over');
   });
 
   it('keeps the leader if it is the chosen one, or if the chosen one does not run', async () => {

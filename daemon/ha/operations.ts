@@ -91,7 +91,7 @@ export interface OperationsOptions {
         readonly leaderlessMs: number | undefined;
         readonly foreign: string | undefined;
         handOver(): Promise<boolean>;
-        prefer(node: string): void;
+        prefer(node: string): boolean;
       }
     | undefined;
   readonly leaderChanges: LeaderChanges;

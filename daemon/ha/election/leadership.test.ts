@@ -372,6 +372,32 @@ describe('leadership', () => {
     expect(clock.monotonicMs() - fromMs).toBeLessThan(500);
   });
 
+  it.each([0, 1])('goes to the chosen follower %i, though the hand-over is late', async (index) => {
+    const { clock, replicas, leader } = cluster();
+    const first = await leader();
+    const chosen = replicas.filter((one) => one !== first)[index]!;
+    for (const { leadership } of replicas) leadership.prefer(chosen.node);
+    chosen.commitsLateMs = 1_000;
+    await clock.advanceAsync(6_000);
+    void first.leadership.handOver();
+    expect(await leader(first)).toBe(chosen);
+    // The choice is used up, and delays no later hand-over.
+    await clock.advanceAsync(6_000);
+    chosen.commitsLateMs = 0;
+    void chosen.leadership.handOver();
+    await leader(chosen, 500);
+  });
+
+  it('goes to another replica if the chosen one does not take it', async () => {
+    const { replicas, leader } = cluster();
+    const first = await leader();
+    const [chosen, other] = replicas.filter((one) => one !== first);
+    for (const { leadership } of replicas) leadership.prefer(chosen!.node);
+    chosen!.cut = true;
+    void first.leadership.handOver();
+    expect(await leader(first, 4_000)).toBe(other);
+  });
+
   it('keeps writing while etcd is slow, and the next leader waits longer', async () => {
     const { clock, memory, replicas, leader, mayWrite } = cluster('silent');
     const first = await leader();

@@ -29,8 +29,10 @@ const renewEveryMs = 250;
 const slowAnswersLimit = 4;
 /** How long a replica that handed the lead over does not campaign. */
 const yieldMs = 5_000;
-/** How long the others leave the next term to a chosen replica. If it cannot lead, writes wait that long. */
+/** How long the others leave a free lead to a chosen replica. If it does not take it, writes wait that long. */
 const preferenceMs = 3_000;
+/** How long a choice holds if no hand-over follows. */
+const choiceMs = 15_000;
 /** How long a stop waits for a campaign under way. After that, its lease ends by itself. */
 const campaignEndsMs = 1_000;
 /**
@@ -65,6 +67,8 @@ export class Leadership implements Fence {
   #slowAnswers = 0;
   /** No campaign begins before this time, because the lead was handed over. */
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
+  /** Another replica that was chosen as the next leader. */
+  #chosen: { readonly node: string; readonly untilMs: number } | undefined;
   #campaigning: Promise<void> = Promise.resolve();
   #changedMs: number;
   /** The lease of the term that is being given back. No write begins in it. */
@@ -157,9 +161,18 @@ export class Leadership implements Fence {
     return true;
   }
 
-  /** Lets that replica campaign first after the hand-over that follows. */
-  prefer(node: string): void {
-    this.#yieldsUntilMs = this.#nowMs + (node === this.#options.node ? 0 : preferenceMs);
+  /**
+   * Lets that replica campaign first after the hand-over that follows. Returns false if it is this one, and
+   * it could not lead.
+   */
+  prefer(node: string): boolean {
+    if (node !== this.#options.node) {
+      this.#chosen = { node, untilMs: this.#nowMs + choiceMs };
+      return true;
+    }
+    this.#chosen = undefined;
+    this.#yieldsUntilMs = this.#nowMs;
+    return this.#options.isEligible();
   }
 
   /**
@@ -221,6 +234,7 @@ export class Leadership implements Fence {
       if (state.leader !== undefined) this.#terms.noteBegun(state.leader);
       // The watch may report our own key before the campaign ends.
       const node = state.leader?.node;
+      if (node === this.#chosen?.node) this.#chosen = undefined;
       if (node !== undefined && node !== state.node) this.#times.suspected(undefined);
     }
     if (before.leader?.lease !== state.leader?.lease || before.phase !== state.phase) {
@@ -265,6 +279,8 @@ export class Leadership implements Fence {
 
   #checkEligible(): void {
     if (this.#stopped || this.#nowMs < this.#yieldsUntilMs) return;
+    const isAnotherChosen = this.#chosen !== undefined && this.#nowMs < this.#chosen.untilMs;
+    if (isAnotherChosen && (this.leaderlessMs ?? 0) < preferenceMs) return;
     this.#dispatch({ type: 'able', able: this.#options.isEligible() });
   }
 
