@@ -11,6 +11,7 @@ import {
   tagsBody,
 } from './bodies.ts';
 import { listOf, one, queryKey, root, unmarshal, type Call, type Route } from './call.ts';
+import type { Context } from './context.ts';
 import { setDependencies } from './dependencies.ts';
 import { dependencyList } from './dependency-list.ts';
 import { invalid } from './errors.ts';
@@ -36,6 +37,11 @@ function readForce(query: URLSearchParams): boolean {
   if (['1', 't', 'T', 'true', 'TRUE', 'True'].includes(force)) return true;
   if (['', '0', 'f', 'F', 'false', 'FALSE', 'False'].includes(force)) return false;
   throw invalid('parameter force must be false or true');
+}
+
+/** `noCache` holds for writes too. */
+function contextOf({ context }: Call['registry'], query: URLSearchParams): Context {
+  return query.get('noCache') === '1' ? { ...context, cacheEnabled: false } : context;
 }
 
 function existence({ registry, tenant, query }: Call): Reply {
@@ -83,8 +89,7 @@ export const serviceRoutes: readonly Route[] = [
     path: one,
     handle: ({ registry, tenant, names, query }) => {
       const { cached, truth } = requireService(registry.context, tenant, names[1] ?? '');
-      const bypassCache = query.get('noCache') === '1' || !registry.context.cacheEnabled;
-      return json({ service: bypassCache ? truth : cached });
+      return json({ service: contextOf(registry, query).cacheEnabled ? cached : truth });
     },
   },
   {
@@ -99,9 +104,9 @@ export const serviceRoutes: readonly Route[] = [
     method: 'PUT',
     path: `${one}/properties`,
     bodyLimit: propertiesBytes,
-    handle: ({ registry, tenant, names, body, who }) => {
+    handle: ({ registry, tenant, names, query, body, who }) => {
       const { properties } = readBody(body, propertiesBody, unmarshal);
-      setServiceProperties(registry.context, tenant, names[1] ?? '', properties, who);
+      setServiceProperties(contextOf(registry, query), tenant, names[1] ?? '', properties, who);
       return empty;
     },
   },
@@ -153,16 +158,16 @@ export const serviceRoutes: readonly Route[] = [
       }
       return listOf(
         'schemas',
-        listSchemas(registry.context, tenant, names[1] ?? '', withText === '1'),
+        listSchemas(contextOf(registry, query), tenant, names[1] ?? '', withText === '1'),
       );
     },
   },
   {
     method: 'POST',
     path: `${one}/schemas`,
-    handle: ({ registry, tenant, names, body, who }) => {
+    handle: ({ registry, tenant, names, query, body, who }) => {
       const { schemas } = readBody(body, schemasBody, unmarshal);
-      postSchemas(registry.context, tenant, names[1] ?? '', schemas ?? [], who);
+      postSchemas(contextOf(registry, query), tenant, names[1] ?? '', schemas ?? [], who);
       return empty;
     },
   },
@@ -178,10 +183,10 @@ export const serviceRoutes: readonly Route[] = [
   {
     method: 'PUT',
     path: `${one}/schemas/:`,
-    handle: ({ registry, tenant, names, body, who }) => {
+    handle: ({ registry, tenant, names, query, body, who }) => {
       const read = readBody(body, schemaBody, unmarshal);
       const schemaId = names[2] ?? '';
-      putSchema(registry.context, tenant, names[1] ?? '', { ...read, schemaId }, who);
+      putSchema(contextOf(registry, query), tenant, names[1] ?? '', { ...read, schemaId }, who);
       return empty;
     },
   },

@@ -3,7 +3,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { stampInstance } from '../../../daemon/model/stamp.ts';
+import { stampInstance, stampKeys } from '../../../daemon/model/stamp.ts';
 import type { RegistryDriver } from '../../../daemon/registry/driver.ts';
 import { driver as servicecenter } from '../../../daemon/registry/drivers/servicecenter/index.ts';
 import { runInProcess } from '../../../daemon/registry/plugin/in-process.ts';
@@ -79,25 +79,28 @@ describe("a real ServiceCenter's surprises", () => {
     expect(driver.removed).toEqual([]);
   });
 
-  it('refuses a write that would lose the schemas of a service because of a console', async ({
-    skip,
-  }) => {
-    if ('is2x' in serviceCenterBinary && serviceCenterBinary.is2x) {
-      skip('the console of a 2.x empties no cache');
-    }
+  it.each([
+    ['properties', { properties: { other: 'value' } }],
+    ['schemas', { schemas: [{ id: 'order', summary: 'abc', text: 'another' }] }],
+    ['schemas without summaries', { schemas: [{ id: 'order', summary: '', text: 'another' }] }],
+  ])('loses nothing of a service when its %s change after a console', async (_, change) => {
     const fixture = await fixtureWith();
     const driver = observed(fixture);
     const service = sampleService();
     const made = value(await driver.driver.ensureService(service, 'south', never));
+    await driver.until(() => driver.service({ ...service, ...made }));
     await openConsole(fixture);
-    const result = await driver.driver.updateService(
-      { ...service, properties: { other: 'value' } },
-      'south',
-      never,
-    );
-    expect(failureCode(result)).toBe('server-error');
-    const seen = await driver.until(() => driver.service({ ...service, ...made }));
-    expect(seen.schemas.map(({ id }) => id).sort()).toEqual(['order', 'refund']);
+    const wanted = { ...service, ...change };
+    value(await driver.driver.updateService(wanted, 'south', never));
+    const headers = { 'x-domain-name': service.domain };
+    const all = `${fixture.address}/v4/${service.project}/registry/microservices?noCache=1`;
+    const { services } = (await (await fetch(all, { headers })).json()) as {
+      services: { serviceName: string }[];
+    };
+    expect(services.find(({ serviceName }) => serviceName === service.name)).toMatchObject({
+      properties: { ...wanted.properties, [stampKeys.originCluster]: 'south' },
+      schemas: expect.arrayContaining(wanted.schemas.map(({ id }) => id)),
+    });
   });
 
   it('reads correctly if the cache is disabled', async () => {

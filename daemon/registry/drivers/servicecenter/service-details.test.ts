@@ -16,7 +16,7 @@ it('reads nothing before it writes the details of a new service', async () => {
   const details = { tags: { team: 'a' }, schemas: [{ id: 'orders', summary: 'b', text: 'c' }] };
   const { signal } = new AbortController();
   await writeFirstDetails(api as ServiceCenterApi, service, details, signal);
-  expect(asked).toEqual(['POST tags', 'POST schemas']);
+  expect(asked).toEqual(['POST tags', 'POST schemas?noCache=1']);
 });
 
 it('writes a schema without a summary, which the server refuses in a whole set', async () => {
@@ -37,7 +37,7 @@ it('writes a schema without a summary, which the server refuses in a whole set',
   const { signal } = new AbortController();
   const result = await writeSchemas(api as ServiceCenterApi, service, [schema], false, signal);
   expect(result).toEqual({ ok: true, value: 'written' });
-  expect(asked).toEqual(['PUT /registry/microservices/s/schemas/orders']);
+  expect(asked).toEqual(['PUT /registry/microservices/s/schemas/orders?noCache=1']);
 });
 
 it.each([

@@ -1,5 +1,6 @@
 // Writes tags and schemas of a service that we created, by the rules of its environment
-// (servicecenter.md §4).
+// (servicecenter.md §4). A write of schemas stores the whole service, so it bypasses the cache, where a console may have
+// removed the properties (§10).
 
 import type { Schema, StringMap } from '../../../model/service.ts';
 import type { WriteResult } from '../../driver.ts';
@@ -108,7 +109,13 @@ async function putSchemas(
   const whole = wanted.length > 0 && wanted.every(isComplete);
   if (whole && Buffer.byteLength(body) <= largestSetBytes) {
     // This replaces the whole set, including its ids. If these are fixed, it adds what is missing.
-    const answer = await api.raw(existing, 'POST', `${pathOf(existing)}/schemas`, body, signal);
+    const answer = await api.raw(
+      existing,
+      'POST',
+      `${pathOf(existing)}/schemas?noCache=1`,
+      body,
+      signal,
+    );
     return answer.kind === 'ok' ? done : failedBy(answer, `write schemas of ${existing.name}`);
   }
   for (const schema of differing) {
@@ -131,7 +138,7 @@ async function putSchema(
   { id, summary, text }: Schema,
   signal: AbortSignal,
 ): Promise<WriteResult<void>> {
-  const path = `${pathOf(existing)}/schemas/${encodeURIComponent(id)}`;
+  const path = `${pathOf(existing)}/schemas/${encodeURIComponent(id)}?noCache=1`;
   const body = JSON.stringify({ schema: text, summary });
   const answer = await api.raw(existing, 'PUT', path, body, signal);
   return answer.kind === 'ok' ? done : failedBy(answer, `write schema ${id} of ${existing.name}`);
