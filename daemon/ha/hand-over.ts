@@ -50,12 +50,17 @@ export function createHandOver(options: HandOverOptions) {
     return (await queries.query(query, Buffer.from(payload), options)).responses.length > 0;
   };
 
+  const tell = async (replica: string, to: string): Promise<boolean> =>
+    replica === node ? prefer(to) : ask(replica, preferQuery, to);
+
+  /** Ends every earlier choice, and the wait of a follower that has just led. Waits for no answer. */
+  const chooseAnybody = (leader: string): void =>
+    void Promise.allSettled(alive().map(async ({ name }) => name !== leader && tell(name, name)));
+
   /** Tells every replica who leads next. Returns one that has not agreed, and might take the lead itself. */
   const choose = async (to: string): Promise<string | undefined> => {
     const names = alive().map(({ name }) => name);
-    const agreed = await Promise.all(
-      names.map(async (name) => (name === node ? prefer(to) : ask(name, preferQuery, to))),
-    );
+    const agreed = await Promise.all(names.map((name) => tell(name, to)));
     return names.includes(to) ? names.find((_, index) => !agreed[index]) : to;
   };
 
@@ -80,6 +85,7 @@ export function createHandOver(options: HandOverOptions) {
       throw new SyncerError('cluster.nobody-else', { node: from });
     }
     announce();
+    if (to === undefined) chooseAnybody(from);
     const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
     /** The replica whose answer is missing, until the leader has agreed to hand over. */
     let awaited: string | undefined = from;
@@ -89,10 +95,12 @@ export function createHandOver(options: HandOverOptions) {
         if (to !== undefined && leader.node !== to) throw cannotLead(to, leader.node);
         return { from, to: leader.node };
       }
-      if (clock.monotonicMs() >= endMs) {
+      const isGone = to !== undefined && awaited === to && !isAlive(to);
+      if (isGone || clock.monotonicMs() >= endMs) {
+        chooseAnybody(from);
         if (awaited === undefined) throw new SyncerError('cluster.no-leader');
         throw awaited === to
-          ? cannotLead(to, from)
+          ? cannotLead(awaited, from)
           : new SyncerError('cluster.no-answer', { node: awaited });
       }
       if (awaited !== undefined) {

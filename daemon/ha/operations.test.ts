@@ -173,7 +173,8 @@ describe('the operations of a cluster', () => {
       const { operations, calls, settle } = setUp({ leader });
       const result = await settle(operations.transferLeader());
       expect(result).toEqual({ from: leader, to: 'two' });
-      expect(calls).toEqual(['hand over']);
+      // A follower that has just led would not campaign otherwise.
+      expect(calls).toEqual(leader === 'one' ? ['hand over'] : ['prefer one', 'hand over']);
     },
   );
 

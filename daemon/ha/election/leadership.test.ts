@@ -388,6 +388,15 @@ describe('leadership', () => {
     await leader(chosen, 500);
   });
 
+  it('is refused by a chosen replica that stops', async () => {
+    const { replicas, leader } = cluster();
+    const first = await leader();
+    const { leadership, node } = replicas.find((one) => one !== first)!;
+    expect(leadership.prefer(node)).toBe(true);
+    void leadership.resign();
+    expect(leadership.prefer(node)).toBe(false);
+  });
+
   it('goes to another replica if the chosen one does not take it', async () => {
     const { replicas, leader } = cluster();
     const first = await leader();

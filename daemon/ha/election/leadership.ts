@@ -172,7 +172,7 @@ export class Leadership implements Fence {
     }
     this.#chosen = undefined;
     this.#yieldsUntilMs = this.#nowMs;
-    return this.#options.isEligible();
+    return !this.#stopped && this.#options.isEligible();
   }
 
   /**
