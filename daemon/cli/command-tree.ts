@@ -8,13 +8,18 @@ export const defaultCommands = new WeakMap<Command, Command>();
 /** Returns the innermost command on the command line. */
 export function commandIn(root: Command, argv: readonly string[]): Command {
   let command = root;
-  for (const word of argv) {
+  for (const word of withoutLanguage(argv)) {
     if (word.startsWith('-')) return defaultCommands.get(command) ?? command;
     const next = subcommand(command, word);
     if (next === undefined) break;
     command = next;
   }
   return command;
+}
+
+/** Commander takes `--lang` anywhere, also between the words of a command. */
+export function withoutLanguage(argv: readonly string[]): readonly string[] {
+  return argv.filter((word, at) => !/^--lang(?:=|$)/.test(word) && argv[at - 1] !== '--lang');
 }
 
 export function subcommand(command: Command, word: string): Command | undefined {

@@ -11,6 +11,7 @@ import {
   namesOf,
   pathOf,
   subcommand,
+  withoutLanguage,
 } from './command-tree.ts';
 import {
   type CommandEntry,
@@ -61,9 +62,12 @@ export interface ProgramOptions {
 /** Runs one command line (without node and script). Returns the exit code; throws `SyncerError`. */
 export async function runProgram(
   entries: readonly CommandEntry[],
-  argv: readonly string[],
+  typed: readonly string[],
   parts: ProgramOptions,
 ): Promise<number> {
+  // Commander's `help` reads only one word.
+  const [first, ...rest] = withoutLanguage(typed);
+  const argv = first === 'help' ? [...rest, '--help'] : typed;
   let exitCode = 0;
   const done = (code: number): void => void (exitCode = code);
   const root = await buildRoot(entries, argv, parts, done);
@@ -113,16 +117,12 @@ async function buildRoot(
   return root.helpCommand('help [command]', parts.t('cli.about.help'));
 }
 
-/**
- * Rejects help for unknown commands. For `syncer nonsense --help` and `syncer help nonsense`,
- * commander would print the general help.
- */
+/** Rejects help for unknown commands. For `syncer nonsense --help`, commander would print the general help. */
 function refuseHelpOfNothing(root: Command, argv: readonly string[]): void {
-  const words = argv[0] === '--lang' ? argv.slice(2) : argv;
-  const isHelp = words[0] === 'help';
-  if (!isHelp && !words.some((word) => word === '--help' || word === '-h')) return;
+  const words = withoutLanguage(argv);
+  if (!words.some((word) => word === '--help' || word === '-h')) return;
   let command = root;
-  for (const word of isHelp ? words.slice(1) : words) {
+  for (const word of words) {
     // The next word may be the value of this option.
     if (word.startsWith('-') || command.commands.length === 0) return;
     const next = subcommand(command, word);

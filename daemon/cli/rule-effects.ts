@@ -10,8 +10,9 @@ export function printEffects(session: Session, effects: RuleEffects): void {
     const { direction, index, suggestion } = warning;
     const hint =
       suggestion === '' ? '' : ` ${t('errors.config.unknown-key.remedy', { nearest: suggestion })}`;
+    const text = warningText(warning, t) + hint;
     session.paragraph(
-      `rules.${direction}[${index}]: ${warningText(warning, t)}${hint}`,
+      t('ui.rules.warning.at', { direction, position: index + 1, text }),
       '  ',
       '! ',
     );

@@ -23,6 +23,8 @@ describe('words', () => {
   it.each([
     [['held', 'aprove', '3f1c'], 'Did you mean approve?'],
     [['sites', '--output', 'wide', 'beijing'], 'syncer sites list does not take beijing.'],
+    [['--lang', 'en', 'sites', 'remove'], 'syncer sites remove needs <site>.'],
+    [['sites', '--lang=en', 'remove'], 'syncer sites remove needs <site>.'],
     [['sites', '--jsno'], 'Did you mean --json?'],
     [['sites', '--at', '--lang', 'en'], 'needs --at <sites>'],
     [['daemon', 'beijing', '--node', 'a'], 'syncer daemon does not take beijing.'],
@@ -100,6 +102,10 @@ describe('help', () => {
       expect(out).not.toContain('Commands:');
       expect(out).toMatch(/Exit codes:\n {4}0 {2}done/);
     }
+  });
+
+  it('shows the help of a command in a group', async () => {
+    expect((await run(['help', 'config', 'set'])).out).toMatch(/^Usage: syncer config set /);
   });
 
   it.each(commands.filter((spec) => spec.defaultSubcommand !== undefined))(
