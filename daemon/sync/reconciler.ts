@@ -125,6 +125,9 @@ export class Reconciler {
     // Before any write begins: a service that is marked again loses no copy until then.
     for (const key of state.alternatives.planned(plan, standing.works))
       this.#options.dirty.mark(key);
+    // A copy that is left out causes no write, which would wake the one under its former name.
+    if (plan.desired.leftOut.length > (before?.desired.leftOut.length ?? 0))
+      for (const key of plans.keysAwaiting(keyText)) this.#options.dirty.mark(key);
     const mark = (copy: Unwanted['copy']): void => {
       const isThere =
         local?.copies.get(copy.instance.instanceId) === copy && !standing.withheld.has(copy);

@@ -84,7 +84,15 @@ it('plans what follows for every service, although it looks only at those that a
       {},
     ),
   });
-  const rules = fc.array(rule, { maxLength: 3 }).map((list) => ({
+  const onInstances = fc.record({
+    match: fc.constantFrom(
+      { address: '10.0.0.0/31' },
+      { address: '10.0.0.4/30' },
+      { address: '10.0.0.2', service: 'pay' },
+    ),
+    effect: fc.constantFrom<Partial<Rule>>({ action: 'exclude' }, {}),
+  });
+  const rules = fc.array(fc.oneof(rule, rule, onInstances), { maxLength: 3 }).map((list) => ({
     ...defaultRules,
     import: list.map(({ match, effect }): Rule => ({ ...include, match, ...effect })),
   }));
@@ -114,9 +122,30 @@ it('plans what follows for every service, although it looks only at those that a
     expect(announced, JSON.stringify(next.import)).toBe(copies() - before);
     expect(count('add')).toBe(here?.gains?.instanceCount ?? 0);
     expect(count('remove')).toBe(here?.losses?.instanceCount ?? 0);
-    expect(lost, JSON.stringify(next.import)).toBe(
-      count('remove') - (here?.renames?.instanceCount ?? 0),
-    );
+    const idsOf = (action: string): string[] =>
+      items.flatMap((item) => (item.action === action ? item.originInstanceId : []));
+    const moved = idsOf('remove').filter((id) => idsOf('add').includes(id)).length;
+    expect(lost, JSON.stringify(next.import)).toBe(count('remove') - moved);
+    // Copies only count as renamed if all that leave their service go to the same one.
+    expect(here?.renames?.instanceCount ?? 0).toBeLessThanOrEqual(moved);
     expect(finish(engine().planInSteps()).items).toEqual([]);
   }
+});
+
+it.each([
+  ['is only a reserve there', { reserve: 1 }, 7],
+  ['has the address of an application there', {}, 1],
+])('removes a renamed copy that %s, as planned', async (_, effect, at) => {
+  const { offer, native, engine, clock, found } = await started({ ...byName, kind: 'consul' });
+  await offer('servicecenter', [{ at: 1, name: 'pay' }]);
+  await native({ at, name: 'here' });
+  expect(found().pay).toHaveLength(1);
+  const rule = { ...include, match: { service: 'pay' }, rename: { service: 'here' }, ...effect };
+  const next = { ...defaultRules, import: [rule] };
+  expect(finish(engine().planInSteps(next)).items).toContainEqual(
+    expect.objectContaining({ action: 'remove' }),
+  );
+  engine().setRules(next, defaultGuardLimits);
+  await clock.advanceAsync(3_000);
+  expect(found().pay ?? []).toEqual([]);
 });

@@ -59,6 +59,16 @@ export function originalOf({ payload }: Pick<PeerInstance, 'payload'>): Instance
   return decodeInstance(payload);
 }
 
+export function* readableOriginals({ instances }: PeerService): Generator<Instance> {
+  for (const instance of instances.values()) {
+    try {
+      yield originalOf(instance);
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+    }
+  }
+}
+
 /** A service that the peer exports, and its instances. */
 export interface PeerService {
   readonly serviceId: string;

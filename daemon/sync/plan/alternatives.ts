@@ -7,8 +7,8 @@ import { defaultKey } from '../../registry/codec/service-ids.ts';
 import type { LocalView } from '../local/local-view.ts';
 import type { LostCopy } from '../local/lost-copies.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
-import type { DesiredInstance, DesiredService } from './desired.ts';
-import type { RemovalCause } from './guard.ts';
+import type { DesiredInstance, DesiredService, LeftOut } from './desired.ts';
+import { isDispensable, type RemovalCause } from './guard.ts';
 import { lookupName, namingOf, type Naming } from './lookup-names.ts';
 import type { Moves } from './moves.ts';
 import type { Better } from './offer.ts';
@@ -39,8 +39,6 @@ interface Entry {
   readonly standingWorks: boolean;
 }
 
-const withheldIds = new WeakMap<Planned, ReadonlySet<string>>();
-
 export class Alternatives {
   /** The keys of the services with a copy that is not the only instance of its name. */
   readonly contested = new Set<string>();
@@ -49,6 +47,8 @@ export class Alternatives {
   readonly #asksForVersions: boolean;
   readonly #byKey = new Map<string, Entry>();
   readonly #byName = new Map<string, readonly Entry[]>();
+  /** By service: what its last plan leaves out, and the ids of the dispensable ones once somebody has asked. */
+  readonly #leftOut = new Map<string, { all: readonly LeftOut[]; ids?: ReadonlySet<string> }>();
 
   constructor(state: Known, kind: string) {
     this.#state = state;
@@ -77,18 +77,19 @@ export class Alternatives {
     return (this.#byName.get(name) ?? []).map(({ plan }) => plan.keyText);
   }
 
-  /** Whether the last plan of a service keeps this copy from callers. */
-  withholds(keyText: string, copyId: string): boolean {
-    const plan = this.#byKey.get(keyText)?.plan;
-    if (plan === undefined) return false;
-    const ids = withheldIds.get(plan) ?? new Set(withheldIn(plan).map((each) => each.copyId));
-    withheldIds.set(plan, ids);
-    return ids.has(copyId);
+  /** Whether the last plan of a service leaves this copy out, because callers do not need it. */
+  doesWithout(keyText: string, copyId: string): boolean {
+    const leftOut = this.#leftOut.get(keyText);
+    if (leftOut === undefined) return false;
+    leftOut.ids ??= new Set(leftOut.all.filter(isDispensable).map((each) => each.copyId));
+    return leftOut.ids.has(copyId);
   }
 
   /** Takes the new plan of a service. Returns the services that have to be planned again because of it. */
   planned(plan: Planned, standingWorks: boolean): readonly string[] {
     const { keyText } = plan;
+    if (plan.desired.leftOut.length === 0) this.#leftOut.delete(keyText);
+    else this.#leftOut.set(keyText, { all: plan.desired.leftOut });
     const before = this.#byKey.get(keyText);
     const entry = this.#entryOf(plan, standingWorks, before);
     const name = (entry ?? before)?.name;
@@ -115,7 +116,7 @@ export class Alternatives {
   #entryOf(plan: Planned, standingWorks: boolean, before?: Entry): Entry | undefined {
     const { keyText, desired, unwanted } = plan;
     const local = this.#state.view.byKey(keyText);
-    const withheld = withheldIn(plan);
+    const withheld = desired.leftOut.filter(({ code }) => code === 'fallback');
     const copies =
       desired.instances.length +
       withheld.length +
@@ -151,8 +152,4 @@ export class Alternatives {
 /** An instance without endpoints is only a consumer. */
 export function isCallable({ status, endpoints }: Pick<Instance, 'status' | 'endpoints'>): boolean {
   return status === 'UP' && endpoints.length > 0;
-}
-
-function withheldIn({ desired }: Planned) {
-  return desired.leftOut.filter(({ code }) => code === 'fallback');
 }

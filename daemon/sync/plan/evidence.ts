@@ -194,7 +194,7 @@ function replacementOf(
   const title = serviceTitle(service);
   const where = instance.instanceId === copyId ? title : `${title}, instance ${copyId}`;
   const present =
-    view.byKey(keyText)?.copies.has(copyId) === true || alternatives.withholds(keyText, copyId);
+    view.byKey(keyText)?.copies.has(copyId) === true || alternatives.doesWithout(keyText, copyId);
   return { keyText, where, present };
 }
 

@@ -118,6 +118,15 @@ export function leftOutCause(leftOut: NonNullable<RemovalEvidence['leftOut']>): 
   }
 }
 
+/**
+ * Whether callers can do without an instance that gets no copy under its new name, so that the copy under the former
+ * name may go. If the registry or an access list only refuses the new name, they cannot.
+ */
+export function isDispensable(leftOut: NonNullable<RemovalEvidence['leftOut']>): boolean {
+  const isRefused = leftOut.code === 'barred' || leftOut.reason.key === 'reason.restricted';
+  return !isRefused && leftOutCause(leftOut).kind === 'decision';
+}
+
 /** Keeps a copy until its replacement is there. */
 export function awaiting({ keyText, where: place }: Replacement): RemovalCause {
   return { kind: 'unproven', reason: because('place-later', { place }), awaitedKey: keyText };

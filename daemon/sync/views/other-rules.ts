@@ -1,14 +1,19 @@
 // What the registry should contain under other rules, and which of its services that can change.
 
 import { isDeepStrictEqual } from 'node:util';
+import type { Reason } from '../../model/reason.ts';
+import { memoised } from '../../support/memoised.ts';
 import type { Steps } from '../../support/steps.ts';
+import { readableOriginals } from '../peers/peer-records.ts';
 import type { DesiredState } from '../plan/desired-state.ts';
+import type { Contribution, LeftOut } from '../plan/desired.ts';
+import { isDispensable } from '../plan/guard.ts';
 import type { Unwanted } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 import { firstIdOf } from '../rules/copy.ts';
 import { roughName } from '../rules/dubbo-names.ts';
-import type { CompiledRules } from '../rules/rules.ts';
-import { contentOf } from '../rules/verdict.ts';
+import { choiceFor, isNamed, type CompiledRules } from '../rules/rules.ts';
+import { contentOf, type RuleVerdict } from '../rules/verdict.ts';
 
 export interface UnderRules {
   readonly desired: DesiredState;
@@ -16,7 +21,7 @@ export interface UnderRules {
   readonly touched: ReadonlySet<string>;
 }
 
-/** Takes one step per service of a peer, and reads no instance. */
+/** Takes one step per service of a peer, and reads its instances only for rules on single instances. */
 export function* underRules(state: SyncState, rules: CompiledRules): Steps<UnderRules> {
   const present = state.desired;
   // In a move, export rules decide about imports too, and an instance has twins under other names.
@@ -32,12 +37,29 @@ export function* underRules(state: SyncState, rules: CompiledRules): Steps<Under
       const [before, after] = [present.contributionOf(source), desired.contributionOf(source)];
       yield;
       if (before === undefined || after === undefined) continue;
-      if (!isMoving && contentOf(before.verdict) === contentOf(after.verdict)) continue;
+      if (!isMoving && decidesAlike(before, after)) continue;
       for (const { service } of [before, after]) names.add(roughName(service));
     }
   }
   return { desired, touched: namesakesIn([present, desired], names) };
 }
+
+function decidesAlike({ verdict: before }: Contribution, contribution: Contribution): boolean {
+  const { verdict: after, source, exported } = contribution;
+  if (contentOf(before) === contentOf(after)) return true;
+  if (wholeContentOf(before) !== wholeContentOf(after)) return false;
+  for (const each of readableOriginals(source)) {
+    const isIncluded = choiceFor(after, each, exported).included;
+    if (choiceFor(before, each, exported).included !== isIncluded) return false;
+  }
+  return true;
+}
+
+/** Like `contentOf`, but equal whichever instances the rules choose. */
+const wholeContentOf = memoised((verdict: RuleVerdict) => {
+  const sources = verdict.sources.filter(({ match }) => !(match.address ?? match.property));
+  return [contentOf({ ...verdict, sources }), verdict.included, isNamed(verdict)].join();
+});
 
 /** A service may take its name from another version, spelling or environment, or give it back. */
 export function namesakesIn(states: readonly DesiredState[], names: Iterable<string>): Set<string> {
@@ -46,23 +68,24 @@ export function namesakesIn(states: readonly DesiredState[], names: Iterable<str
   );
 }
 
-/** Returns the test whether a copy that waits for its replacement will go, because that will be written or withheld. */
+/**
+ * Returns a function that tells why a copy that waits for its replacement will go: because that will be written, or is
+ * not needed. `undefined` if it stays.
+ */
 export function replacedUnder(
   { view }: SyncState,
   under: DesiredState,
-): (unwanted: Unwanted) => boolean {
+): (unwanted: Unwanted) => Reason | undefined {
   /** By service, because thousands of services may be renamed to the same one. */
-  const refused = new Map<string, ReadonlySet<string>>();
-  const refusedIn = (keyText: string): ReadonlySet<string> => {
-    const ids = under
-      .desired(keyText, view)
-      .leftOut.flatMap(({ code, copyId }) => (code === 'fallback' ? [] : firstIdOf(copyId)));
-    return new Set(ids);
-  };
+  const byService = new Map<string, ReadonlyMap<string, LeftOut>>();
+  const leftOutIn = (keyText: string): ReadonlyMap<string, LeftOut> =>
+    new Map(under.desired(keyText, view).leftOut.map((each) => [firstIdOf(each.copyId), each]));
   return ({ copy, cause }) => {
-    if (cause.kind !== 'unproven' || cause.awaitedKey === undefined) return false;
-    const ids = refused.get(cause.awaitedKey) ?? refusedIn(cause.awaitedKey);
-    refused.set(cause.awaitedKey, ids);
-    return !ids.has(firstIdOf(copy.instance.instanceId));
+    if (cause.kind !== 'unproven' || cause.awaitedKey === undefined) return undefined;
+    const byId = byService.get(cause.awaitedKey) ?? leftOutIn(cause.awaitedKey);
+    byService.set(cause.awaitedKey, byId);
+    const leftOut = byId.get(firstIdOf(copy.instance.instanceId));
+    if (leftOut === undefined) return cause.reason;
+    return isDispensable(leftOut) ? leftOut.reason : undefined;
   };
 }

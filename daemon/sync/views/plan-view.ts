@@ -19,7 +19,7 @@ export interface PlanViewOptions {
   readonly plans: Iterable<ServicePlan>;
   readonly local: (keyText: string) => LocalService | undefined;
   readonly isHeld: (unwanted: Unwanted) => boolean;
-  readonly isReplaced: (unwanted: Unwanted) => boolean;
+  readonly whyReplaced: (unwanted: Unwanted) => Reason | undefined;
   /** Builds the content of a copy; may throw `RecordError`. */
   readonly build: (wanted: DesiredInstance) => Instance;
 }
@@ -76,9 +76,10 @@ export function* planView(options: PlanViewOptions): Steps<PlanView> {
     const changed = new Set(updates.map(({ actual }) => actual));
     for (const unwanted of plan.unwanted) {
       const held = options.isHeld(unwanted);
-      const moves = options.isReplaced(unwanted) && !changed.has(unwanted.copy);
-      if (unwanted.cause.kind === 'unproven' && !held && !moves) continue;
-      removed.push(removalItem(unwanted, local, held));
+      const { copy, cause } = unwanted;
+      const replaced = changed.has(copy) ? undefined : options.whyReplaced(unwanted);
+      if (cause.kind === 'unproven' && !held && replaced === undefined) continue;
+      removed.push(removalItem(copy, replaced ?? cause.reason, local, held));
     }
     if (plan.remove) {
       const reason = because('service-empty');
@@ -137,14 +138,19 @@ function instanceItem(
   };
 }
 
-function removalItem({ copy, cause }: Unwanted, local: LocalService, held: boolean): PlanItem {
+function removalItem(
+  copy: LocalCopy,
+  reason: Reason,
+  local: LocalService,
+  held: boolean,
+): PlanItem {
   return {
     action: 'remove',
     cluster: copy.stamp.originCluster,
     service: keyOf(local.service),
     originInstanceId: copy.stamp.originInstance,
     instanceId: copy.instance.instanceId,
-    reason: cause.reason,
+    reason,
     held,
     changes: [],
   };

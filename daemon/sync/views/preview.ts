@@ -41,7 +41,7 @@ export function* previewPlan(
     plans: allPlans(),
     local: (keyText) => view.byKey(keyText),
     isHeld: ({ copy }) => held.holding(copy.instance.instanceId) !== undefined,
-    isReplaced: replacedUnder(state, desired),
+    whyReplaced: replacedUnder(state, desired),
     build: (wanted) => desired.build(wanted, role.epoch, ''),
   });
   const sites = [...peers.all.keys()];

@@ -1,6 +1,5 @@
 // Reads from the state of the engine what rules apply to, and which copies other rules would lead to.
 
-import { RecordError } from '../../model/record-codec.ts';
 import type {
   Copy,
   CopyComparison,
@@ -8,8 +7,7 @@ import type {
   RuleSubject,
 } from '../../model/rule-inventory.ts';
 import type { Rules } from '../../model/rules.ts';
-import type { Instance } from '../../model/service.ts';
-import { originalOf, type PeerInstance } from '../peers/peer-records.ts';
+import { readableOriginals } from '../peers/peer-records.ts';
 import type { DesiredState } from '../plan/desired-state.ts';
 import { computePlan } from '../plan/plan.ts';
 import type { Plans } from '../plan/plans.ts';
@@ -34,13 +32,14 @@ export function ruleInventory(sources: InventorySources): RuleInventory {
   }
   const peers = [...state.peers.all.values()].filter(({ closed }) => closed !== 'retired');
   for (const peer of peers) {
-    for (const { record, instances } of peer.services()) {
+    for (const source of peer.services()) {
+      const { record, instances } = source;
       if (record === undefined) continue;
       subjects.push({
         cluster: peer.cluster,
         service: record.service,
         size: instances.size,
-        instances: () => readable(instances.values()),
+        instances: () => readableOriginals(source),
       });
     }
   }
@@ -89,7 +88,7 @@ function* compareCopies(
 
 /** Returns a function that gives the copies of a service once its plan has been carried out. */
 function copiesUnder(state: SyncState, under: DesiredState) {
-  const isReplaced = replacedUnder(state, under);
+  const whyReplaced = replacedUnder(state, under);
   return (keyText: string): ReadonlyMap<string, Copy> => {
     const { desired, unwanted } = computePlan(state, keyText, under);
     const copies = new Map<string, Copy>();
@@ -103,7 +102,7 @@ function copiesUnder(state: SyncState, under: DesiredState) {
       });
     }
     for (const each of unwanted) {
-      if (each.cause.kind !== 'unproven' || isReplaced(each)) continue;
+      if (each.cause.kind !== 'unproven' || whyReplaced(each) !== undefined) continue;
       const { instance, stamp } = each.copy;
       const endpoints = endpointKeys(instance);
       copies.set(firstIdOf(instance.instanceId), {
@@ -114,14 +113,4 @@ function copiesUnder(state: SyncState, under: DesiredState) {
     }
     return copies;
   };
-}
-
-function* readable(instances: Iterable<PeerInstance>): Iterable<Instance> {
-  for (const instance of instances) {
-    try {
-      yield originalOf(instance);
-    } catch (error) {
-      if (!(error instanceof RecordError)) throw error;
-    }
-  }
 }
