@@ -142,7 +142,7 @@ describeShell(
           program = await unpacked(ownFile, folder);
           // As after an update of the desktop program.
           await copyFile(await laterVersion(program, '9.1.0', 'exits'), ownFile);
-          const text = await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 0 of 2');
+          const text = await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 0 of 3');
           expect(text).toMatch(
             /lab-1[^]*runs the version from before again.*exited with 78[^]*lab-2[^]*The roll-out has stopped/,
           );
@@ -156,7 +156,7 @@ describeShell(
 
         async function upgrade(): Promise<void> {
           await copyFile(await laterVersion(program, '9.1.0'), ownFile);
-          await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 2 of 2');
+          await upgradeAll(page, /^Upgrade.* 2 sites/, 'Done at 2 of 3');
           expect(await versions()).toEqual(['9.1.0', '9.1.0']);
           await edges[1].register('afterwards');
           await expectCopy(edges[0], 'afterwards');
