@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { LogEntry, Position } from '../../model/records.ts';
+import type { ExportHealth, LogEntry, Position } from '../../model/records.ts';
 import { defaultRules } from '../../model/rules.ts';
 import { seededRandom } from '../../support/random.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
@@ -190,4 +190,28 @@ describe('a follower’s export log', () => {
     expect([...textsOf(follower).keys()]).toEqual(['k']);
     expect(follower.health).toEqual(healthy);
   });
+});
+
+it('becomes healthy only with the records that the heartbeat of the leader counts', async () => {
+  const { leader, follower, mirror, stream } = await place();
+  const beat = (health: ExportHealth): void =>
+    mirror.heartbeat({
+      position: { epoch: leader.epoch, revision: leader.revision },
+      health,
+      clockOffsetMs: 0,
+      roundTripMs: 0,
+      provenEqual: false,
+      receivedAtMs: 0,
+    });
+  stream();
+  beat({ state: 'unknown', reason: 'waiting-for-owners' });
+  leader.upsert('instance', 'i/s/awaited', Buffer.from('back'), 0);
+  beat(healthy);
+  expect(follower.health.state).toBe('unknown');
+  // Later changes do not put it off.
+  leader.upsert('instance', 'i/s/later', Buffer.from('new'), 0);
+  beat(healthy);
+  stream(1);
+  expect([...textsOf(follower).keys()]).toEqual(['i/s/awaited']);
+  expect(follower.health.state).toBe('healthy');
 });

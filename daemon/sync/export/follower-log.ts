@@ -4,6 +4,7 @@
 
 import { decodeHealthReason } from '../../model/health-reason.ts';
 import type {
+  ExportHealth,
   ExportRecord,
   ImportSink,
   StreamState,
@@ -13,6 +14,7 @@ import type {
 } from '../../model/records.ts';
 import type { Clock } from '../../support/clock.ts';
 import { isLoss } from '../local/condition.ts';
+import { hasReached } from '../peers/catch-up.ts';
 import type { ExportLog } from './export-log.ts';
 
 /**
@@ -32,6 +34,8 @@ export class FollowerLog implements ImportSink {
   #named: Set<string> | undefined;
   /** Whether the log has content, not only the hashes from the store. */
   #isComplete = false;
+  /** A heartbeat may overtake the records that it counts. Until these are here, its health would prove them absent. */
+  #early: Pick<PeerHeartbeat, 'position' | 'health'> | undefined;
 
   constructor(log: ExportLog, follows: () => boolean, clock: Pick<Clock, 'monotonicMs'>) {
     this.#log = log;
@@ -65,7 +69,7 @@ export class FollowerLog implements ImportSink {
   /** Marks the log as complete, because this replica has filled it as the leader. */
   filled(): void {
     this.#isComplete = true;
-    this.#named = undefined;
+    this.#named = this.#early = undefined;
   }
 
   snapshotBegin(position: Position): void {
@@ -74,6 +78,7 @@ export class FollowerLog implements ImportSink {
     // Until its end, the log lacks records, and nobody may take it for the whole.
     this.#log.markReady(false);
     this.#named = new Set();
+    this.#early = undefined;
   }
 
   upsert(records: readonly ExportRecord[], _receivedAtMs: number): void {
@@ -107,21 +112,35 @@ export class FollowerLog implements ImportSink {
   advance(position: Position): void {
     if (!this.#follows()) return;
     this.#log.mirrorTo(position.revision);
+    if (this.#early !== undefined) this.#takeHealth(this.#early.position, this.#early.health);
     this.#log.notify();
   }
 
   heartbeat(beat: PeerHeartbeat): void {
     this.#forgetOld();
     if (!this.#follows()) return;
-    if (beat.health.state === 'healthy') this.#log.setPartial(false);
     if (beat.health.withheld !== undefined) this.#log.withhold(beat.health.withheld);
     const { unmeasured = [], canary } = beat.health;
     const isChanged = canary?.originTimeMs !== this.#log.health.canary?.originTimeMs;
     this.#log.updateHealth({ unmeasured, ...(isChanged ? { canary } : {}) });
-    if (this.#log.setHealth(beat.health) || isChanged) this.#log.notify();
+    const position = this.#early?.position ?? beat.position;
+    if (this.#takeHealth(position, beat.health) || isChanged) this.#log.notify();
+  }
+
+  /** Returns whether the health of the log has changed. */
+  #takeHealth(position: Position, health: ExportHealth): boolean {
+    const isHealthy = health.state === 'healthy';
+    const provesMore = isHealthy && this.#log.health.state !== 'healthy';
+    const isEarly = provesMore && !hasReached(this.position, position);
+    this.#early = isEarly ? { position, health } : undefined;
+    if (isEarly) return false;
+    if (isHealthy) this.#log.setPartial(false);
+    return this.#log.setHealth(health);
   }
 
   setStreamState(state: StreamState, reason: string): void {
+    // Another leader may count otherwise.
+    if (state !== 'connected') this.#early = undefined;
     if (!this.#follows() || state === 'connected' || state === 'connecting') return;
     const health = { state: 'unknown', reason: `the leader is not heard: ${reason}` } as const;
     if (this.#log.setHealth(health)) this.#log.notify();
