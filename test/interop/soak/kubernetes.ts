@@ -16,6 +16,8 @@ import { pausing, type SoakSite } from './sites.ts';
 
 const servicesPath = '/api/v1/namespaces/default/services';
 const slicesPath = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
+/** Copies have a namespace of their own. */
+const allSlicesPath = '/apis/discovery.k8s.io/v1/endpointslices';
 /** How long the API server is unreachable in a restart. A real restart would lose all data here. */
 const restartMs = 2_000;
 
@@ -129,7 +131,7 @@ function applicationsAt(server: ApiServer): Applications & { close(): void } {
     natives,
     register: (wish) => natives.add(pod(wish)),
     async read() {
-      const { items } = (await server.call('GET', slicesPath)) as { readonly items: Slice[] };
+      const { items } = (await server.call('GET', allSlicesPath)) as { readonly items: Slice[] };
       return { services: new Map(), instances: items.flatMap(instancesIn) };
     },
     close() {
