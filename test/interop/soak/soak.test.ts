@@ -5,7 +5,6 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { ownersWaitMs } from '../../../daemon/registry/default-options.ts';
 import { seededRandom } from '../../../daemon/support/random.ts';
 import {
   createConsumersLog,
@@ -79,7 +78,6 @@ interface PossibleFault {
   readonly run: () => Promise<void>;
   /** Registries that may lose instances meanwhile. */
   readonly forgets: readonly string[];
-  readonly awaitsOwnersMs?: number;
 }
 
 it.skipIf(missing.length > 0)(
@@ -169,9 +167,9 @@ it.skipIf(missing.length > 0)(
       return possible[Math.floor(random() * possible.length)]!;
     }
 
-    async function cause({ site, run, ...fault }: PossibleFault): Promise<void> {
-      const over = log.fault({ ...fault, sites: [site] });
-      process.stdout.write(`${new Date().toISOString()} ${fault.what}\n`);
+    async function cause({ what, site, run, forgets }: PossibleFault): Promise<void> {
+      const over = log.fault({ what, sites: [site], forgets });
+      process.stdout.write(`${new Date().toISOString()} ${what}\n`);
       await run();
       over();
     }
@@ -192,9 +190,7 @@ it.skipIf(missing.length > 0)(
         },
       };
       const ofSyncer = Object.entries(faults).map(([what, run]) => {
-        // A syncer that starts cannot tell what has left from what its registry has lost (docs/concepts/how-it-works.md).
-        const awaitsOwnersMs = what.endsWith('frozen') ? 0 : ownersWaitMs.default;
-        return { what: `${kind}: ${what}`, site: kind, run, forgets: [], awaitsOwnersMs };
+        return { what: `${kind}: ${what}`, site: kind, run, forgets: [] };
       });
       const ofServers = site.servers.flatMap(({ restart, freeze }, at) => {
         const server = `${kind}: server ${at} of its registry`;

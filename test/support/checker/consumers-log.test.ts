@@ -105,25 +105,6 @@ describe('the log of what consumers could read', () => {
     expect(found()).toEqual([['dead', 4, 7]]);
   });
 
-  it.each([
-    ['during', [['dead', 21, 7]]],
-    ['after', [['dead', 0, 28]]],
-  ])('accepts the wait of a restarted syncer only for what ended before: %s', (when, wrong) => {
-    log.lives('west', address);
-    look(3, address);
-    const over = log.fault({ what: 'killed', sites: ['west'], awaitsOwnersMs: 20_000 });
-    if (when === 'after') {
-      over();
-      look(6, address);
-    }
-    log.ends(address, 'left');
-    atHome = false;
-    look(4, address);
-    if (when === 'during') over();
-    look(28, address);
-    expect(found()).toEqual(wrong);
-  });
-
   it('counts a crashed instance as dead once its own registry has dropped it', () => {
     log.lives('west', address);
     look(1, address);

@@ -8,8 +8,6 @@ export interface InjectedFault {
   readonly sites: readonly string[];
   /** Registries that may lose their contents. */
   readonly forgets?: readonly string[];
-  /** For how long these sites then wait for instances of their own that ended before the fault was over. */
-  readonly awaitsOwnersMs?: number;
 }
 
 /** A period in which a registry showed consumers something wrong. */
@@ -92,24 +90,13 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
   const worstAges = new Map<string, WorstAge>();
   let lookedSeconds = 0;
 
-  const isExplained = (kind: Episode['kind'], site: string, life: Life): boolean =>
-    (kind === 'dead' && isAwaited(life)) ||
+  const isExplained = (kind: Episode['kind'], site: string, origin: string): boolean =>
     faults.some(
       ({ endedMs, sites, forgets = [] }) =>
         (endedMs === undefined || options.nowMs() - endedMs < recoveryMs) &&
         (kind === 'vanished'
           ? forgets.includes(site)
-          : sites.includes(site) || sites.includes(life.origin)),
-    );
-
-  const isAwaited = ({ origin, sinceMs }: Life): boolean =>
-    faults.some(
-      ({ endedMs, sites, awaitsOwnersMs }) =>
-        endedMs !== undefined &&
-        awaitsOwnersMs !== undefined &&
-        sites.includes(origin) &&
-        sinceMs < endedMs + allowanceMs &&
-        options.nowMs() - endedMs < awaitsOwnersMs + allowanceMs,
+          : sites.includes(site) || sites.includes(origin)),
     );
 
   const kindAt = (
@@ -220,7 +207,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         const isBack = wrong === 'dead' && life.missedBy.has(reader);
         // The age of a copy that came back is that of its episode.
         const hasAge = wrong !== undefined && wrong !== 'vanished' && !isBack;
-        if (hasAge && !hasReturned.has(open.get(key)!) && !isExplained(wrong, site, life)) {
+        if (hasAge && !hasReturned.has(open.get(key)!) && !isExplained(wrong, site, life.origin)) {
           const row = `${site} | ${wrong} | ${life.origin}`;
           if (ageMs > (worstAges.get(row)?.ageMs ?? 0))
             worstAges.set(row, { ageMs, reader, address });
@@ -231,7 +218,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
         if (isShown && settled && life.state === 'alive') life.shownBy.add(reader);
         let episode = open.get(key);
         if (episode !== undefined && episode.kind !== kind) {
-          if (isExplained(episode.kind, site, life)) {
+          if (isExplained(episode.kind, site, life.origin)) {
             episode.explainedMs += nowMs - episode.toMs;
           }
           episode.toMs = nowMs;
@@ -246,7 +233,7 @@ export function createConsumersLog(options: ConsumersLogOptions): ConsumersLog {
           episodes.push(episode);
           if (isBack) hasReturned.add(episode);
         }
-        if (isExplained(kind, site, life)) episode.explainedMs += nowMs - episode.toMs;
+        if (isExplained(kind, site, life.origin)) episode.explainedMs += nowMs - episode.toMs;
         episode.toMs = nowMs;
       }
     },
