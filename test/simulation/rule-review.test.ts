@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { countOf, lossesUnder } from '../../daemon/api/control/rules-change.ts';
 import { defaultGuardLimits, defaultRules, type Rule } from '../../daemon/model/rules.ts';
+import { serviceKeyText } from '../../daemon/model/service.ts';
 import { finish } from '../../daemon/support/steps.ts';
 import { reviewRules } from '../../daemon/sync/views/rule-review.ts';
 import { byName, started } from './offered-services.ts';
@@ -122,12 +123,16 @@ it('plans what follows for every service, although it looks only at those that a
     expect(announced, JSON.stringify(next.import)).toBe(copies() - before);
     expect(count('add')).toBe(here?.gains?.instanceCount ?? 0);
     expect(count('remove')).toBe(here?.losses?.instanceCount ?? 0);
-    const idsOf = (action: string): string[] =>
-      items.flatMap((item) => (item.action === action ? item.originInstanceId : []));
-    const moved = idsOf('remove').filter((id) => idsOf('add').includes(id)).length;
+    const [leaving = [], arriving = []] = ['remove', 'add'].map((action) => {
+      const own = items.filter((item) => item.action === action);
+      const groups = Map.groupBy(own, ({ service }) => serviceKeyText(service)).values();
+      return [...groups].map((group) => group.map((item) => item.originInstanceId).sort());
+    });
+    const moved = leaving.flat().filter((id) => arriving.flat().includes(id)).length;
     expect(lost, JSON.stringify(next.import)).toBe(count('remove') - moved);
-    // Copies only count as renamed if all that leave their service go to the same one.
-    expect(here?.renames?.instanceCount ?? 0).toBeLessThanOrEqual(moved);
+    // Copies only count as renamed if one service gains exactly those that another loses.
+    const renamed = leaving.filter((ids) => arriving.some((each) => each.join() === ids.join()));
+    expect(here?.renames?.instanceCount ?? 0).toBe(renamed.flat().length);
     expect(finish(engine().planInSteps()).items).toEqual([]);
   }
 });
