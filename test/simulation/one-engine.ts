@@ -90,7 +90,7 @@ export function setUp(
   let assembled: RegistryDriver | undefined;
   /** The driver that was started last, without the extras. A spy on it sees the engine's calls. */
   const driver = (): RegistryDriver => assembled ?? expect.unreachable('no engine was started');
-  const start = async (
+  const begin = async (
     kept = disk,
     ruled = rules,
     election?: Election,
@@ -113,6 +113,11 @@ export function setUp(
       ...more,
     });
     await engine.start();
+    return engine;
+  };
+  /** Returns the engine once the waits of a start are over. */
+  const start = async (...given: Parameters<typeof begin>) => {
+    const engine = await begin(...given);
     await clock.advanceAsync(35_000);
     return engine;
   };
@@ -140,5 +145,6 @@ export function setUp(
   };
   const copies = (): number =>
     [...registry.services.values()].reduce((sum, { instances }) => sum + instances.size, 0);
-  return { clock, registry, driver, driverExtras, builtInExtras, start, snapshot, beat, copies };
+  const extras = { driverExtras, builtInExtras };
+  return { clock, registry, driver, ...extras, begin, start, snapshot, beat, copies };
 }

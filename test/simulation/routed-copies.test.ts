@@ -4,7 +4,7 @@ import { callTarget } from '../../daemon/model/calls.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { serviceKeyText, withoutVersion } from '../../daemon/model/service.ts';
 import { service } from './one-engine.ts';
-import { reasons, rulesWith, world } from './routed-world.ts';
+import { reasons, rulesWith, to, world } from './routed-world.ts';
 import { PeerCalls } from '../../daemon/sync/peers/peer-calls.ts';
 import { foundHere } from '../../daemon/model/service-presence.ts';
 
@@ -68,6 +68,24 @@ describe('a copy through the pool', () => {
     else w.now.consent = 'not-allowed';
     await w.start();
     expect(w.shown()).toEqual(['21000 OUTOFSERVICE']);
+  });
+
+  it.each(['lost', 'restored'])('is not touched while a %s table is rebuilt', async (how) => {
+    const w = world();
+    const first = await w.start();
+    await w.offer(first, 2);
+    const backup = new Map(w.disk.state);
+    await w.remove(first, 0);
+    await w.add(first, 2);
+    await w.stop(first);
+    w.disk.state = how === 'lost' ? new Map() : backup;
+    const { writes } = w.registry;
+    const second = await w.begin();
+    await w.wait(5_000);
+    w.snapshot(second, 2, 'e', 'b', 1);
+    await w.wait(20_000);
+    expect([w.shown(), w.registry.writes]).toEqual([['21000 UP', '21001 UP'], writes]);
+    expect(w.gateway.entry(21_000)?.to).toEqual(to(2));
   });
 
   it.each([false, true])(

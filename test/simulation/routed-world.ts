@@ -80,6 +80,7 @@ export function world(rules = rulesWith(), lastPort = 21_999) {
     all,
     start: (more: Partial<SyncEngineOptions> = {}) =>
       parts.start(disk, rules, undefined, { gateway, callPorts, ...more }),
+    begin: () => parts.begin(disk, rules, undefined, { gateway, callPorts }),
     stop: (engine: ReplicaEngine) => Promise.all([engine.stop(0), wait()]),
     shown: () =>
       all()

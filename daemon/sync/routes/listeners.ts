@@ -27,6 +27,9 @@ export type RouteHealth = Obstacle | 'unsure' | undefined;
 export class Listeners {
   /** The host at which the ports were last opened. */
   host: string | undefined;
+  /** True while a port that leads nowhere counts as a short failure: a lost or restored table needs the records of the sites. */
+  isStarting = true;
+  readonly #startTimer: Timer;
   readonly #gateway: CallGateway;
   readonly #clock: Clock;
   readonly #changed: () => void;
@@ -41,6 +44,15 @@ export class Listeners {
     this.#gateway = gateway;
     this.#clock = clock;
     this.#changed = changed;
+    this.#startTimer = clock.after(graceMs, () => {
+      this.isStarting = false;
+      changed();
+    });
+  }
+
+  stop(): void {
+    this.#startTimer.cancel();
+    this.watch(new Set());
   }
 
   listen(address: CallAddress, content: Omit<PortTable, 'hosts'>): void {

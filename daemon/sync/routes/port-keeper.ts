@@ -93,7 +93,7 @@ export class PortKeeper {
     this.#isStopped = true;
     this.#timer?.cancel();
     for (const unsubscribe of this.#subscriptions) unsubscribe();
-    this.#options.router.open?.listeners.watch(new Set());
+    this.#options.router.open?.listeners.stop();
   }
 
   /** Runs every few seconds. */

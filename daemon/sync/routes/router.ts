@@ -115,18 +115,9 @@ export class Router {
     const { table, listeners } = this.open;
     if (this.host !== undefined && hostOf(instance.endpoints[0] ?? '') !== this.host) return true;
     const ports = stampedPorts(instance);
-    const isLost = ({ local, owner }: OwnedPort): boolean => {
-      const entry = table.entries.get(local);
-      return (
-        entry !== undefined &&
-        (entry.isGivenUp === true ||
-          (entry.owner === owner
-            ? entry.to === undefined || isUnexported(entry.to, peer)
-            : entry.owner !== ''))
-      );
-    };
+    if (!listeners.isStarting && ports.some((port) => isLost(table, port, peer))) return true;
     const locals = ports.map(({ local }) => local);
-    return ports.some(isLost) || typeof listeners.healthOf(site, locals) === 'object';
+    return typeof listeners.healthOf(site, locals) === 'object';
   }
 
   /** Whether calls of a copy are known to reach an instance that is up. An uncertain route is neither this nor broken. */
@@ -134,16 +125,16 @@ export class Router {
     if (this.open === undefined || this.isBroken(copy, origin)) return false;
     const { peer = origin } = this.#calledBy(copy, origin);
     const { table, listeners } = this.open;
-    const arrives = ({ local }: OwnedPort): boolean => {
-      const to = table.entries.get(local)?.to;
-      if (to === undefined) return false;
+    const arrives = (port: OwnedPort): boolean => {
+      const to = table.entries.get(port.local)?.to;
+      if (to === undefined || isLost(table, port, peer)) return false;
       const [source, ids] = [instanceAt(to, peer), readCallTarget(to.target)];
       const isUp =
         source?.unproven === false ? this.#needs.get(source)?.isUp : peer.calls.servesKept(...ids);
       return (
         isUp === true &&
         peer.callConsent(...ids) === 'allowed' &&
-        listeners.healthOf(to.site, [local]) === undefined
+        listeners.healthOf(to.site, [port.local]) === undefined
       );
     };
     return stampedPorts(copy.instance).every(arrives);
@@ -265,6 +256,19 @@ export class Router {
     const reason = because('pool-not-tcp', { endpoints: original.endpoints.join(', ') });
     return { ...none, leftOut: { code: 'unreachable', reason } };
   }
+}
+
+/** Whether the table says that the port of a copy does not lead to its instance. */
+function isLost(
+  table: PortTable,
+  { local, owner }: OwnedPort,
+  peer: Contribution['peer'] | undefined,
+): boolean {
+  const entry = table.entries.get(local);
+  if (entry === undefined) return false;
+  if (entry.isGivenUp === true) return true;
+  if (entry.owner !== owner) return entry.owner !== '';
+  return entry.to === undefined || isUnexported(entry.to, peer);
 }
 
 /** Whether a site neither exports an instance, nor serves it for a copy that is kept here. */
