@@ -31,9 +31,11 @@ export function routesFrom(own: string, links: RoutingStatus | undefined) {
   };
 }
 
-/** Whether the links lead to any other site. One of three syncers may reach them through another one. */
-export function isLinked({ sites }: Routes): boolean {
-  return [...sites.values()].some((site) => site.isLinked);
+/** Whether this site dials out, and reaches no hub. The other site of its move dials out too, so that link does not help. */
+export function isCutOff({ dialsOut, sites }: Routes): boolean {
+  const all = [...sites.values()];
+  const hubs = all.filter((site) => site.dialsOut !== true);
+  return dialsOut === true && !(hubs.length > 0 ? hubs : all).some((site) => site.isLinked);
 }
 
 /** Returns the remedy if a site that we dial has accepted the connection, so that its port is not to blame. */

@@ -4,7 +4,7 @@ import type { Text } from '../../../proto/gen/syncer/control/v1/control.ts';
 import { textOf } from '../../../proto/status/health.ts';
 import { routeText } from '../../../proto/status/site-state.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
-import { isLinked, openPortRemedy } from '../../mesh/directory/routes.ts';
+import { isCutOff, openPortRemedy } from '../../mesh/directory/routes.ts';
 import type { DialFailure, Routes, SiteRoute } from '../../mesh/directory/types.ts';
 import { isHandshakeFailure } from '../../support/handshake.ts';
 import { clocksApart, cutOffRemedy } from '../health/route-conditions.ts';
@@ -53,7 +53,7 @@ export function findingByRoute(
   const remedy =
     site.hasLeft === true && !dialsOut
       ? 'health.route-remedy.hub-left'
-      : !isLinked(routes) && routes.dialsOut === true
+      : isCutOff(routes)
         ? cutOffRemedy(routes)
         : state === 'edge'
           ? 'health.route-remedy.edge'

@@ -5,7 +5,7 @@ import type { SharedRegistry, IdentityConflict } from '../../mesh/membership/pee
 import { isTooOld, oldestVersion } from '../../model/oldest-version.ts';
 import { condition, type Condition } from './condition.ts';
 import { goConditions } from './go-conditions.ts';
-import { isLinked } from '../../mesh/directory/routes.ts';
+import { isCutOff } from '../../mesh/directory/routes.ts';
 import type { HealthInput } from './input.ts';
 import { waitingFacts } from '../../mesh/waiting-facts.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
@@ -112,7 +112,7 @@ function joinConditions({
     return company ? [] : [condition('no-peers')];
   }
   // A site that dials out does not gossip with other sites.
-  if (routes?.dialsOut === true && isLinked(routes)) return [];
+  if (routes?.dialsOut === true && !isCutOff(routes)) return [];
   return join.failures.map(joinFailure);
 }
 

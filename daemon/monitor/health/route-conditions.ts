@@ -5,7 +5,7 @@ import type { RouteRemedy } from '../../../proto/status/actions.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 import type { HealthCode } from '../../../proto/status/condition-table.ts';
 import { having } from '../../../proto/status/conditions.ts';
-import { isLinked, noRoutes, openPortRemedy, refusingRelays } from '../../mesh/directory/routes.ts';
+import { isCutOff, noRoutes, openPortRemedy, refusingRelays } from '../../mesh/directory/routes.ts';
 import type { Routes } from '../../mesh/directory/types.ts';
 import { isHandshakeFailure } from '../../support/handshake.ts';
 import type { PeerStatus } from '../../sync/types.ts';
@@ -75,15 +75,16 @@ function chooseRemedy(
   { pool }: HealthInput,
 ): RouteRemedy | undefined {
   const route = routes.sites.get(peer.cluster);
-  const isCutOff = routes.dialsOut === true && !isLinked(routes);
   if (pool?.workstations?.names.includes(peer.cluster) === true)
     return 'health.route-remedy.workstation';
   if (pool?.standing === 'closed' && pool.sites?.includes(peer.cluster) === false) {
     return 'health.route-remedy.outside';
   }
   if (!isPresent(peer))
-    return isCutOff && route?.dialsOut !== true ? 'health.route-remedy.hub-left' : undefined;
-  if (isCutOff) return cutOffRemedy(routes);
+    return isCutOff(routes) && route?.dialsOut !== true
+      ? 'health.route-remedy.hub-left'
+      : undefined;
+  if (isCutOff(routes)) return cutOffRemedy(routes);
   if (isHandshakeFailure(peer.linkReason)) return 'health.route-remedy.handshake';
   const ofOpenPort = openPortRemedy([route]);
   if (ofOpenPort !== undefined) return ofOpenPort;

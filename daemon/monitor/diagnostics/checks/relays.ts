@@ -3,7 +3,7 @@
 import { textOf } from '../../../../proto/status/health.ts';
 import { ownRouteText } from '../../../../proto/status/site-state.ts';
 import {
-  isLinked,
+  isCutOff,
   noRoutes,
   openPortRemedy,
   refusingRelays,
@@ -23,7 +23,7 @@ export const relays: Check = {
     const { routes = noRoutes, through = [], sync } = running;
     // The only site of a pool may dial out, to a workstation.
     if (routes.sites.size === 0 && through.length === 0) return skipped('doctor.text.relays-none');
-    if (routes.dialsOut === true && !isLinked(routes)) return cutOff(routes, sync.cluster);
+    if (isCutOff(routes)) return cutOff(routes, sync.cluster);
     const problem = pinnedProblem(through, routes, sync);
     if (problem !== undefined) return problem;
     if (routes.dialsOut === true) return ofEdge(routes, through, sync);
