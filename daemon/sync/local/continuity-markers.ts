@@ -7,6 +7,10 @@ import { periodicSaveMs, stateKeys } from '../../store/state-keys.ts';
 
 const { markers: markersKey, markersRevision: revisionKey } = stateKeys;
 
+/** Each marker begins a line. The keys of some registries have line breaks, after which it goes on with a space. */
+const folded = (marker: string): string => marker.replaceAll('\n', '\n ');
+const unfolded = (lines: string): string => lines.replaceAll('\n ', '\n');
+
 export class ContinuityMarkers {
   readonly #driver: Pick<RegistryDriver, 'witnesses'>;
   readonly #store: Pick<StateStore, 'putState'>;
@@ -23,7 +27,10 @@ export class ContinuityMarkers {
     exportedKeys: readonly string[],
     copies: number,
   ): RegistryMemory {
-    const witnesses = saved.get(markersKey)?.split('\n');
+    const witnesses = saved
+      .get(markersKey)
+      ?.split(/\n(?! )/)
+      .map(unfolded);
     const [aliveMs, regularEnd] = saved.get(stateKeys.alive)?.split(' ') ?? [];
     const endedByMs = Number(aliveMs) + (regularEnd === undefined ? periodicSaveMs : 0);
     return {
@@ -43,7 +50,7 @@ export class ContinuityMarkers {
   save(exportRevision: number | undefined): void {
     const markers = this.#driver.witnesses?.();
     if (markers === undefined) return;
-    this.#put(markersKey, markers.join('\n'));
+    this.#put(markersKey, markers.map(folded).join('\n'));
     // The first revision is a service. So these markers cover no instance, but are not revoked.
     this.#put(revisionKey, String(exportRevision ?? 1));
   }
