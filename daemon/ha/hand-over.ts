@@ -53,9 +53,14 @@ export function createHandOver(options: HandOverOptions) {
   const tell = async (replica: string, to: string): Promise<boolean> =>
     replica === node ? prefer(to) : ask(replica, preferQuery, to);
 
-  /** Ends every earlier choice, and the wait of a follower that has just led. Waits for no answer. */
-  const chooseAnybody = (leader: string): void =>
-    void Promise.allSettled(alive().map(async ({ name }) => name !== leader && tell(name, name)));
+  /** Ends every earlier choice, and the wait of a follower that has just led. Returns whether any follower could lead. */
+  const chooseAnybody = (leader: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      const answers = alive().map(async ({ name }) => {
+        if (name !== leader && (await tell(name, name))) resolve(true);
+      });
+      void Promise.allSettled(answers).then(() => resolve(false));
+    });
 
   /** Tells every replica who leads next. Returns one that has not agreed, and might take the lead itself. */
   const choose = async (to: string): Promise<string | undefined> => {
@@ -81,11 +86,10 @@ export function createHandOver(options: HandOverOptions) {
     const from = before.node;
     if (to === from) return { from, to };
     if (to !== undefined && !isAlive(to)) throw cannotLead(to, from);
-    if (alive().every(({ name }) => name === from)) {
+    if (to === undefined && !(await chooseAnybody(from))) {
       throw new SyncerError('cluster.nobody-else', { node: from });
     }
     announce();
-    if (to === undefined) chooseAnybody(from);
     const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
     /** The replica whose answer is missing, until the leader has agreed to hand over. */
     let awaited: string | undefined = from;
@@ -97,7 +101,7 @@ export function createHandOver(options: HandOverOptions) {
       }
       const isGone = to !== undefined && awaited === to && !isAlive(to);
       if (isGone || clock.monotonicMs() >= endMs) {
-        chooseAnybody(from);
+        void chooseAnybody(from);
         if (awaited === undefined) throw new SyncerError('cluster.no-leader');
         throw awaited === to
           ? cannotLead(awaited, from)

@@ -223,6 +223,15 @@ describe('the operations of a cluster', () => {
     await expect(alone).rejects.toMatchObject({ code: 'cluster.nobody-else' });
   });
 
+  it('keeps the leader if the only other replica cannot lead', async () => {
+    const silent = { node: 'two', untilMs: Infinity };
+    const { operations, calls } = setUp({ leader: 'one', dead: ['three'], silent });
+    await expect(operations.transferLeader()).rejects.toMatchObject({
+      code: 'cluster.nobody-else',
+    });
+    expect(calls).toEqual([]);
+  });
+
   it('makes the others forget a replica that only etcd knows here', async () => {
     const { operations, calls, replicas } = setUp({ leader: 'one' });
     replicas.pop();
