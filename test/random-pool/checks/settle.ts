@@ -216,7 +216,10 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     // It repeats a condition of the second daemon, which is judged there.
     const isRepeated =
       code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
-    if (!isAboutOutsider && !isAboutCalls && !isRepeated)
+    // It lasts for ten minutes, and is right unless the leader has changed more often than the history explains.
+    const isAboutOutages =
+      code === 'leader-unstable' && Number(/(\d+) times/.exec(text)?.[1]) <= site.outages;
+    if (!isAboutOutsider && !isAboutCalls && !isRepeated && !isAboutOutages)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;

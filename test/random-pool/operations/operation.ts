@@ -86,4 +86,5 @@ export function command(words: string): (target: RealTarget) => Promise<Outcome>
 /** For operations during which other sites may not hear this one. */
 export function outage({ site }: Place): void {
   site.recent.outage = true;
+  site.outages += 1;
 }
