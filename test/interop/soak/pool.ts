@@ -88,6 +88,8 @@ export async function startPool(
       await keepLog(site);
     });
   }
+  // The first syncer was given no address, so beside a registry with a login it admits nobody by itself.
+  await askSyncer(dataDirs.get(sites[0]!)!, ['accept', '127.0.0.1']);
 
   return {
     daemons,
