@@ -1,7 +1,5 @@
 // How addresses are written and read: `host:port`, `[2001:db8::1]:port`, `rest://host:port/path?query`.
 
-import { isIPv6 } from 'node:net';
-
 export interface AddressParts {
   /** With its `://`, or empty. */
   readonly scheme: string;
@@ -19,7 +17,7 @@ export interface AddressParts {
 export function readAddress(text: string): AddressParts {
   const [, scheme = '', authority = '', rest = ''] =
     /^((?:[^/?#]*?:\/\/)?)([^/?#]*)(.*)$/s.exec(text) ?? [];
-  if (isIPv6(authority)) return { scheme, authority, host: authority, port: '', rest };
+  // A bare IPv6 address has several colons, so it does not match.
   const found = /^(?:\[([^\]]*)\]|([^:]*))(?::(\d+))?$/.exec(authority);
   const host = found?.[1] ?? found?.[2] ?? authority;
   return { scheme, authority, host, port: found?.[3] ?? '', rest };

@@ -1,7 +1,7 @@
 // Matches the endpoints of an instance against the `address` of a rule. Consumers may call any of them, so a rule that
 // includes needs all to match, and a rule that excludes needs only one.
 
-import { isIP } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { inNetworks, readNetwork } from '../../model/network.ts';
 import type { Rule } from '../../model/rules.ts';
 import { readAddress } from '../../support/address.ts';
@@ -19,12 +19,16 @@ export function compileAddress(
 
 /** Read once for all rules that are tried on an instance. */
 const hostsIn = withLastResults(1, (endpoints: readonly string[]) => {
-  const hosts = endpoints.map(hostsOf);
-  return {
-    spellings: [...new Set(hosts.flat())],
+  const [spellings, readings]: [string[], string[]] = [[], []];
+  for (const [written, resolved] of endpoints.map(hostsOf)) {
+    spellings.push(resolved);
+    readings.push(resolved);
+    if (written === resolved) continue;
+    spellings.push(written);
     // Clients may disagree about an unusual spelling, such as `010.2.0.6`, but not about one of IPv6.
-    readings: [...new Set(hosts.flatMap((both) => (isIP(both[0]) === 6 ? both[1] : both)))],
-  };
+    if (isIP(written) !== 6) readings.push(written);
+  }
+  return { spellings, readings };
 });
 
 function compileHost(address: string): (host: string) => boolean {
@@ -38,6 +42,7 @@ function compileHost(address: string): (host: string) => boolean {
 /** Returns the host of an endpoint as it is written, and as an HTTP client reads it; empty if that fails. */
 function hostsOf(endpoint: string): readonly [written: string, resolved: string] {
   const { authority, host } = readAddress(endpoint);
+  if (isIPv4(host)) return [host, host];
   const withoutZone = authority.replace(/%[^\]]*(?=\])/, '');
   const url = URL.parse(`http://${isIP(authority) === 6 ? `[${authority}]` : withoutZone}`);
   return [plain(host), unmapped(plain(url?.hostname.replace(/^\[|\]$/g, '') ?? ''))];
