@@ -1,103 +1,10 @@
-// Leadership with an in-memory etcd on a virtual clock: the next leader after deaths, hand-overs,
-// hanging watches and a lost quorum, and when it may write.
+// The next leader after deaths, hanging watches and a lost quorum, and when it may write.
 
 import { describe, expect, it } from 'vitest';
-import { silentLogger } from '../../support/logger.ts';
-import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
-import { longValidityMs, writeValidityMs, type LeaderEntry } from './election.ts';
-import { ModelEtcd } from '../../support/etcd/model.fixture.ts';
 import { singleSyncerKey } from '../keys.ts';
-import { Leadership } from './leadership.ts';
-import type { WritePermit } from './permits.ts';
-import type { LivenessVerdict } from '../failure-detector/confirmation.ts';
 import { singleSyncerWrite } from '../single-syncer-watch.ts';
-
-interface Replica {
-  readonly node: string;
-  readonly leadership: Leadership;
-  /** Its watches deliver nothing more. */
-  watchHangs: boolean;
-  /** It reaches no etcd. */
-  cut: boolean;
-  /** Its commits reach etcd this much later. */
-  commitsLateMs: number;
-  /** etcd refuses its commits until then, as during an election of etcd's members. */
-  refusedUntilMs: number;
-  /** etcd makes its next commit, but the answer is lost. */
-  isUnsaid: boolean;
-  readonly epochs: number[];
-}
-
-function cluster(probe: LivenessVerdict = 'dead', later: readonly string[] = []) {
-  const clock = new VirtualClock();
-  const memory = new ModelEtcd(clock);
-  const verdicts = new Map<string, LivenessVerdict>();
-  const replicas = ['one', 'two', 'three'].map((node): Replica => {
-    const epochs: number[] = [];
-    const client = memory.directClient(() => replica.watchHangs || replica.cut);
-    const reach =
-      <A extends unknown[], T>(call: (...args: A) => Promise<T>) =>
-      (...args: A): Promise<T> =>
-        replica.cut ? Promise.reject(new Error('no route')) : call(...args);
-    const leadership = new Leadership({
-      node,
-      etcd: {
-        ...client,
-        get: reach(client.get),
-        commit: reach(async (...args: Parameters<typeof client.commit>) => {
-          await new Promise<void>((resolve) => void clock.after(replica.commitsLateMs, resolve));
-          if (clock.monotonicMs() < replica.refusedUntilMs) throw new Error('leader changed');
-          const answer = await client.commit(...args);
-          if (!replica.isUnsaid) return answer;
-          replica.isUnsaid = false;
-          throw new Error('leader changed');
-        }),
-        grant: reach(client.grant),
-        keepAlive: reach(client.keepAlive),
-        revoke: reach(client.revoke),
-        unheardMs: reach(client.unheardMs),
-      },
-      isEligible: () => true,
-      newestEpoch: () => 0,
-      probe: (asked) => Promise.resolve(verdicts.get(asked) ?? probe),
-      flushed: () => Promise.resolve(),
-      suspects: () => false,
-      changed: (leader: LeaderEntry | undefined, leads) => {
-        if (leads && leader !== undefined) epochs.push(leader.epoch);
-      },
-      clock,
-      logger: silentLogger,
-    });
-    const replica: Replica = {
-      node,
-      leadership,
-      watchHangs: false,
-      cut: false,
-      commitsLateMs: 0,
-      refusedUntilMs: 0,
-      isUnsaid: false,
-      epochs,
-    };
-    return replica;
-  });
-  const leaders = (): Replica[] => replicas.filter(({ leadership }) => leadership.leads);
-  /** Waits until there is exactly one leader other than `than`, and returns it. */
-  const leader = async (than?: Replica, limitMs = 30_000): Promise<Replica> => {
-    const others = (): Replica[] => leaders().filter((one) => one !== than);
-    expect(await clock.runUntil(() => others().length === 1, limitMs)).toBe(true);
-    return others()[0]!;
-  };
-  const mayWrite = async ({ leadership }: Replica, limitMs: number): Promise<number> => {
-    const fromMs = clock.monotonicMs();
-    let permit: WritePermit | undefined;
-    void leadership.begin(new AbortController().signal).then((given) => (permit = given));
-    expect(await clock.runUntil(() => permit !== undefined, limitMs)).toBe(true);
-    permit?.end();
-    return clock.monotonicMs() - fromMs;
-  };
-  for (const { leadership, node } of replicas) if (!later.includes(node)) leadership.start();
-  return { clock, memory, replicas, verdicts, leaders, leader, mayWrite };
-}
+import { longValidityMs, writeValidityMs } from './election.ts';
+import { cluster } from './leadership.fixture.ts';
 
 describe('leadership', () => {
   it('stays with one replica', async () => {
@@ -251,15 +158,6 @@ describe('leadership', () => {
     expect(leaders()).toHaveLength(1);
   });
 
-  it('is handed over by a replica that keeps running and does not take it back', async () => {
-    const { clock, leader, leaders } = cluster();
-    const first = await leader();
-    void first.leadership.handOver();
-    const next = await leader(first, 1_000);
-    await clock.advanceAsync(60_000);
-    expect(leaders()).toEqual([next]);
-  });
-
   it('belongs to no replica while etcd names a single syncer', async () => {
     const { clock, memory, leaders, leader } = cluster();
     const etcd = memory.directClient();
@@ -331,80 +229,6 @@ describe('leadership', () => {
     await mayWrite(second, 10_000);
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(renewedMs + 1_200 + writeValidityMs);
     expect(memory.hasQuorum).toBe(true);
-  });
-
-  it('waits for a write under way, and otherwise ends without a mark', async () => {
-    const { clock, leader, mayWrite } = cluster();
-    const first = await leader();
-    const signal = new AbortController().signal;
-    let permit: WritePermit | undefined;
-    void first.leadership.begin(signal).then((given) => (permit = given));
-    await clock.advanceAsync(10);
-    expect(permit?.signal.aborted).toBe(false);
-    const fromMs = clock.monotonicMs();
-    void first.leadership.handOver();
-    await clock.advanceAsync(50);
-    // The write may continue, and no other may begin.
-    expect(first.leadership.leads).toBe(true);
-    expect(permit?.signal.aborted).toBe(false);
-    expect(await first.leadership.begin(signal)).toBeUndefined();
-    const second = await leader(first, 5_000);
-    // It took too long, so it must stop, and the next leader waits for its last request.
-    expect(permit?.signal.aborted).toBe(true);
-    await mayWrite(second, 5_000);
-    expect(clock.monotonicMs() - fromMs).toBeGreaterThanOrEqual(writeValidityMs);
-  });
-
-  it('passes on without a pause though a write ends slowly', async () => {
-    const { clock, leader, mayWrite } = cluster();
-    const first = await leader();
-    await clock.advanceAsync(5_000);
-    let permit: WritePermit | undefined;
-    void first.leadership.begin(new AbortController().signal).then((given) => (permit = given));
-    await clock.advanceAsync(10);
-    const fromMs = clock.monotonicMs();
-    void first.leadership.handOver();
-    await clock.advanceAsync(400);
-    // Its request is answered, and it may send no other.
-    expect(permit?.signal.aborted).toBe(true);
-    permit?.end();
-    await mayWrite(await leader(first), 5_000);
-    expect(clock.monotonicMs() - fromMs).toBeLessThan(500);
-  });
-
-  it.each([0, 1])('goes to the chosen follower %i, though the hand-over is late', async (index) => {
-    const { clock, replicas, leader } = cluster();
-    const first = await leader();
-    const chosen = replicas.filter((one) => one !== first)[index]!;
-    for (const { leadership } of replicas) leadership.prefer(chosen.node);
-    chosen.commitsLateMs = 1_000;
-    await clock.advanceAsync(6_000);
-    void first.leadership.handOver();
-    expect(await leader(first)).toBe(chosen);
-    // The choice is used up, and delays no later hand-over.
-    await clock.advanceAsync(6_000);
-    chosen.commitsLateMs = 0;
-    void chosen.leadership.handOver();
-    await leader(chosen, 500);
-  });
-
-  it('is refused by a chosen replica that stops', async () => {
-    const { replicas, leader } = cluster();
-    const first = await leader();
-    const { leadership, node } = replicas.find((one) => one !== first)!;
-    expect(leadership.prefer(node)).toBe(true);
-    void leadership.resign();
-    expect(leadership.prefer(node)).toBe(false);
-  });
-
-  it('goes to another replica if the chosen one does not take it', async () => {
-    const { replicas, leader } = cluster();
-    const first = await leader();
-    const [chosen, other] = replicas.filter((one) => one !== first);
-    for (const { leadership } of replicas) leadership.prefer(chosen!.node);
-    chosen!.cut = true;
-    void first.leadership.handOver();
-    expect(await leader(first, 4_000)).toBe(other);
   });
 
   it('keeps writing while etcd is slow, and the next leader waits longer', async () => {
