@@ -154,6 +154,17 @@ describe('a silent site', () => {
     expect(site.offered()).toEqual(expected);
   });
 
+  it('keeps the copies that answer, although none could be probed right after our restart', async () => {
+    let mayProbe = true;
+    const site = await besideSite(2, { mayProbe: () => mayProbe });
+    await site.fallSilent();
+    mayProbe = false;
+    site.clock.after(6_000, () => (mayProbe = true));
+    const { writes } = site.registry;
+    await site.restart();
+    expect([site.offered(), site.registry.writes]).toEqual([all, writes]);
+  });
+
   it.each(['before', 'after'])('loses no copy if we restart %s it goes dark', async (when) => {
     const site = await besideSite(2);
     await site.fallSilent();

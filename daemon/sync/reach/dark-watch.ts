@@ -41,6 +41,7 @@ export class DarkWatch {
   readonly #choose: () => Samples;
   #samples: Samples;
   #chosenMs: number;
+  #isChosenLate = false;
   /** The index of the next sample. It stays at one that answers. */
   #next = 0;
   /** Since the last answer. */
@@ -102,12 +103,17 @@ export class DarkWatch {
     { dark, hasAnswered }: Findings,
   ): Findings['dark'] {
     const { streamState, silentForMs, heardHere, listeningForMs } = peer;
+    const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
+    // At our start, the first choice may have come before the copies of the site were planned.
+    if (isSilent && !heardHere && listeningForMs >= connectMs && !this.#isChosenLate) {
+      this.#isChosenLate = true;
+      if (this.#samples.list.length === 0) this.#samples = this.#choose();
+    }
     const isSampled = this.#samples.list.length > 0;
     // If no address has ever answered, this syncer may just lack a route, and only the silence says something.
     const isProbed = isSampled && hasAnswered;
     if (streamState === 'connected' || this.isLit || (!isProbed && hasAnnouncedStop))
       return undefined;
-    const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
     // We cannot dial an edge, which pauses between its attempts.
     const waitMs = isEdge && !isProbed ? startGraceMs : connectMs;
     const mayBeConnecting = !heardHere && listeningForMs < waitMs;
