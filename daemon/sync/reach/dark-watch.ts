@@ -41,7 +41,7 @@ export class DarkWatch {
   readonly #choose: () => Samples;
   #samples: Samples;
   #chosenMs: number;
-  #isChosenLate = false;
+  #isFirstChoice = true;
   /** The index of the next sample. It stays at one that answers. */
   #next = 0;
   /** Since the last answer. */
@@ -75,15 +75,22 @@ export class DarkWatch {
 
   take(): Sample | undefined {
     this.#lastMs = this.#clock.monotonicMs();
-    if (this.#lastMs - this.#chosenMs >= pauseMs.other) {
-      this.#samples = this.#choose();
-      this.#chosenMs = this.#lastMs;
-      if (this.isLit) this.#next = 0;
-    }
+    this.#chooseAgainAfter(pauseMs.other);
     const { list } = this.#samples;
     if (list.length === 0) return undefined;
     this.#begun += 1;
     return list[this.#next++ % list.length];
+  }
+
+  /** Returns whether it has chosen. */
+  #chooseAgainAfter(waitMs: number): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#chosenMs < waitMs) return false;
+    this.#samples = this.#choose();
+    this.#chosenMs = nowMs;
+    this.#isFirstChoice = false;
+    if (this.isLit) this.#next = 0;
+    return true;
   }
 
   note(sample: Sample, isOpen: boolean): void {
@@ -103,21 +110,20 @@ export class DarkWatch {
     { dark, hasAnswered }: Findings,
   ): Findings['dark'] {
     const { streamState, silentForMs, heardHere, listeningForMs } = peer;
-    const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
     // At our start, the first choice may have come before the copies of the site were planned.
-    if (isSilent && !heardHere && listeningForMs >= connectMs && !this.#isChosenLate) {
-      this.#isChosenLate = true;
-      if (this.#samples.list.length === 0) this.#samples = this.#choose();
-    }
+    const mayBeEarly = !heardHere && this.#isFirstChoice && this.#samples.list.length === 0;
+    const awaitsSamples = mayBeEarly && !this.#chooseAgainAfter(connectMs);
     const isSampled = this.#samples.list.length > 0;
     // If no address has ever answered, this syncer may just lack a route, and only the silence says something.
     const isProbed = isSampled && hasAnswered;
     if (streamState === 'connected' || this.isLit || (!isProbed && hasAnnouncedStop))
       return undefined;
+    const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
     // We cannot dial an edge, which pauses between its attempts.
     const waitMs = isEdge && !isProbed ? startGraceMs : connectMs;
     const mayBeConnecting = !heardHere && listeningForMs < waitMs;
-    if (!isSilent || mayBeConnecting || (isSampled && this.#failed < failuresNeeded)) return dark;
+    const isUndecided = isSampled ? this.#failed < failuresNeeded : awaitsSamples;
+    if (!isSilent || mayBeConnecting || isUndecided) return dark;
     return isProbed ? 'probed' : 'silent';
   }
 }
