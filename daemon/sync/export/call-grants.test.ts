@@ -130,7 +130,8 @@ describe('grants', () => {
     const { register, granted, peers, grants } = await exportingSite([allowing]);
     Object.assign(peers, { pauses: { unconfirmed: 'restored' } });
     register('orders', ['10.0.0.1:80']);
-    expect(granted()).toEqual([]);
+    grants.requested('b', { services: [serviceDigest('orders')], kept: [] });
+    expect([granted(), grants.answerTo('b')?.services]).toEqual([[], []]);
     Object.assign(peers, { pauses: {} });
     grants.update();
     expect(granted()).toEqual(['b 10.0.0.1']);

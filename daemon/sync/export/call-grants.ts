@@ -229,7 +229,9 @@ export class CallGrants implements CallExchange {
     this.#rules = state.rules;
     this.#requests = undefined;
     if (isOtherTable) gateway.serve(table);
-    for (const site of new Set([...this.#sites, ...this.#answers.keys()])) {
+    // A site that is not served needs an answer too, or it goes on believing that of our last run.
+    const asking = [...this.#answers.keys(), ...this.#requested.keys()];
+    for (const site of new Set([...this.#sites, ...asking])) {
       const answer = {
         ...answerTo(site, this.#sites.includes(site) ? services : [], this.#check),
         kept: answerToKept(site, this.#requested.get(site)?.kept ?? new Set(), services),
