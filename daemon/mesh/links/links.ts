@@ -261,7 +261,9 @@ export class Links {
     const isReachable = (ofSites.length > 0 ? ofSites : foreign).some(
       (link) => link.direction === 'in' || link.isReachable,
     );
-    const dialsOut = foreign.length === 0 ? self.dialsOut : !isReachable;
+    // The successor of an edge is in the same network, which it cannot find out while its hub is away.
+    const isBesideEdge = links.some(({ peer }) => peer.dialsOut && this.#movesWith(peer));
+    const dialsOut = foreign.length === 0 ? self.dialsOut || isBesideEdge : !isReachable;
     const described = this.#describe({ ...self, dialsOut });
     if (!isDeepStrictEqual(described, self)) routes.self = signMember(described, closedPool);
     if (dialsOut !== self.dialsOut) {
