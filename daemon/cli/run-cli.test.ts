@@ -373,6 +373,8 @@ describe('what goes wrong', () => {
     const plan = await run(['plan', '--rules', file]);
     expect(plan.code).toBe(exitCodes.config);
     expect(plan.out).toContain('wrong');
+    const { problems } = JSON.parse((await run(['plan', '--rules', file, '--json'])).out);
+    expect(problems).toEqual([expect.stringContaining('wrong')]);
     const ends = await run(['plan']);
     expect(ends.out).toMatch(/^shanghai +3 .* for-shanghai$/m);
   });

@@ -7,8 +7,9 @@ import type { ControlClient } from '../../proto/control/client.ts';
 import { controlLink, type ControlLink } from '../../proto/control/link.ts';
 import { isDenial } from '../../proto/control/probe.ts';
 import type { Target } from '../../proto/control/transport.ts';
-import type { Text } from '../../proto/gen/syncer/control/v1/control.ts';
+import type { ConfigProblem, Text } from '../../proto/gen/syncer/control/v1/control.ts';
 import { renderText } from '../../proto/status/health.ts';
+import { describeConfigProblem } from '../../proto/text/config-problem.ts';
 import type { Locale, Translate } from '../../proto/text/translate.ts';
 import { withoutQuotes } from '../../proto/text/typed-text.ts';
 import type { CliIo } from './io.ts';
@@ -171,6 +172,7 @@ function isClosed(directory: string): Promise<boolean> {
 function plainJson(value: unknown, t: Translate, nowMs: number): unknown {
   if (Array.isArray(value)) return value.map((item) => plainJson(item, t, nowMs));
   if (typeof value !== 'object' || value === null) return value;
+  if (isProblem(value)) return describeConfigProblem(value, t, nowMs).text;
   if (isText(value)) return renderText(value, t, nowMs);
   return Object.fromEntries(
     Object.entries(value).map(([name, item]) => [name, plainJson(item, t, nowMs)]),
@@ -179,4 +181,9 @@ function plainJson(value: unknown, t: Translate, nowMs: number): unknown {
 
 function isText(value: object): value is Text {
   return 'key' in value && 'arguments' in value && Array.isArray(value.arguments);
+}
+
+/** Its `key` is that of a setting, not of a message. */
+function isProblem(value: object): value is ConfigProblem {
+  return isText(value) && 'code' in value;
 }
