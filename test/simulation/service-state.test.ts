@@ -229,7 +229,7 @@ it('names the loss of another registry beside a working instance here', async ()
   await clock.advanceAsync(500);
   expect(await ask()).toMatchObject({
     health: 'doubtful',
-    sentence: expect.stringContaining('the registry of b has lost data'),
+    sentence: expect.stringContaining('the registry of b may have lost data'),
   });
 });
 

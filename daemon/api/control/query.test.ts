@@ -62,7 +62,7 @@ it.each([
 });
 
 it.each([
-  ['suspicious-loss', 'lost', 'has lost data'],
+  ['suspicious-loss', 'lost', 'may have lost data'],
   ['unreachable', 'away', 'cannot be read'],
 ] as const)(
   'marks an answer as last known while a registry is %s',

@@ -94,7 +94,7 @@ const situations: readonly Situation[] = [
     'perhaps lost, with a driver that cannot tell',
     'payments',
     { ...traced(found('beijing', 'native'), { mayBeLost: true }), registry: wiped },
-    'The registry here has lost data, so it is not known whether it still lists shop/payments 1.0.0.',
+    'The registry here may have lost data, so it is not known whether it still lists shop/payments 1.0.0.',
     'syncer status',
   ],
   [
@@ -104,7 +104,7 @@ const situations: readonly Situation[] = [
       instances: [found('shanghai', 'in-sync')],
       sites: [unsure('suspicious-loss: 20 instances are missing')],
     },
-    'shop/payments 1.0.0 is listed here as UP, but the registry of shanghai has lost data, so it may have stopped there.',
+    'shop/payments 1.0.0 is listed here as UP, but the registry of shanghai may have lost data, so it may have stopped there.',
     'syncer status',
   ],
   [

@@ -6,6 +6,7 @@ import { defaultRules, type Rules } from '../../model/rules.ts';
 import { finish } from '../../support/steps.ts';
 import { inventoryOf, subjectAt } from './rule-inventory.fixture.ts';
 import { reviewRules } from './rule-review.ts';
+import { idleRules } from './rule-uses.ts';
 
 const t = createTranslator('en');
 const subjects = [
@@ -209,4 +210,18 @@ it('names no port that a copy has yet to get', () => {
   const addresses = [{ name: 'orders', before: ['rest://10.0.0.1:80'], after: ['rest://pool:0'] }];
   const effects = RuleEffects.create({ changes: [{ here: true, addresses, addressCount: 1 }] });
   expect(planParts(effects, t)[0]?.lines).toMatchObject([{ after: 'a port of this syncer' }]);
+});
+
+it('does not say that a rule matches nothing while a site that it may meet is unheard', () => {
+  const known = inventoryOf({ rules: defaultRules, subjects, sites: ['frankfurt', 'wuxi'] });
+  const rules: Rules = {
+    ...defaultRules,
+    import: [
+      { match: { service: 'mix' }, action: 'exclude' },
+      { match: { service: 'mix', cluster: 'wuxi' }, action: 'exclude' },
+    ],
+  };
+  const effects = finish(reviewRules({ ...known, unknownSites: ['frankfurt'] }, rules));
+  expect(effects.warnings).toMatchObject([{ index: 1, kind: 'name', value: 'mix' }]);
+  expect(idleRules(rules, effects)).toEqual(['rules.import[1]']);
 });

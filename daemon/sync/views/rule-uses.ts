@@ -134,6 +134,7 @@ export function* ruleWarnings(
         warnings.push(...wider.map((found) => ({ ...warning, kind: 'wider', ...found })));
         continue;
       }
+      if (direction === 'import' && mayMeet(rule, inventory.unknownSites)) continue;
       const names = (['cluster', ...partNames] as const).flatMap((field) =>
         unknownIn(field, [rule.match[field]], knownOf(field)),
       );
@@ -193,12 +194,19 @@ function earlierRule(rule: Rule, index: number, decided: Judged): number | undef
 /** Returns the rules that decide about nothing, as `rules.import[2]` with their names. */
 export function idleRules(rules: Rules, effects: RuleEffects): string[] {
   return directions.flatMap((direction) =>
-    rules[direction].flatMap(({ name }, index) => {
+    rules[direction].flatMap((rule, index) => {
       if (effects[`${direction}Uses`]?.rules[index]?.services !== 0) return [];
+      if (direction === 'import' && mayMeet(rule, effects.unknownSites)) return [];
+      const { name } = rule;
       const path = `rules.${direction}[${index}]`;
       return [name === undefined ? path : `${path} (${name})`];
     }),
   );
+}
+
+/** Whether an import rule may match what these sites export, which nobody here knows yet. */
+function mayMeet({ match: { cluster = '*' } }: Rule, unknownSites: readonly string[]): boolean {
+  return unknownSites.some(compilePattern(cluster));
 }
 
 function subjectsOf(
