@@ -172,8 +172,8 @@ export class Settler {
   #report(findings: readonly Finding[], views: readonly View[]): void {
     const { recorder } = this.#pool;
     for (const { syncer, conditions } of views) {
-      for (const { code, text } of conditions)
-        recorder.say(`${syncer.name} shows ${code}: ${text}`);
+      for (const { code, text, remedy } of conditions)
+        recorder.say(`${syncer.name} shows ${code}: ${text} ${remedy}`);
     }
     for (const finding of findings) {
       this.#reported.add(finding.kind);
