@@ -127,7 +127,7 @@ const table: readonly Advice[] = [
   {
     remedy: hubHasMoved,
     applies: (given) => movedHub(given) !== undefined,
-    follow: (given) => admit(movedHub(given)!, given.syncer),
+    follow: learnAddress,
   },
   {
     remedy: /new address, run “syncer invite” here, and pass the code to “syncer join” there/,
@@ -170,6 +170,19 @@ export async function reconnectWorkstation(pool: Pool): Promise<boolean> {
   const join = pool.isNew ? 'join --leave-pool' : 'join';
   pool.isNew = false;
   return admit(hub.syncer, syncer, { join });
+}
+
+/** A hub that has expelled the old site of a move may never have heard of its successor. The refusal says what to do then. */
+async function learnAddress(given: Case): Promise<void> {
+  const { pool, site, syncer } = given;
+  const hub = movedHub(given)!;
+  if ((await admit(hub, syncer)) || hasReplicas(site) || site.names.length < 2) return;
+  const { expelled = [], sites = [] } = (await hub.read('getState', {}))?.pool ?? {};
+  if (sites.includes(site.name) || !site.names.some((name) => expelled.includes(name))) return;
+  changeIdentity(site);
+  Object.assign(site, { hasNewKey: true, isLimited: false });
+  if (pool.workstation !== undefined) decide(site, false, () => ({ isManaged: false }));
+  await admit(hub, syncer, { join: 'join --leave-pool' });
 }
 
 async function restart({ site, syncer }: Case): Promise<void> {
