@@ -1,6 +1,6 @@
 // Callers get only copies that work, while there are any.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { because } from '../../daemon/model/reason.ts';
 import { defaultGuardLimits, defaultRules } from '../../daemon/model/rules.ts';
 import { besideSite } from './fallbacks.fixture.ts';
@@ -275,6 +275,20 @@ describe('one dead address', () => {
     site.change(0, { hostName: 'restarted' });
     await site.pass(2);
     expect(site.offered()).toEqual(['10.0.0.0', '10.0.0.1']);
+  });
+
+  it('stays with callers until the better copy is written', async () => {
+    const site = await besideSite(1, { kind: 'servicecenter', native: null });
+    site.change(0, { status: 'DOWN' });
+    await site.pass(2);
+    const failure = { code: 'quota', retry: true, detail: '' } as const;
+    const put = vi.spyOn(site.driver(), 'putInstance').mockResolvedValue({ ok: false, failure });
+    site.change(1, {});
+    await site.pass(20);
+    expect(site.offered()).toEqual(['10.0.0.0 DOWN']);
+    put.mockRestore();
+    await site.pass(60);
+    expect(site.offered()).toEqual(['10.0.0.1']);
   });
 
   it('takes nothing away, and probes little, if this syncer lacks a route', async () => {

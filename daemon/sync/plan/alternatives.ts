@@ -27,6 +27,9 @@ interface Planned {
   readonly unwanted: readonly { readonly cause: RemovalCause; readonly parked?: LostCopy }[];
 }
 
+/** Whether a service has a working instance in the registry, or only one that is still to be written. */
+type Working = 'registered' | 'wanted' | undefined;
+
 /** A service that has instances, as it was last planned. */
 interface Entry {
   readonly plan: Planned;
@@ -34,7 +37,7 @@ interface Entry {
   readonly version: string;
   readonly copies: number;
   readonly natives: number;
-  readonly works: boolean;
+  readonly working: Working;
   /** One of its standing copies works (removal/standing-copies.ts). */
   readonly standingWorks: boolean;
 }
@@ -56,19 +59,30 @@ export class Alternatives {
     this.#asksForVersions = kind === serviceCenterKind;
   }
 
-  /** `wanted` are the copies that the service should have, with or without its fallbacks. */
-  betterFor(keyText: string, service: Service, wanted: readonly DesiredInstance[]): Better {
-    if (this.#byKey.get(keyText)?.standingWorks === true || this.#works(keyText, wanted))
-      return 'own-version';
+  /**
+   * `wanted` are the copies that the service should have, with or without its fallbacks. Returns what is better than a
+   * fallback. One that callers have only yields to what they have too, because a write may be late, or refused.
+   */
+  betterFor(
+    keyText: string,
+    service: Service,
+    wanted: readonly DesiredInstance[],
+  ): (isRegistered: boolean) => Better {
+    const own = this.#working(keyText, wanted, this.#byKey.get(keyText)?.standingWorks === true);
     const others = (this.#byName.get(lookupName(service, this.#naming)) ?? []).filter(
-      ({ plan, works }) => works && plan.keyText !== keyText,
+      ({ plan }) => plan.keyText !== keyText,
     );
-    if (others.length === 0) return undefined;
     // Nobody is pinned to the version of an instance that has none.
     const serves = ({ version }: Entry): boolean =>
       [version, defaultKey.version].includes(service.version) ||
       (version === defaultKey.version && !this.#asksForVersions);
-    return others.some(serves) ? 'own-version' : 'other-version';
+    const among = (...counted: Working[]): Better => {
+      const better = others.filter(({ working }) => counted.includes(working));
+      if (counted.includes(own) || better.some(serves)) return 'own-version';
+      return better.length > 0 ? 'other-version' : undefined;
+    };
+    const [now, soon] = [among('registered'), among('registered', 'wanted')];
+    return (isRegistered) => (isRegistered ? now : soon);
   }
 
   /** Returns the keys of the services with instances that have the same name for callers. */
@@ -107,7 +121,7 @@ export class Alternatives {
       else this.contested.delete(each.keyText);
     }
     const affected = [
-      ...((entry?.works ?? false) === (before?.works ?? false) ? [] : others),
+      ...(entry?.working === before?.working ? [] : others),
       ...(entry === undefined || standingWorks === (before?.standingWorks ?? false) ? [] : [entry]),
     ];
     return affected.flatMap((each) => (each.copies > 0 ? each.plan.keyText : []));
@@ -127,25 +141,25 @@ export class Alternatives {
       (local ?? unwanted[0]?.parked?.local)?.service;
     if (service === undefined || copies + natives === 0) return undefined;
     const name = before?.name ?? lookupName(service, this.#naming);
-    const works = standingWorks || this.#works(keyText, desired.instances);
-    return { plan, name, version: service.version, copies, natives, works, standingWorks };
+    const working = this.#working(keyText, desired.instances, standingWorks);
+    return { plan, name, version: service.version, copies, natives, working, standingWorks };
   }
 
-  #works(keyText: string, wanted: readonly DesiredInstance[]): boolean {
+  #working(keyText: string, wanted: readonly DesiredInstance[], standingWorks: boolean): Working {
+    if (standingWorks) return 'registered';
     const { view, peers, moves } = this.#state;
     const local = view.byKey(keyText);
     for (const native of local?.natives.values() ?? []) {
-      if (isCallable(native) && local && !moves.isLost(local.service, native)) return true;
+      if (isCallable(native) && local && !moves.isLost(local.service, native)) return 'registered';
     }
-    return wanted.some(
-      ({ fallback, source, contribution, copyId, status, endpoints }) =>
-        fallback === undefined &&
-        isCallable({ status, endpoints }) &&
-        !source.unproven &&
-        // During a pause, callers do not get what is only wanted.
-        (local?.copies.get(copyId)?.instance.status === 'UP' ||
-          !peers.isPaused(contribution.peer.cluster)),
-    );
+    let working: Working;
+    for (const each of wanted) {
+      if (each.fallback !== undefined || !isCallable(each) || each.source.unproven) continue;
+      if (local?.copies.get(each.copyId)?.instance.status === 'UP') return 'registered';
+      // During a pause, callers will not get it.
+      if (!peers.isPaused(each.contribution.peer.cluster)) working = 'wanted';
+    }
+    return working;
   }
 }
 

@@ -52,6 +52,7 @@ export class DesiredState extends Contributions {
   readonly #addressFacts: DesiredOptions['addressFacts'];
   readonly #alternatives: DesiredOptions['alternatives'];
   readonly #heedsStatus: boolean;
+  readonly #isPreview: boolean;
   readonly routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
@@ -65,6 +66,7 @@ export class DesiredState extends Contributions {
     this.#addressFacts = options.addressFacts;
     this.#alternatives = options.alternatives;
     this.#heedsStatus = heedsStatus(options.kind);
+    this.#isPreview = options.isPreview === true;
     this.routeOf = (contribution, source) => {
       const copies = options.view.byKey(contribution.keyText)?.copies;
       return options.routeOf(
@@ -116,9 +118,12 @@ export class DesiredState extends Contributions {
   #yielding(instances: readonly DesiredInstance[]): ReadonlyMap<string, Reason> {
     const yielding = new Map<string, Reason>();
     const first = instances.find(({ fallback }) => fallback !== undefined)?.contribution;
-    const better = first && this.#alternatives.betterFor(first.keyText, first.service, instances);
-    for (const { copyId, fallback } of better === undefined ? [] : instances) {
-      const reason = fallback && withheldBeside(fallback, better);
+    if (first === undefined) return yielding;
+    const betterFor = this.#alternatives.betterFor(first.keyText, first.service, instances);
+    // A preview shows how it ends, when the better instances have been written.
+    const copies = this.#isPreview ? undefined : this.#view.byKey(first.keyText)?.copies;
+    for (const { copyId, fallback } of instances) {
+      const reason = fallback && withheldBeside(fallback, betterFor(copies?.has(copyId) === true));
       if (reason !== undefined) yielding.set(copyId, reason);
     }
     return yielding;

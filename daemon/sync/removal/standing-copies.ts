@@ -12,7 +12,7 @@ import { isRouted } from '../rules/routed-copy.ts';
 import { isCallable } from '../plan/alternatives.ts';
 import { isInQuarantine } from '../plan/copy-policy.ts';
 import { findRemovalCause } from '../plan/evidence.ts';
-import { offerOf, withheldBeside, type Fallback } from '../plan/offer.ts';
+import { offerOf, withheldBeside, type Better, type Fallback } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { SyncState } from '../plan/state.ts';
 
@@ -60,9 +60,9 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
       !each.isMissing && fallbacks[index] === undefined && isCallable(each.copy.instance),
   );
   const service = standing[0]?.local.service;
-  const better =
+  const betterFor =
     works || service === undefined
-      ? 'own-version'
+      ? (): Better => 'own-version'
       : state.alternatives.betterFor(keyText, service, desired.instances);
   // A pause must not leave a copy among instances of another environment or protocol.
   const barred = new Map(
@@ -73,14 +73,15 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
   const withheld = new Map<LocalCopy, Reason>();
   for (const [index, each] of standing.entries()) {
     const fallback = fallbacks[index];
+    const isRegistered = local?.copies.has(idOf(each)) === true;
     const reason =
       barred.get(idOf(each)) ??
       state.desired.bars.ofUnheard(each.copy, each.local) ??
-      (fallback && withheldBeside(fallback, better));
+      (fallback && withheldBeside(fallback, betterFor(isRegistered)));
     if (reason === undefined) continue;
     state.lost.park(each, reason);
     parked.add(idOf(each));
-    if (local?.copies.has(idOf(each)) === true) withheld.set(each.copy, reason);
+    if (isRegistered) withheld.set(each.copy, reason);
   }
   for (const each of lost) {
     if (parked.has(idOf(each))) restored.delete(each);
