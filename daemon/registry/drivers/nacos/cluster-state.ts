@@ -18,6 +18,8 @@ export class ClusterState {
   readonly #api: Pick<NacosApi, 'state' | 'members' | 'read'>;
   readonly #addresses: readonly NacosAddress[];
   readonly #members: KnownServers;
+  /** Unlike `isClustered`, it is not assumed of a server that does not report its state. */
+  #hasOthers = false;
   #isDue = true;
   #asking: Promise<void> | undefined;
 
@@ -65,7 +67,7 @@ export class ClusterState {
   /** A standalone server describes itself when it starts. In a cluster, the servers renew that all the time. */
   async readHistory(): Promise<void> {
     this.history = undefined;
-    if (this.isClustered) return;
+    if (this.#hasOthers) return;
     const run = await this.#readBriefly((dialect) => ({
       ...dialect.members(),
       decode: describedAt,
@@ -86,6 +88,7 @@ export class ClusterState {
     const members = this.isClustered ? await this.#api.members() : undefined;
     // No answer, as during a failover, does not turn the addresses into load balancers.
     if (members?.ok === false && members.error.kind === 'failed') return;
+    this.#hasOthers = members?.ok === true && members.value.length > 1;
     this.isDirect =
       members?.ok === true &&
       this.#addresses.every(({ origin }) => members.value.includes(new URL(origin).host));
