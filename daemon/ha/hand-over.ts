@@ -13,13 +13,12 @@ interface HandOverOptions {
   /** The running replicas, including this one. */
   readonly alive: () => readonly PoolMember[];
   readonly leadership: () => Pick<Leadership, 'leader' | 'handOver' | 'prefer'> | undefined;
-  readonly leaderChanges: Pick<LeaderChanges, 'noteRequest'>;
+  readonly leaderChanges: Pick<LeaderChanges, 'announce'>;
   readonly clock: Clock;
 }
 
 const handOverQuery = 'syncer-hand-over';
 const preferQuery = 'syncer-prefer-leader';
-const announceQuery = 'syncer-hand-over-requested';
 const queryTimeoutMs = 2_000;
 /** How long to wait for the next leader. */
 const nextLeaderTimeoutMs = 15_000;
@@ -42,7 +41,6 @@ export function createHandOver(options: HandOverOptions) {
   // The hand-over may take longer than the query. The other side sees the result in etcd.
   answer(handOverQuery, () => void leadership()?.handOver());
   answer(preferQuery, prefer);
-  answer(announceQuery, () => leaderChanges.noteRequest());
 
   /** Returns whether the replica has agreed. */
   const ask = async (replica: string, query: string, payload = ''): Promise<boolean> => {
@@ -72,13 +70,6 @@ export function createHandOver(options: HandOverOptions) {
   const request = async (leader: string): Promise<boolean> =>
     leader === node ? (await leadership()?.handOver()) === true : ask(leader, handOverQuery);
 
-  /** Waits for no answer. */
-  const announce = (): void => {
-    leaderChanges.noteRequest();
-    const others = alive().filter(({ name }) => name !== node);
-    void Promise.allSettled(others.map(({ name }) => ask(name, announceQuery)));
-  };
-
   return async (to?: string): Promise<{ readonly from: string; readonly to: string }> => {
     const own = leadership();
     const before = own?.leader;
@@ -89,7 +80,7 @@ export function createHandOver(options: HandOverOptions) {
     if (to === undefined && !(await chooseAnybody(from))) {
       throw new SyncerError('cluster.nobody-else', { node: from });
     }
-    announce();
+    leaderChanges.announce();
     const endMs = clock.monotonicMs() + nextLeaderTimeoutMs;
     /** The replica whose answer is missing, until the leader has agreed to hand over. */
     let awaited: string | undefined = from;

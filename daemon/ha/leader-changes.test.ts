@@ -12,11 +12,25 @@ it('reports the fourth change, until the leader has stayed', () => {
   expect(changes.frequent).toBeUndefined();
 });
 
-it('does not count what a person has asked for', () => {
-  const changes = new LeaderChanges({ monotonicMs: () => 0 });
+it('does not count what any replica has announced', () => {
+  const handlers = new Map<string, () => unknown>();
+  const [one, two] = ['one', 'two'].map((node) => {
+    const changes = new LeaderChanges({ monotonicMs: () => 0 });
+    changes.connect(
+      {
+        answer: (_, handler) => void handlers.set(node, handler as () => unknown),
+        async query(_, __, { filterNodes }) {
+          for (const name of filterNodes) handlers.get(name)?.();
+          return { responses: [] };
+        },
+      },
+      () => [node === 'one' ? 'two' : 'one'],
+    );
+    return changes;
+  });
   for (let epoch = 1; epoch < 10; epoch += 1) {
-    changes.noteTerm(epoch);
-    changes.noteRequest();
+    one!.announce();
+    for (const each of [one, two]) each!.noteTerm(epoch);
   }
-  expect(changes.frequent).toBeUndefined();
+  expect([one!.frequent, two!.frequent]).toEqual([undefined, undefined]);
 });

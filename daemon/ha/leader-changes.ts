@@ -1,11 +1,13 @@
 // Notices a leader that keeps changing. Each replica counts what it has seen since its own start, so a rolling restart
-// does not add up. Hand-overs that a person has asked for do not count.
+// does not add up. Hand-overs that a person has asked for do not count, nor does an orderly stop.
 
+import type { ReplicaQueries } from '../mesh/replica-queries.ts';
 import type { Clock } from '../support/clock.ts';
 
 const windowMs = 10 * 60_000;
 /** Each of three replicas may lose the lead once, for example while their etcd is being encrypted. */
 const usualChanges = 3;
+const announceQuery = 'syncer-hand-over-requested';
 
 export interface FrequentChanges {
   readonly count: number;
@@ -17,6 +19,7 @@ export class LeaderChanges {
   #epoch: number | undefined;
   #changedMs: readonly number[] = [];
   #requestedMs: readonly number[] = [];
+  #tellOthers: (() => void) | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
@@ -33,7 +36,24 @@ export class LeaderChanges {
     this.#epoch = epoch;
   }
 
-  noteRequest(): void {
+  /** From now on, it exchanges announcements with the other replicas. */
+  connect(queries: ReplicaQueries, others: () => readonly string[]): void {
+    queries.answer(announceQuery, () => {
+      this.#noteRequest();
+      return Buffer.from('understood');
+    });
+    const tell = (name: string) =>
+      queries.query(announceQuery, Buffer.alloc(0), { filterNodes: [name] });
+    this.#tellOthers = () => void Promise.allSettled(others().map(tell));
+  }
+
+  /** Says at every replica that the next change is wanted. Waits for no answer. */
+  announce(): void {
+    this.#noteRequest();
+    this.#tellOthers?.();
+  }
+
+  #noteRequest(): void {
     this.#requestedMs = this.#withNow(this.#requestedMs);
   }
 

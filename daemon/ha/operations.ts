@@ -131,6 +131,10 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
   const alive = (): readonly PoolMember[] =>
     options.replicas().filter(({ status }) => status === 'alive');
 
+  const { leaderChanges } = options;
+  leaderChanges.connect(options.queries, () =>
+    alive().flatMap(({ name }) => (name === node ? [] : name)),
+  );
   const transferLeader = createHandOver({ ...options, alive });
 
   const view = (): ClusterView => {
@@ -195,7 +199,7 @@ export function createOperations(options: OperationsOptions): ClusterOperations 
           : undefined,
       }),
       leaderlessMs: options.leadership()?.leaderlessMs,
-      frequentChanges: options.leaderChanges.frequent,
+      frequentChanges: leaderChanges.frequent,
     };
   };
 

@@ -196,6 +196,11 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
     election.start();
   };
 
+  const resign = async (): Promise<void> => {
+    if (election?.leadership.leads === true) leaderChanges.announce();
+    await election?.leadership.resign();
+  };
+
   const operations = ({
     pool,
     queries,
@@ -310,12 +315,12 @@ export async function createReplica(sqlite: Store, options: ReplicaOptions): Pro
       return started;
     },
 
-    resign: async () => election?.leadership.resign(),
+    resign,
 
     async stop() {
       stopping.abort();
       connection?.maintenance.stop();
-      await election?.leadership.resign();
+      await resign();
       await registration?.leave();
       held.close();
       for (const values of leaderValues) values.close();

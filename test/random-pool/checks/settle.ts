@@ -182,6 +182,9 @@ export class Settler {
   }
 }
 
+/** The ten minutes of the warning, and one in which a fault leads to another leader. */
+const leaderWindowMs = 11 * 60_000;
+
 function unrecovered(model: Model, view: View): readonly Finding[] {
   const { sites } = model;
   const { site, state, isGreen, conditions, differences } = view;
@@ -216,10 +219,11 @@ function unrecovered(model: Model, view: View): readonly Finding[] {
     // It repeats a condition of the second daemon, which is judged there.
     const isRepeated =
       code === 'second-daemon-trouble' && sites.some((one) => mayLackCalls(model, site, one));
-    // It lasts for ten minutes, and is right unless the leader has changed more often than the history explains.
-    const isAboutOutages =
-      code === 'leader-unstable' && Number(/(\d+) times/.exec(text)?.[1]) <= site.outages;
-    if (!isAboutOutsider && !isAboutCalls && !isRepeated && !isAboutOutages)
+    // It is right, unless the leader has changed more often than the faults of its time explain.
+    const faults = site.faultsMs.filter((atMs) => performance.now() - atMs < leaderWindowMs);
+    const isAboutFaults =
+      code === 'leader-unstable' && Number(/(\d+) times/.exec(text)?.[1]) <= faults.length;
+    if (!isAboutOutsider && !isAboutCalls && !isRepeated && !isAboutFaults)
       findings.push(findingAt(view, `stuck:${code}`, text, other));
   }
   return findings;

@@ -116,8 +116,8 @@ export interface Site {
   /** The sites that it has no route to. */
   splitFrom: string[];
   wasRestored: boolean;
-  /** How many operations have interrupted one of its syncers. Each may cost it a leader. */
-  outages: number;
+  /** When faults have interrupted one of its syncers, by `performance.now()`. Each may cost it a leader. */
+  readonly faultsMs: number[];
   /** What has happened since the pool last recovered. */
   recent: {
     outage?: boolean;
@@ -204,7 +204,7 @@ function createSite(layout: SiteLayout, all: readonly SiteLayout[], hasManager: 
     isCutOff: false,
     splitFrom: [],
     wasRestored: false,
-    outages: 0,
+    faultsMs: [],
     recent: {},
   };
 }

@@ -3,6 +3,7 @@
 import { hasReplicas, isHealthy, isRunning } from '../model/model.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import {
+  orderlyOutage,
   outage,
   when,
   type Operations,
@@ -14,6 +15,11 @@ import {
 export function stopped(target: Target): void {
   target.machine.state = 'stopped';
   outage(target);
+}
+
+function stoppedOrderly(target: Target): void {
+  orderlyOutage(target);
+  target.machine.state = 'stopped';
 }
 
 async function leave({ real, syncer }: RealTarget, words: string): Promise<Outcome> {
@@ -31,12 +37,17 @@ async function installPackage(machine: RealMachine): Promise<void> {
 }
 
 export const maintenance: Operations = {
-  stop: { requests: ['shutdown'], weight: 0.5, run: ({ real }) => real.stop(), apply: stopped },
+  stop: {
+    requests: ['shutdown'],
+    weight: 0.5,
+    run: ({ real }) => real.stop(),
+    apply: stoppedOrderly,
+  },
   leave: {
     requests: ['leave'],
     weight: 0.5,
     run: (target) => leave(target, 'leave'),
-    apply: stopped,
+    apply: stoppedOrderly,
   },
   'leave-for': {
     run: (target) => leave(target, 'leave --for 2h'),
@@ -44,14 +55,14 @@ export const maintenance: Operations = {
       const { site, machine } = target;
       site.recent.absence = true;
       // A replica does not speak for its site, and one that is cut off tells nobody.
-      if (!isCertain || hasReplicas(site) || !isHealthy(site)) stopped(target);
+      if (!isCertain || hasReplicas(site) || !isHealthy(site)) stoppedOrderly(target);
       else machine.state = 'away';
     },
   },
   restart: {
     requests: ['restart'],
     run: async ({ syncer }) => ((await syncer.restart()) ? 'done' : 'unknown'),
-    apply: outage,
+    apply: orderlyOutage,
   },
   upgrade: {
     choices: ({ site }) => when(site.isReleased && site.machines.every(isRunning)),

@@ -2,7 +2,7 @@
 
 import type { ControlMethod } from '../../../proto/control/requests.ts';
 import type { Step } from '../history.ts';
-import type { Machine, Model, Site } from '../model/model.ts';
+import { isHealthy, type Machine, type Model, type Site } from '../model/model.ts';
 import type { Console, Reply } from '../pool/console.ts';
 import type { RealMachine } from '../pool/machine.ts';
 import type { Pool } from '../pool/pool.ts';
@@ -86,5 +86,11 @@ export function command(words: string): (target: RealTarget) => Promise<Outcome>
 /** For operations during which other sites may not hear this one. */
 export function outage({ site }: Place): void {
   site.recent.outage = true;
-  site.outages += 1;
+  site.faultsMs.push(performance.now());
+}
+
+/** An outage that replicas announce to each other. 0.5.0 does not, and a fault may keep them from hearing it. */
+export function orderlyOutage(place: Place): void {
+  if (place.site.isReleased || !isHealthy(place.site)) outage(place);
+  else place.site.recent.outage = true;
 }

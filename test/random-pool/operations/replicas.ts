@@ -12,6 +12,7 @@ import {
 import { addReplicas } from '../pool/set-up.ts';
 import {
   command,
+  orderlyOutage,
   outage,
   outcomeOf,
   when,
@@ -69,14 +70,14 @@ export const replicas: Operations = {
     requests: ['transferLeader'],
     ...forReplicas(),
     run: command('replicas transfer-leader'),
-    apply: outage,
+    apply: orderlyOutage,
   },
   'take-lead': {
     requests: ['transferLeader'],
     weight: 0.5,
     ...forReplicas(),
     run: ({ syncer }) => outcomeOf(syncer.run(`replicas transfer-leader ${syncer.name}`)),
-    apply: outage,
+    apply: orderlyOutage,
   },
   'replace-etcd': {
     requests: ['removeReplica'],
