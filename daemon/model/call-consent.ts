@@ -22,6 +22,8 @@ export interface CallAnswer {
   readonly kept?: { readonly served: number[]; readonly refused: number[] } | undefined;
   /** The lists are empty, and the last answer still holds. */
   readonly isRepeated: boolean;
+  /** The exporter allows nothing until a person has confirmed its restored state. */
+  readonly isUnconfirmed: boolean;
 }
 
 export const repeatedAnswer: CallAnswer = {
@@ -29,6 +31,7 @@ export const repeatedAnswer: CallAnswer = {
   notListed: [],
   forbidden: [],
   isRepeated: true,
+  isUnconfirmed: false,
 };
 
 /** The most services in a request, and the most instances in it or entries in an answer. */
@@ -44,6 +47,7 @@ export function instanceDigest(serviceId: string, instanceId: string): number {
  * - `unknown`: it has not said anything to this process yet.
  * - `unsupported`: its version has no calls.
  * - `mirrored`: its export arrives through a mirror (`peers.through`), which passes on no consent.
+ * - `unconfirmed`: see `CallAnswer.isUnconfirmed`.
  * - The others are as in `CallFailureCode`.
  */
 export type CallConsent =
@@ -51,6 +55,7 @@ export type CallConsent =
   | 'unknown'
   | 'unsupported'
   | 'mirrored'
+  | 'unconfirmed'
   | 'not-allowed'
   | DialRefusal;
 

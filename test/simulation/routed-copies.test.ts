@@ -224,6 +224,25 @@ describe('a copy through the pool', () => {
     },
   );
 
+  it.each(['not-allowed', 'unconfirmed', 'allowed'] as const)(
+    'says why its site refuses it during a pause: %s',
+    async (consent) => {
+      const w = world();
+      const engine = await w.start();
+      await w.offer(engine, 1);
+      engine.pause('b');
+      const refuses = vi.spyOn(PeerCalls.prototype, 'refuses').mockReturnValue(true);
+      onTestFinished(() => refuses.mockRestore());
+      w.now.consent = consent;
+      w.gateway.changes.emit();
+      await w.wait(12_000);
+      const [row] = engine.instances({ cluster: 'b' });
+      expect(engine.callChains(row!)[0]?.obstacle?.key).toBe(
+        `reason.pool-${consent === 'allowed' ? 'not-exported' : consent}`,
+      );
+    },
+  );
+
   it('is probed by its site: rarely while nobody calls, and on request', async () => {
     const w = world();
     const engine = await w.start();

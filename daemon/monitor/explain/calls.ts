@@ -128,7 +128,9 @@ async function tryChain(
   const isOnWay = [own, ...trial.relays, site].includes(failure.site);
   const steps = stepsBy(isOnWay ? trial.relays : [...trial.relays, failure.site]);
   const isInstance = code === 'refused' || code === 'silent' || code === 'unresolved';
-  const isUnable = /^reason\.pool-(unsupported|mirrored|not-exported)$/.test(obstacle?.key ?? '');
+  const isUnable = /^reason\.pool-(unsupported|mirrored|unconfirmed|not-exported)$/.test(
+    obstacle?.key ?? '',
+  );
   const verb = code === 'not-allowed' || code === 'not-listed' ? 'allow-there' : 'show-calls';
   return {
     steps,

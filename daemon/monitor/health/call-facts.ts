@@ -15,7 +15,7 @@ export interface CallFacts {
 
 /** Returns `OutgoingCalls.consent`. */
 export function consentOf({ services, unable }: CalledSite) {
-  if (unable !== undefined) return 'unsupported';
+  if (unable !== undefined) return unable === 'unconfirmed' ? 'waiting' : 'unsupported';
   const has = (wanted: boolean) => services.some(({ isAllowed }) => isAllowed === wanted);
   if (has(false)) return has(true) ? 'partly' : 'waiting';
   return has(true) ? 'allowed' : 'unknown';

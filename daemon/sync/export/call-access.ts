@@ -100,12 +100,14 @@ export function answerToKept(
   };
 }
 
+type Lists = Pick<CallAnswer, 'services' | 'notListed' | 'forbidden'>;
+
 export function answerTo(
   site: string,
   services: readonly CallableService[],
   check: EndpointCheck,
-): CallAnswer {
-  const answer: CallAnswer = { services: [], notListed: [], forbidden: [], isRepeated: false };
+): Lists {
+  const answer: Lists = { services: [], notListed: [], forbidden: [] };
   let room = maxAnswered;
   for (const { service, endpoints } of services.filter((each) => allows(each, site))) {
     // An operator may keep a management port closed, and the instance is still of use.

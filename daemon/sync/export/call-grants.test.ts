@@ -132,8 +132,10 @@ describe('grants', () => {
     register('orders', ['10.0.0.1:80']);
     grants.requested('b', { services: [serviceDigest('orders')], kept: [] });
     expect([granted(), grants.answerTo('b')?.services]).toEqual([[], []]);
+    expect(grants.answerTo('b')?.isUnconfirmed).toBe(true);
     Object.assign(peers, { pauses: {} });
     grants.update();
+    expect(grants.answerTo('b')?.isUnconfirmed).toBe(false);
     expect(granted()).toEqual(['b 10.0.0.1']);
   });
 

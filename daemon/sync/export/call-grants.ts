@@ -184,13 +184,17 @@ export class CallGrants implements CallExchange {
 
   #openSites(): readonly string[] {
     const { state, log } = this.#deps;
-    const { all, pauses } = state.peers;
+    const { all } = state.peers;
     // Any of them may have been retired or expelled, or have another key than the rules mean.
-    if (pauses?.unconfirmed !== undefined) return [];
+    if (this.#isUnconfirmed) return [];
     const known = new Set([...all.keys(), ...log.readers, ...this.#requested.keys()]);
     return [...known].filter(
       (site) => site !== state.cluster && all.get(site)?.closed !== 'retired',
     );
+  }
+
+  get #isUnconfirmed(): boolean {
+    return this.#deps.state.peers.pauses?.unconfirmed !== undefined;
   }
 
   get #policy(): DialPolicy {
@@ -235,6 +239,8 @@ export class CallGrants implements CallExchange {
       const answer = {
         ...answerTo(site, this.#sites.includes(site) ? services : [], this.#check),
         kept: answerToKept(site, this.#requested.get(site)?.kept ?? new Set(), services),
+        isRepeated: false,
+        isUnconfirmed: this.#isUnconfirmed,
       };
       const before = this.#answers.get(site);
       const isConcerned = answer.services.length > 0 || this.#requested.has(site);

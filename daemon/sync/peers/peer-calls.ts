@@ -46,6 +46,7 @@ export class PeerCalls {
   consentTo(serviceId: string, instanceId: string): CallConsent {
     const heard = this.#heard;
     if (typeof heard === 'string') return heard;
+    if (heard.isUnconfirmed) return 'unconfirmed';
     const { services, notListed, forbidden } = this.#setsOf(heard);
     if (!services.has(serviceDigest(serviceId))) return 'not-allowed';
     const digest = instanceDigest(serviceId, instanceId);

@@ -197,11 +197,13 @@ export class Router {
     const isServed = unproven
       ? peer.calls.servesKept(source.serviceId, instanceId)
       : !(isUp && peer.calls.refuses(source.serviceId, instanceId));
-    if (isServed === false) return this.#now(because('pool-not-exported', { cluster }));
     const consent = peer.callConsent(source.serviceId, instanceId);
-    if (consent !== 'allowed' && consent !== 'unknown') {
+    // A site says nothing about a service that it has lost.
+    const isUnsaid = unproven && isServed === false && consent === 'not-allowed';
+    if (consent !== 'allowed' && consent !== 'unknown' && !isUnsaid) {
       return this.#now(because(`pool-${consent}`, { cluster }));
     }
+    if (isServed === false) return this.#now(because('pool-not-exported', { cluster }));
     if (this.open === undefined) return 'unsure';
     // After a deliberate stop there, the failure will not be short.
     if (peer.streamState === 'left' && !this.open.listeners.works(cluster)) {

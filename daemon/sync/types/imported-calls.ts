@@ -28,7 +28,7 @@ export interface CalledSite {
   /** Under the names that the site exports. `isAllowed` is `undefined` until the site has said so. */
   readonly services: readonly (ServiceKey & { readonly isAllowed: boolean | undefined })[];
   /** Why it cannot consent at all, as in `CallConsent`. */
-  readonly unable?: 'unsupported' | 'mirrored' | undefined;
+  readonly unable?: 'unsupported' | 'mirrored' | 'unconfirmed' | undefined;
   readonly ports: number;
   /** Those that should be here, including `outOfService`. */
   readonly copies: number;

@@ -80,7 +80,7 @@ function figuresOf(claims: readonly Claim[]): Omit<CalledSite, 'site' | 'ports'>
     unable: claims
       .slice(0, 1)
       .map(consentTo)
-      .find((each) => each === 'unsupported' || each === 'mirrored'),
+      .find((each) => each === 'unsupported' || each === 'mirrored' || each === 'unconfirmed'),
     copies: copies.length,
     outOfService: copies.filter(({ route }) => route.obstacle !== undefined).length,
     withoutPort: claims.filter(lacksPort).length,

@@ -432,7 +432,11 @@ export interface CallAnswer {
   forbidden: number[];
   /** The lists are left out, and the last answer still holds. */
   isRepeated: boolean;
-  kept?: KeptInstances | undefined;
+  kept?:
+    | KeptInstances
+    | undefined;
+  /** Nothing is allowed until a person has confirmed the restored state of the exporter. */
+  isUnconfirmed: boolean;
 }
 
 /** The answer to `RequestedCalls.kept`. An instance that is exported is in neither list. */
@@ -3889,7 +3893,7 @@ export const Health: MessageFns<Health> = {
 };
 
 function createBaseCallAnswer(): CallAnswer {
-  return { services: [], notListed: [], forbidden: [], isRepeated: false, kept: undefined };
+  return { services: [], notListed: [], forbidden: [], isRepeated: false, kept: undefined, isUnconfirmed: false };
 }
 
 export const CallAnswer: MessageFns<CallAnswer> = {
@@ -3920,6 +3924,9 @@ export const CallAnswer: MessageFns<CallAnswer> = {
     }
     if (message.kept !== undefined) {
       KeptInstances.encode(message.kept, writer.uint32(42).fork()).join();
+    }
+    if (message.isUnconfirmed !== false) {
+      writer.uint32(48).bool(message.isUnconfirmed);
     }
     return writer;
   },
@@ -4007,6 +4014,14 @@ export const CallAnswer: MessageFns<CallAnswer> = {
             message.kept = KeptInstances.decode(reader, reader.uint32());
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.isUnconfirmed = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4031,6 +4046,7 @@ export const CallAnswer: MessageFns<CallAnswer> = {
     message.kept = (object.kept !== undefined && object.kept !== null)
       ? KeptInstances.fromPartial(object.kept)
       : undefined;
+    message.isUnconfirmed = object.isUnconfirmed ?? false;
     return message;
   },
 };
