@@ -25,6 +25,8 @@ export interface Samples {
   readonly list: readonly Sample[];
   /** Whether a copy of the site has an alternative. */
   readonly isContested: boolean;
+  /** False until all copies of the site have been planned once. */
+  readonly isComplete: boolean;
 }
 
 /** Whether a site may be out of reach, and so has to be watched. */
@@ -41,7 +43,6 @@ export class DarkWatch {
   readonly #choose: () => Samples;
   #samples: Samples;
   #chosenMs: number;
-  #isFirstChoice = true;
   /** The index of the next sample. It stays at one that answers. */
   #next = 0;
   /** Since the last answer. */
@@ -75,22 +76,17 @@ export class DarkWatch {
 
   take(): Sample | undefined {
     this.#lastMs = this.#clock.monotonicMs();
-    this.#chooseAgainAfter(pauseMs.other);
+    if (this.#lastMs - this.#chosenMs >= pauseMs.other) this.#chooseAgain();
     const { list } = this.#samples;
     if (list.length === 0) return undefined;
     this.#begun += 1;
     return list[this.#next++ % list.length];
   }
 
-  /** Returns whether it has chosen. */
-  #chooseAgainAfter(waitMs: number): boolean {
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#chosenMs < waitMs) return false;
+  #chooseAgain(): void {
     this.#samples = this.#choose();
-    this.#chosenMs = nowMs;
-    this.#isFirstChoice = false;
+    this.#chosenMs = this.#clock.monotonicMs();
     if (this.isLit) this.#next = 0;
-    return true;
   }
 
   note(sample: Sample, isOpen: boolean): void {
@@ -105,25 +101,24 @@ export class DarkWatch {
 
   /** Returns the verdict, which stays as it is until more is known. */
   judge(
-    peer: PeerState,
+    peer: Pick<PeerState, 'streamState' | 'silentForMs' | 'heardHere' | 'listeningForMs'>,
     { hasAnnouncedStop, isEdge }: Record<'hasAnnouncedStop' | 'isEdge', boolean>,
     { dark, hasAnswered }: Findings,
   ): Findings['dark'] {
     const { streamState, silentForMs, heardHere, listeningForMs } = peer;
-    // At our start, the first choice may have come before the copies of the site were planned.
-    const mayBeEarly = !heardHere && this.#isFirstChoice && this.#samples.list.length === 0;
-    const awaitsSamples = mayBeEarly && !this.#chooseAgainAfter(connectMs);
-    const isSampled = this.#samples.list.length > 0;
     // If no address has ever answered, this syncer may just lack a route, and only the silence says something.
-    const isProbed = isSampled && hasAnswered;
+    const isProbed = this.#samples.list.length > 0 && hasAnswered;
     if (streamState === 'connected' || this.isLit || (!isProbed && hasAnnouncedStop))
       return undefined;
     const isSilent = hasAnnouncedStop || silentForMs >= reconnectMs;
     // We cannot dial an edge, which pauses between its attempts.
     const waitMs = isEdge && !isProbed ? startGraceMs : connectMs;
     const mayBeConnecting = !heardHere && listeningForMs < waitMs;
-    const isUndecided = isSampled ? this.#failed < failuresNeeded : awaitsSamples;
-    if (!isSilent || mayBeConnecting || isUndecided) return dark;
+    if (!isSilent || mayBeConnecting) return dark;
+    // Silence alone only counts if there is nothing to probe even now.
+    if (dark === undefined && this.#samples.list.length === 0) this.#chooseAgain();
+    const { list, isComplete } = this.#samples;
+    if (list.length > 0 ? this.#failed < failuresNeeded : !isComplete) return dark;
     return isProbed ? 'probed' : 'silent';
   }
 }

@@ -4,6 +4,7 @@ import { hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { Clock } from '../../support/clock.ts';
 import type { LocalCopy } from '../local/local-view.ts';
 import type { Prober } from '../peers/prober.ts';
+import type { DirtySet } from '../plan/dirty-set.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import type { RouteProber } from '../routes/route-prober.ts';
 import { CopyWalk } from './copy-walk.ts';
@@ -27,6 +28,7 @@ export interface OrderOptions {
     of(keyText: string): { readonly plan: ServicePlan } | undefined;
     keys(): Iterable<string>;
   };
+  readonly dirty: Pick<DirtySet, 'has'>;
   /** Returns the services in which a site has copies, registered or not. */
   readonly servicesOf: (site: string) => Iterable<string>;
   readonly pausedCopiesIn: (keyText: string) => readonly LocalCopy[];
@@ -104,7 +106,7 @@ export class ProbeOrder {
 
   /** Chooses the addresses that show whether a site is dark: on different hosts, and first those that have answered. */
   samplesOf(site: string): Samples {
-    const { prober, servicesOf, contested } = this.#options;
+    const { prober, servicesOf, contested, plans, dirty } = this.#options;
     const keys = [...servicesOf(site)];
     const findings = this.#sites.of(site);
     const answered = Array.from(findings.answers.values(), ({ keyText }) => keyText).reverse();
@@ -128,7 +130,13 @@ export class ProbeOrder {
       if (promising >= maxSamples) break;
     }
     const list = [...found.values()].sort((a, b) => a.rank - b.rank).slice(0, maxSamples);
-    return { list, isContested: keys.some((keyText) => contested.has(keyText)) };
+    const isUnplanned = (keyText: string): boolean =>
+      dirty.has(keyText) && plans.of(keyText) === undefined;
+    return {
+      list,
+      isContested: keys.some((keyText) => contested.has(keyText)),
+      isComplete: !keys.some(isUnplanned),
+    };
   }
 
   #candidatesIn(keyText: string, site?: string): Iterable<Candidate> {

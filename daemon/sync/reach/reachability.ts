@@ -11,6 +11,7 @@ import type { PeerState } from '../peers/peer-state.ts';
 import type { ProbeResult } from '../peers/prober.ts';
 import { lookMs } from '../plan/absence-watch.ts';
 import type { AddressedCopy, ProbedCopy } from '../plan/desired.ts';
+import type { DirtySet } from '../plan/dirty-set.ts';
 import type { AddressFacts } from '../plan/offer.ts';
 import type { ServicePlan } from '../plan/plan.ts';
 import { reconnectMs } from '../rules/absence.ts';
@@ -48,8 +49,7 @@ interface ReachabilityOptions extends OrderOptions {
   readonly placeOf: (site: string) => Place;
   readonly hasAnnouncedStop: (peer: PeerState) => boolean;
   readonly isLeader: () => boolean;
-  /** Runs when the facts have changed for a copy in this service, or for all copies of this site. */
-  readonly dirty: { mark(keyText: string): void; markPeer(site: string): void };
+  readonly dirty: Pick<DirtySet, 'has' | 'mark' | 'markPeer'>;
 }
 
 /** An attempt that a person has asked for. */
