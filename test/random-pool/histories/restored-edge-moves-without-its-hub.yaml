@@ -7,6 +7,8 @@ sites:
 steps:
   - { do: new-address, at: oslo }
   - { do: recover, at: oslo }
+  - { do: leave, at: oslo }
+  - { do: retire, at: lima, other: oslo }
   - { do: restore, at: lima }
   - { do: start-move, at: lima }
   - { do: move-applications, at: lima, value: all }
