@@ -350,9 +350,10 @@ export class ExportLog implements ExportSource {
     this.#health = { ...this.#health, ...facts };
   }
 
-  setHealth(health: ExportHealth): boolean {
-    if (health.state === this.#health.state && health.reason === this.#health.reason) return false;
-    this.#health = { ...this.#health, provenAfter: undefined, ...health };
+  /** Takes nothing else, because a follower reports its own links and decisions, and not those of its leader. */
+  setHealth({ state, reason, provenAfter }: ExportHealth): boolean {
+    if (state === this.#health.state && reason === this.#health.reason) return false;
+    this.#health = { ...this.#health, state, reason, provenAfter };
     return true;
   }
 

@@ -192,6 +192,16 @@ describe('a follower’s export log', () => {
   });
 });
 
+it('goes on reporting its own links', async () => {
+  const { leader, follower, mirror } = await place();
+  const position = { epoch: leader.epoch, revision: leader.revision };
+  const links = [{ cluster: 'east', state: 'connected', sinceMs: 1 }] as const;
+  follower.updateHealth({ links });
+  mirror.snapshotBegin(position);
+  mirror.snapshotEnd(position, { ...healthy, links: [{ ...links[0], state: 'silent' }] });
+  expect(follower.health).toEqual({ ...healthy, links });
+});
+
 it('becomes healthy only with the records that the heartbeat of the leader counts', async () => {
   const { leader, follower, mirror, stream } = await place();
   const beat = (health: ExportHealth): void =>

@@ -12,8 +12,10 @@ import { nullStore } from './offers.ts';
 const outdated = { state: 'unknown', reason: 'its relay has no memory for it' } as const;
 
 /** The answer about calls, and the names in a limited export, are meant for this site alone. */
-function forOthers({ calls: _calls, ...health }: ExportHealth): ExportHealth {
-  return health.limited === true ? { ...health, unexported: undefined } : health;
+function factsForOthers(health: ExportHealth) {
+  const { links, limited, registryVersion, registryNames, held, move } = health;
+  const unexported = limited === true ? undefined : health.unexported;
+  return { links, limited, registryVersion, registryNames, held, move, unexported };
 }
 
 export class MirroredExports {
@@ -53,8 +55,8 @@ export class MirroredExports {
       },
       snapshotEnd(position, health) {
         sink.snapshotEnd(position, health);
-        log.updateHealth({ limited: health.limited });
-        mirror.snapshotEnd(position, forOthers(health));
+        log.updateHealth(factsForOthers(health));
+        mirror.snapshotEnd(position, health);
       },
       remove(removals, receivedAtMs) {
         sink.remove(removals, receivedAtMs);
@@ -68,19 +70,9 @@ export class MirroredExports {
         sink.heartbeat(beat);
         // In whole hours, because forgetting costs a pass over the log.
         log.forgetOldRemovals(beat.receivedAtMs - (beat.receivedAtMs % 3_600_000));
-        const health = forOthers(beat.health);
-        const { links, limited, registryVersion, registryNames, held, move, unexported } = health;
-        const isChanged = limited !== log.health.limited;
-        log.updateHealth({
-          links,
-          limited,
-          registryVersion,
-          registryNames,
-          held,
-          move,
-          unexported,
-        });
-        mirror.heartbeat({ ...beat, health: isRefused ? outdated : health });
+        const isChanged = beat.health.limited !== log.health.limited;
+        log.updateHealth(factsForOthers(beat.health));
+        mirror.heartbeat(isRefused ? { ...beat, health: outdated } : beat);
         if (isChanged) log.notify();
       },
       setStreamState(state, reason) {
