@@ -156,8 +156,7 @@ export async function startGossip(context: StartContext, parts: WithReplication)
     logger: loggerOf('gossip'),
   });
   const gossip = admittedGossip(wholePool, parts.hosts, loggerOf('gossip'));
-  const isPausedForAny = (): boolean =>
-    [...directory.sites().keys()].some((name) => engine.exportSource.isPausedFor?.(name) === true);
+  const isPausedForAny = (): boolean => engine.exportSource.isPausedFor?.(undefined) === true;
   const answer = (query: IncomingQuery): Uint8Array | undefined =>
     parts.mayExport() ? answerLookup(engine, query, isPausedForAny()) : undefined;
   // Before the start: an acknowledgement without an answer would mean that this site has nothing.

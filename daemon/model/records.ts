@@ -143,8 +143,8 @@ export interface ExportSource {
   onChange(listener: () => void): () => void;
   /** The part that is offered to `site`. If missing, everybody gets everything. `heedsLists` is as in its last hello by default. */
   offerFor?(site: string, heedsLists?: boolean): ExportSource;
-  /** Whether a person has paused the export to `site`. `onChange` reports a change of that. */
-  isPausedFor?(site: string): boolean;
+  /** Whether a person has paused the export to `site`, or without one to any. `onChange` reports a change of that. */
+  isPausedFor?(site: string | undefined): boolean;
   /** Takes `ImportReport.calls` of a site. */
   callsRequested?(site: string, request: RequestedCalls | undefined): void;
 }

@@ -212,6 +212,25 @@ describe('who answers', () => {
 });
 
 describe('a look-up', () => {
+  it('has all services before its instances, and is refused during a pause in an open pool', async () => {
+    const [a, b] = [newState('here'), newState('there')];
+    for (let index = 0; index < 1_500; index += 1)
+      b.source.put('service', `s/many-${index}`, payload('1'));
+    fill(b.source, 50, 'many');
+    await using siteA = await startSite(a);
+    await using siteB = await startSite(b);
+    siteA.replication.connect({ cluster: 'there', addresses: [siteB.address], tls: false });
+    const ask = () =>
+      siteA.replication.lookup('there', { service: 'many', instance: '' }, 10, 10_000);
+    expect((await ask()).records).toHaveLength(1_510);
+    Object.assign(b.source, { isPausedFor: (site = 'here') => site === 'other' });
+    expect((await ask()).total).toBe(1_550);
+    Object.assign(b.source, { isPausedFor: (site = 'other') => site === 'here' });
+    await expect(ask()).rejects.toMatchObject({
+      cause: { details: expect.stringMatching(/paused/) },
+    });
+  });
+
   it('comes in pages, and says how much there is', async () => {
     const [a, b] = [newState('here'), newState('there')];
     fill(b.source, 2_500, 'many');

@@ -36,7 +36,7 @@ export function encodeLookup(service: string, instance: string): Uint8Array {
 /**
  * Answers a query from this site's export. Returns nothing if the payload is invalid. An unknown
  * service gets an empty answer, because the asking site waits until everybody has answered.
- * Gossip does not prove who asks, so with `needsCaller` all records have to be fetched over RPC.
+ * Gossip does not say which site asks, so with `needsCaller` the answer only makes it ask again over RPC.
  */
 export function answerLookup(
   engine: Pick<SyncEngine, 'lookup'>,
@@ -45,11 +45,11 @@ export function answerLookup(
 ): Uint8Array | undefined {
   const request = parse(() => LookupRequest.decode(query.payload));
   if (request === undefined || request.service === '') return undefined;
-  const hits = hitsFor(engine, request);
-  const total = hits.reduce((sum, { instances }) => sum + 1 + instances.length, 0);
+  const hits = needsCaller ? [] : hitsFor(engine, request);
+  const total = needsCaller ? 1 : hits.reduce((sum, hit) => sum + 1 + hit.instances.length, 0);
   const records: LookupRecord[] = [];
   let bytes = 0;
-  for (const record of needsCaller ? [] : recordsOf(hits)) {
+  for (const record of recordsOf(hits)) {
     // Tag and length of a record take up to 4 bytes.
     bytes += LookupRecord.encode(record).finish().length + 4;
     // No smaller record may follow, because an instance is useless without its service.

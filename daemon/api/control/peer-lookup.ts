@@ -35,11 +35,11 @@ export function lookupSource(engine: SyncEngine, own: string): LookupSource {
   };
 }
 
-/** The most records that one lookup returns. */
+/** The most instances that one lookup returns. */
 const largestLookup = 5_000;
 const defaultTimeoutMs = 10_000;
 
-/** Asks a peer what it exports, and returns up to `pageSize` records in one page for the control API. */
+/** Asks a peer what it exports, and returns the services and up to `pageSize` instances in one page for the control API. */
 export async function lookupAtPeer(
   replication: Replication,
   site: string,

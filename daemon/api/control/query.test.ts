@@ -91,6 +91,17 @@ it('answers for an unknown service too, so that nobody waits for the timeout', (
   expect(decodeAnswer(answerLookup({ lookup: () => [] }, query)!)).toMatchObject({ total: 0 });
 });
 
+it('tells nothing over gossip during a pause, and takes the count of the answer over RPC', async () => {
+  const one = backend('bj-1');
+  const query = { name: lookupQuery, payload: encodeLookup('payments', ''), from: 'bj-1' };
+  const payload = answerLookup(one.engine, query, true)!;
+  expect(payload).toEqual(answerLookup({ lookup: () => [] }, query, true));
+  const outcome = { asked: 1, acks: [], responses: [{ from: 'sh-1', payload }] };
+  const engine = { lookupOffered: () => [] };
+  const pool = { query: async () => outcome };
+  expect((await runQuery(fixtureBackend('/tmp', { engine, pool }), request)).answers).toEqual([]);
+});
+
 it('names the sites that were not asked, even one that was stopped on purpose', async () => {
   const one = backend('sh-1');
   const status = one.sites.status();

@@ -22,8 +22,6 @@ import { isWorkstation } from '../../../proto/status/workstation.ts';
 const defaultLimit = 100;
 /** The most instances of one site. */
 const largestLimit = 5_000;
-/** The records of all versions of a service come before those of their instances. */
-const roomForServices = 900;
 
 /** Runs a query. Throws `control.no-pool` and `request.wrong-argument`. */
 export async function runQuery(
@@ -150,23 +148,20 @@ async function completeAnswer(
   request: QueryRequest,
   limit: number,
 ): Promise<ClusterAnswer> {
-  const { total = 0 } = response ?? {};
+  let { total = 0 } = response ?? {};
   // A stranger hears the question too, and could answer in the name of that site.
   let records = backend.admission.hasStrangers() ? [] : (response?.records ?? []);
   let error = '';
   if (records.length < total) {
     try {
       // We are no peer of ourselves.
-      records =
-        cluster === backend.identity.cluster
-          ? [...recordsOf(hitsFor(backend.engine, request))]
-          : (
-              await backend.lookup(cluster, {
-                ...request,
-                pageToken: '',
-                pageSize: limit + roomForServices,
-              })
-            ).records;
+      if (cluster === backend.identity.cluster) {
+        records = [...recordsOf(hitsFor(backend.engine, request))];
+        total = records.length;
+      } else {
+        const page = { ...request, pageToken: '', pageSize: limit };
+        ({ records, total } = await backend.lookup(cluster, page));
+      }
     } catch (thrown) {
       // The reason of the system, which each reader gets in their language.
       error = grpcReason((thrown as Error).cause ?? thrown);

@@ -70,24 +70,28 @@ export function push(
   });
 }
 
-/** Returns up to `limit` records of a peer's export. Rejects with the gRPC error. */
+/** A peer cannot make us hold more than this. */
+const maxServices = 50_000;
+
+/** Returns the matching services of a peer's export, which come first, and up to `limit` instances. Rejects with the gRPC error. */
 export function lookupRecords(
   options: PeerClientOptions,
-  query: LookupQuery,
+  query: LookupQuery & { readonly site: string },
   limit: number,
   timeoutMs: number,
 ): Promise<LookupAnswer> {
   const deadline = Date.now() + timeoutMs;
   return withClient(options, async (client) => {
     const records: ExportRecord[] = [];
-    let pageToken = '';
+    let [pageToken, services] = ['', 0];
     for (;;) {
-      const request = { ...query, pageToken, pageSize: limit - records.length };
+      const request = { ...query, pageToken, pageSize: limit + 2 * services - records.length };
       const page = await unary(client, replicationService.lookup, request, deadline);
       records.push(...page.records.map(lookupRecord));
-      if (page.nextPageToken === '' || page.nextPageToken <= pageToken || records.length >= limit) {
+      services = Math.min(maxServices, records.filter(({ kind }) => kind === 'service').length);
+      if (page.nextPageToken <= pageToken || records.length >= services + limit) {
         const { total, keptBack } = page;
-        return { records: records.slice(0, limit), total, keptBack };
+        return { records: records.slice(0, services + limit), total, keptBack };
       }
       pageToken = page.nextPageToken;
     }

@@ -339,7 +339,7 @@ export function createReplication(options: ReplicationOptions): Replication {
     streams: () => [...[...peers.values()].map(({ stream }) => stream.status), ...exports.statuses],
 
     lookup: (name, query, limit, timeoutMs) =>
-      ask(name, (client) => lookupRecords(client, query, limit, timeoutMs)),
+      ask(name, (client) => lookupRecords(client, { ...query, site: cluster }, limit, timeoutMs)),
     moveFacts: (name, request, timeoutMs) =>
       ask(name, (client) => askOnce(client, replicationService.getMoveFacts, request, timeoutMs)),
     consumerNames: (name, request, timeoutMs) =>

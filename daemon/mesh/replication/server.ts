@@ -38,7 +38,7 @@ import type { OpenedSession } from './stream-binding.ts';
 export interface ReplicationServerOptions {
   readonly limits: ReplicationLimits;
   readonly lookup: LookupSource;
-  readonly isPausedFor?: (site: string) => boolean;
+  readonly isPausedFor?: (site: string | undefined) => boolean;
   /** Returns the headers of the answer to a lookup (probe.ts). */
   readonly lookupHeaders?: () => Metadata;
   /** Answers a site that makes the report of a move. `caller` is its proven name, in a closed pool. */
@@ -69,7 +69,7 @@ export function serveReplication(transport: Transport, options: ReplicationServe
     transport.callerAt(call.getPeer()).identity?.site;
   const lookup: Lookup = (call, callback) => {
     const isProbe = call.request.service === probedService;
-    if (!isProbe && options.isPausedFor?.(provenSite(call) ?? '') === true) {
+    if (!isProbe && options.isPausedFor?.(provenSite(call) ?? call.request.site) === true) {
       callback({ code: status.PERMISSION_DENIED, details: 'the export to this site is paused' });
       return;
     }

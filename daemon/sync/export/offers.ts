@@ -75,7 +75,7 @@ export class OfferingLog extends ExportLog {
     this.calls?.requested(site, request);
   }
 
-  isPausedFor(site: string): boolean {
+  isPausedFor(site: string | undefined): boolean {
     return site !== this.cluster && this.pauses?.stopsExportTo(site) === true;
   }
 

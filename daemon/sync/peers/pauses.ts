@@ -92,12 +92,12 @@ export class Pauses {
     return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
-  stopsExportTo(site: string): boolean {
+  /** Without a `site`, whether that holds for any. */
+  stopsExportTo(site: string | undefined): boolean {
     if (this.#awaitsReview) return true;
     if (this.#pauses.size === 0) return false;
-    return [undefined, ...this.#namesOf(site)].some(
-      (name) => this.#pauses.get(name)?.shown.stopsExport === true,
-    );
+    const names = site === undefined ? this.#pauses.keys() : [undefined, ...this.#namesOf(site)];
+    return [...names].some((name) => this.#pauses.get(name)?.shown.stopsExport === true);
   }
 
   /** Returns when a pause of a peer last ended, milliseconds since 1970; 0 if none did since the start. */

@@ -571,6 +571,8 @@ export interface LookupRequest {
   instance: string;
   pageToken: string;
   pageSize: number;
+  /** The site that asks, for pauses. In a closed pool, its certificate counts instead. */
+  site?: string | undefined;
 }
 
 export interface LookupResponse {
@@ -5277,7 +5279,7 @@ export const Goodbye: MessageFns<Goodbye> = {
 };
 
 function createBaseLookupRequest(): LookupRequest {
-  return { service: "", instance: "", pageToken: "", pageSize: 0 };
+  return { service: "", instance: "", pageToken: "", pageSize: 0, site: undefined };
 }
 
 export const LookupRequest: MessageFns<LookupRequest> = {
@@ -5293,6 +5295,9 @@ export const LookupRequest: MessageFns<LookupRequest> = {
     }
     if (message.pageSize !== 0) {
       writer.uint32(32).uint32(message.pageSize);
+    }
+    if (message.site !== undefined) {
+      writer.uint32(42).string(message.site);
     }
     return writer;
   },
@@ -5342,6 +5347,14 @@ export const LookupRequest: MessageFns<LookupRequest> = {
             message.pageSize = reader.uint32();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.site = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5363,6 +5376,7 @@ export const LookupRequest: MessageFns<LookupRequest> = {
     message.instance = object.instance ?? "";
     message.pageToken = object.pageToken ?? "";
     message.pageSize = object.pageSize ?? 0;
+    message.site = object.site ?? undefined;
     return message;
   },
 };
