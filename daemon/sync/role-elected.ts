@@ -58,11 +58,10 @@ export class ElectedRole implements Role {
   }
 
   #takeOver(): void {
-    const { random, clock, log, exporter, followerLog, state, dirty } = this.#deps;
+    const { random, clock, exporter, followerLog, state, dirty } = this.#deps;
     // The previous leader may have seen instances that our view does not show yet.
     const { newest } = followerLog;
-    log.takeOver(random, newest);
-    exporter.lead(clock.nowMs());
+    exporter.lead(random, newest, clock.nowMs());
     followerLog.filled();
     this.#confirmTimer = clock.after(viewedWithinMs, () => {
       exporter.confirm(newest, clock.nowMs());

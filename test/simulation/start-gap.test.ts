@@ -193,6 +193,17 @@ it('does not wait at a new leader for an instance that it has seen leaving', asy
   expect([healthOf(follower), follower.engine.exportSource.size]).toEqual(['healthy', 10]);
 });
 
+it('proves at a new leader what it has seen leaving while the former one was frozen', async () => {
+  const leader = await startReading(new MemoryDisk());
+  await leader.read(range(1, 10), 6_000);
+  const follower = await startFollower(new MemoryDisk());
+  follower.mirror(leader);
+  await follower.read(range(1, 10), ownersWaitMs);
+  for (const last of [8, 8, 9]) await follower.read(range(1, last), 100);
+  follower.lead();
+  expect(follower.proven()).toEqual(['i/s/10']);
+});
+
 it.each([
   ['a kill', 'single', 'healthy'],
   ['a kill', 'replica', 'healthy'],

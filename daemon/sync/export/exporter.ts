@@ -12,12 +12,14 @@ import {
   maxKeyLength,
   serviceRecordKey,
   splitRecordKey,
+  type ExportRecord,
   type RemovalProof,
 } from '../../model/records.ts';
 import type { Instance, Service } from '../../model/service.ts';
 import { withoutStamp } from '../../model/stamp.ts';
 import type { RegistryChange, RegistryCondition, Span } from '../../registry/driver.ts';
 import { toleranceMs } from '../../support/clock.ts';
+import type { Random } from '../../support/random.ts';
 import { isLoss, mayHaveEndedLeases } from '../local/condition.ts';
 import type { LocalService, LocalView } from '../local/local-view.ts';
 import { onlyHeeding } from '../rules/audience.ts';
@@ -45,6 +47,8 @@ export class Exporter {
   #hasLostNewest = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
+  /** Records of the leader whose instances our own driver has seen leaving. The leader may fail before it sees that. */
+  readonly #seenLeaving = new WeakSet<ExportRecord>();
   /** By the key of the record that could not be made. */
   readonly #invalid = new Map<string, UnexportedService>();
 
@@ -106,9 +110,16 @@ export class Exporter {
     this.#writes = false;
   }
 
-  /** Starts writing after a takeover, and brings the log in line with the view. */
-  lead(nowMs: number): void {
+  /** Starts writing after a takeover (see `ExportLog.takeOver`), and brings the log in line with the view. */
+  lead(random: Random, newest: ReadonlySet<string>, nowMs: number): void {
+    // One of the newest may have registered again since.
+    const left = [...this.#log.records()].filter(
+      (record) => this.#seenLeaving.has(record) && !newest.has(record.key),
+    );
+    this.#log.takeOver(random, newest);
     this.#writes = true;
+    for (const { key, offeredTo = everybody } of left)
+      this.#log.remove(key, 'tombstone', nowMs, { offeredTo, deregistered: true });
     this.#putAll(nowMs);
     this.#log.markReady();
     this.#conclude(nowMs);
@@ -135,6 +146,14 @@ export class Exporter {
   changed(change: RegistryChange): void {
     if (!this.#writes) {
       this.#gap.readAsFollower(change);
+      const recordOf = (ref: Pick<Instance, 'serviceId' | 'instanceId'>) =>
+        this.#log.record(instanceRecordKey(ref));
+      for (const record of change.instances.map(recordOf))
+        if (record !== undefined) this.#seenLeaving.delete(record);
+      for (const ref of change.removedInstances) {
+        const record = ref.proof === 'tombstone' ? recordOf(ref) : undefined;
+        if (record !== undefined) this.#seenLeaving.add(record);
+      }
       return;
     }
     const nowMs = change.seenAtMs;

@@ -103,8 +103,7 @@ describe('a follower’s export log', () => {
     const removed = (): readonly string[] | undefined =>
       follower.since(position, 9)?.map(({ type, key }) => `${type} ${key}`);
     const { newest } = mirror;
-    follower.takeOver(random, newest);
-    exporter.lead(0);
+    exporter.lead(random, newest, 0);
     expect(removed()).toEqual(['removal i/s/old']);
     expect(textsOf(follower)).toEqual(new Map([['i/s/new', '1']]));
     exporter.confirm(newest, 0);
