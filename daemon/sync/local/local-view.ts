@@ -163,6 +163,10 @@ export class LocalView {
   namesakes(name: string): Iterable<string> {
     return this.#namesakes.keysOf(name);
   }
+  /** Whether all services with this `roughName` are versions of `family`. */
+  hasOnlyFamily(name: string, family: string): boolean {
+    return this.#namesakes.hasOnlyFamily(name, family);
+  }
   /** How many services there are, if their versions count as one. */
   get serviceNames(): number {
     return this.#versions.size;

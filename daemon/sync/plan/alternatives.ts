@@ -69,6 +69,7 @@ export class Alternatives {
     wanted: readonly DesiredInstance[],
   ): (isRegistered: boolean) => Better {
     const own = this.#working(keyText, wanted, this.#byKey.get(keyText)?.standingWorks === true);
+    if (own === 'registered') return () => 'own-version';
     const others = (this.#byName.get(lookupName(service, this.#naming)) ?? []).filter(
       ({ plan }) => plan.keyText !== keyText,
     );

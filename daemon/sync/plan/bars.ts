@@ -47,7 +47,7 @@ export interface BarsOptions {
   readonly cluster: string;
   readonly driver: NamingDriver;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly view: Pick<LocalView, 'byKey' | 'namesakes'>;
+  readonly view: Pick<LocalView, 'byKey' | 'namesakes' | 'hasOnlyFamily' | 'versionsOf'>;
   readonly peers: Pick<PeerRegistry, 'originOf'>;
 }
 
@@ -62,7 +62,9 @@ interface Rival extends Holder {
 
 /** All that callers get under the name of a service, including itself. */
 interface Beside {
-  readonly members: readonly Member[];
+  readonly natives: readonly Member[];
+  /** Seldom needed for one family, which may have thousands of versions. */
+  members(): readonly Member[];
   /** Whether they are all versions of one service, so that none keeps the name from another. */
   readonly isOneFamily: boolean;
   /** The results of `#rivalOf`, by protocols. */
@@ -94,6 +96,12 @@ export class Bars {
     return new Set([...this.#contributions.namesakes(name), ...this.#options.view.namesakes(name)]);
   }
 
+  hasNamesakes(name: string, keyText: string): boolean {
+    for (const keys of [this.#contributions.namesakes(name), this.#options.view.namesakes(name)])
+      for (const other of keys) if (other !== keyText) return true;
+    return false;
+  }
+
   /** Whether a service here has such a name, apart from those that are called `except`. */
   isTaken(name: string, except?: string): boolean {
     return [...this.namesakes(roughName({ name }))].some((keyText) =>
@@ -122,7 +130,7 @@ export class Bars {
     }
     if (verdict.merge) return () => undefined;
     const beside = besideOf(own);
-    const member = beside.isOneFamily ? undefined : this.#holderFor(own, beside.members);
+    const member = beside.isOneFamily ? undefined : this.#holderFor(own, beside.members());
     const holder = this.#linger(this.#environments, contribution, member && { member });
     if (holder !== undefined) {
       const reason = barredByEnvironment(own, holder, rules, isTaken);
@@ -157,7 +165,7 @@ export class Bars {
     const home = { cluster, kind: undefined, ignoresCase: undefined };
     const family = withoutVersion(keyText);
     const own = { service, here: service, family, local, home, isNative: false };
-    const natives = this.#beside(own).members.filter(({ isNative }) => isNative);
+    const { natives } = this.#beside(own);
     const isTaken = (name: string): boolean => this.isTaken(name, service.name);
     // Without the original's key, nothing tells which parts of this one a rule has set.
     const mayBeRenamed = rules.import.some(({ rename }) => rename !== undefined);
@@ -166,7 +174,7 @@ export class Bars {
     const { protocols: all, port } = speakerOf(instance);
     const protocols = protocolsAt(driver.kind, all);
     if (isDubbo(service) || protocols.length === 0) return undefined;
-    const rival = this.#rivalOf(protocols, natives);
+    const rival = this.#rivalOf(protocols, { natives, members: () => natives });
     if (rival === undefined || (port !== undefined && rival.ports.has(port))) return undefined;
     const barred = { protocol: protocols[0] ?? '', original: instance, isWhole: true };
     return barredByProtocol(own, barred, rival, rules, isTaken);
@@ -174,8 +182,7 @@ export class Bars {
 
   /** Returns the services whose natives callers get together with a contribution. */
   nativesBeside(contribution: Contribution): readonly LocalService[] {
-    const { members } = this.#beside(memberOf(contribution));
-    return members.flatMap(({ isNative, local }) => (isNative ? (local ?? []) : []));
+    return this.#beside(memberOf(contribution)).natives.flatMap(({ local }) => local ?? []);
   }
 
   /** Whether a new copy waits for the rest of its site's first export, which may hold what bars it. */
@@ -197,14 +204,25 @@ export class Bars {
   }
 
   #beside(own: Member): Beside {
-    const all = [...this.namesakes(roughName(own.here))].flatMap((key) => this.#membersIn(key));
-    if (all.every(({ family }) => family === own.family))
-      return { members: all, isOneFamily: true, rivals: new Map() };
-    const name = this.#nameOf(own);
+    const { view } = this.#options;
+    const rough = roughName(own.here);
+    const membersIn = (keys: Iterable<string>) => [...keys].flatMap((key) => this.#membersIn(key));
+    const nativesIn = (all: readonly Member[]) => all.filter(({ isNative }) => isNative);
+    const rivals = new Map<string, Rival | undefined>();
+    if ([view, this.#contributions].every((each) => each.hasOnlyFamily(rough, own.family))) {
+      const used = new Set<string>();
+      for (const { keyText, service, natives } of view.versionsOf(`${own.family}|`))
+        if (natives.size > 0 && roughName(service) === rough) used.add(keyText);
+      const members = () => membersIn(this.namesakes(rough));
+      return { natives: nativesIn(membersIn(used)), members, isOneFamily: true, rivals };
+    }
+    const all = membersIn(this.namesakes(rough));
+    const isOneFamily = all.every(({ family }) => family === own.family);
+    const name = isOneFamily ? undefined : this.#nameOf(own);
     const members = all.filter(
       (each) => each.family === own.family || (name !== undefined && this.#nameOf(each) === name),
     );
-    return { members, isOneFamily: false, rivals: new Map() };
+    return { natives: nativesIn(members), members: () => members, isOneFamily, rivals };
   }
 
   #membersIn(keyText: string): readonly Member[] {
@@ -268,7 +286,7 @@ export class Bars {
   #mixed(
     own: Member,
     { protocols: all, source, contribution }: Derived,
-    { members, rivals }: Beside,
+    beside: Beside,
     isTaken: (name: string) => boolean,
   ): { reason: Reason; ports: Rival['ports'] } | undefined {
     const { kind } = this.#options.driver;
@@ -278,7 +296,8 @@ export class Bars {
     // Its driver writes no node for an application of Dubbo.
     if (isApplication && kind === 'zookeeper') return undefined;
     const slot = protocols.join();
-    if (!rivals.has(slot)) rivals.set(slot, this.#rivalOf(protocols, members));
+    const { rivals } = beside;
+    if (!rivals.has(slot)) rivals.set(slot, this.#rivalOf(protocols, beside));
     const found = rivals.get(slot);
     const lingering = this.#rivals.get(contribution) ?? new Map<string, Lingering<Rival>>();
     const isOwn = found?.member.contribution === contribution;
@@ -295,14 +314,18 @@ export class Bars {
   }
 
   /** Returns who holds the name with another protocol: the natives or, without any, the preferred copies. */
-  #rivalOf(protocols: readonly string[], members: readonly Member[]): Rival | undefined {
-    const ofNatives = this.#spokenBy(members.filter(({ isNative }) => isNative));
+  #rivalOf(
+    protocols: readonly string[],
+    beside: Pick<Beside, 'natives' | 'members'>,
+  ): Rival | undefined {
+    const ofNatives = this.#spokenBy(beside.natives);
     if (ofNatives.length > 0)
       return ofNatives.some(({ protocol }) => protocols.includes(protocol))
         ? undefined
         : ofNatives[0];
     // A Service has a port for each protocol of its copies.
     if (protocols.includes(http) || this.#options.driver.kind === 'kubernetes') return undefined;
+    const members = beside.members();
     const offered = members.filter((each) => this.#holderFor(each, members) === undefined);
     const [preferred] = this.#spokenBy(offered);
     return preferred && !protocols.includes(preferred.protocol) ? preferred : undefined;

@@ -93,6 +93,13 @@ export class Contributions {
     }
   }
 
+  /** Whether all services with this `roughName` are versions of `family`, and have no aliases. */
+  hasOnlyFamily(name: string, family: string): boolean {
+    const [first] = this.#namesakes.keysOf(name);
+    const aliases = first === undefined ? undefined : this.#spellings?.around(first);
+    return this.#namesakes.hasOnlyFamily(name, family) && (aliases?.length ?? 0) === 0;
+  }
+
   #attach(contribution: Contribution): void {
     const { source, keyText } = contribution;
     const name = withoutVersion(keyText);

@@ -76,7 +76,7 @@ export class Merges {
     const service = first?.service ?? view.byKey(keyText)?.service;
     const name = service && roughName(service);
     const now =
-      name !== undefined && all.bars.namesakes(name).size > 1
+      name !== undefined && all.bars.hasNamesakes(name, keyText)
         ? { name, claims: claimsOf(plan, this.#state) }
         : undefined;
     if (now === undefined) this.#shared.delete(keyText);
