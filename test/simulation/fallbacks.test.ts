@@ -2,6 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { defaultRules } from '../../daemon/model/rules.ts';
+import { finish } from '../../daemon/support/steps.ts';
 import { besideSite } from './fallbacks.fixture.ts';
 
 const all = ['10.0.0.0', '10.0.0.1', 'own'];
@@ -65,6 +66,16 @@ describe('one dead address', () => {
     put.mockRestore();
     await site.pass(60);
     expect(site.offered()).toEqual(['10.0.0.1']);
+  });
+
+  it('is not in the plan of a pause if a better copy is', async () => {
+    const site = await besideSite(0, { kind: 'servicecenter', native: null });
+    site.engine.pause('b');
+    site.change(0, { status: 'DOWN' });
+    site.change(1, {});
+    await site.pass(2);
+    const { items } = finish(site.engine.planInSteps(undefined));
+    expect(items.flatMap(({ originInstanceId: id }) => id || [])).toEqual(['instance-1']);
   });
 
   it('takes nothing away, and probes little, if this syncer lacks a route', async () => {

@@ -27,8 +27,11 @@ interface Planned {
   readonly unwanted: readonly { readonly cause: RemovalCause; readonly parked?: LostCopy }[];
 }
 
-/** Whether a service has a working instance in the registry, or only one that is still to be written. */
-type Working = 'registered' | 'wanted' | undefined;
+/** When callers get an instance: it is in the registry, it is about to be written, or that waits for the end of a pause. */
+const stages = ['registered', 'wanted', 'paused'] as const;
+type Stage = (typeof stages)[number];
+/** The stage of the nearest working instance of a service. */
+type Working = Stage | undefined;
 
 /** A service that has instances, as it was last planned. */
 interface Entry {
@@ -60,30 +63,30 @@ export class Alternatives {
   }
 
   /**
-   * `wanted` are the copies that the service should have, with or without its fallbacks. Returns what is better than a
-   * fallback. One that callers have only yields to what they have too, because a write may be late, or refused.
+   * `wanted` are the copies that the service should have, with or without its fallbacks. The result tells what is better
+   * than a fallback, among the instances up to a stage.
    */
   betterFor(
     keyText: string,
     service: Service,
     wanted: readonly DesiredInstance[],
-  ): (isRegistered: boolean) => Better {
+  ): (stage: Stage) => Better {
     const own = this.#working(keyText, wanted, this.#byKey.get(keyText)?.standingWorks === true);
     if (own === 'registered') return () => 'own-version';
     const others = (this.#byName.get(lookupName(service, this.#naming)) ?? []).filter(
-      ({ plan }) => plan.keyText !== keyText,
+      ({ plan, working }) => working !== undefined && plan.keyText !== keyText,
     );
     // Nobody is pinned to the version of an instance that has none.
     const serves = ({ version }: Entry): boolean =>
       [version, defaultKey.version].includes(service.version) ||
       (version === defaultKey.version && !this.#asksForVersions);
-    const among = (...counted: Working[]): Better => {
+    const results = stages.map((_, index): Better => {
+      const counted: readonly Working[] = stages.slice(0, index + 1);
       const better = others.filter(({ working }) => counted.includes(working));
       if (counted.includes(own) || better.some(serves)) return 'own-version';
       return better.length > 0 ? 'other-version' : undefined;
-    };
-    const [now, soon] = [among('registered'), among('registered', 'wanted')];
-    return (isRegistered) => (isRegistered ? now : soon);
+    });
+    return (stage) => results[stages.indexOf(stage)];
   }
 
   /** Returns the keys of the services with instances that have the same name for callers. */
@@ -157,11 +160,16 @@ export class Alternatives {
     for (const each of wanted) {
       if (each.fallback !== undefined || !isCallable(each) || each.source.unproven) continue;
       if (local?.copies.get(each.copyId)?.instance.status === 'UP') return 'registered';
-      // During a pause, callers will not get it.
-      if (!peers.isPaused(each.contribution.peer.cluster)) working = 'wanted';
+      if (working !== 'wanted')
+        working = peers.isPaused(each.contribution.peer.cluster) ? 'paused' : 'wanted';
     }
     return working;
   }
+}
+
+/** A fallback that callers have only yields to what they have too, because a write may be late, or refused. */
+export function stageToYieldTo(isRegistered: boolean): Stage {
+  return isRegistered ? 'registered' : 'wanted';
 }
 
 /** An instance without endpoints is only a consumer. */

@@ -11,7 +11,7 @@ import { heedsStatus } from '../rules/copy-status.ts';
 import type { Route } from '../rules/routed-copy.ts';
 import type { CompiledRules } from '../rules/rules.ts';
 import { copiesUnderList } from './access-lists.ts';
-import type { Alternatives } from './alternatives.ts';
+import { stageToYieldTo, type Alternatives } from './alternatives.ts';
 import { Bars, type Bar, type BarsOptions } from './bars.ts';
 import { Contributions } from './contributions.ts';
 import { DerivedCopies, type DerivedOptions } from './derived-copies.ts';
@@ -99,8 +99,15 @@ export class DesiredState extends Contributions {
     return this.#copies.build(wanted, epoch, localServiceId);
   }
 
-  /** Returns what should be in the service `keyText`; `view` is what is there now. */
-  desired(keyText: string, view: Pick<LocalView, 'byKey'>): DesiredService {
+  /**
+   * Returns what should be in the service `keyText`; `view` is what is there now. A preview shows how it ends, when pauses
+   * are over and all is written.
+   */
+  desired(
+    keyText: string,
+    view: Pick<LocalView, 'byKey'>,
+    isPreview = this.#isPreview,
+  ): DesiredService {
     const local = view.byKey(keyText);
     const { instances: offered, leftOut, clusters } = this.#offered(keyText);
     const twins = this.#moves.twinsIn(keyText, offered, (key) => this.#offered(key).instances);
@@ -110,20 +117,23 @@ export class DesiredState extends Contributions {
       instances.length > 0 && hasRivals
         ? without(instances, conflictsIn(instances, local, this.#moves), 'conflict', leftOut)
         : instances;
-    const written = without(winners, this.#yielding(winners), 'fallback', leftOut);
+    const written = without(winners, this.#yielding(winners, isPreview), 'fallback', leftOut);
     return { instances: written.map((each) => this.#copies.readdressed(each)), leftOut };
   }
 
   /** Returns, by copy id, why fallbacks yield to a better instance. */
-  #yielding(instances: readonly DesiredInstance[]): ReadonlyMap<string, Reason> {
+  #yielding(
+    instances: readonly DesiredInstance[],
+    isPreview: boolean,
+  ): ReadonlyMap<string, Reason> {
     const yielding = new Map<string, Reason>();
     const first = instances.find(({ fallback }) => fallback !== undefined)?.contribution;
     if (first === undefined) return yielding;
     const betterFor = this.#alternatives.betterFor(first.keyText, first.service, instances);
-    // A preview shows how it ends, when the better instances have been written.
-    const copies = this.#isPreview ? undefined : this.#view.byKey(first.keyText)?.copies;
+    const copies = this.#view.byKey(first.keyText)?.copies;
     for (const { copyId, fallback } of instances) {
-      const reason = fallback && withheldBeside(fallback, betterFor(copies?.has(copyId) === true));
+      const stage = isPreview ? 'paused' : stageToYieldTo(copies?.has(copyId) === true);
+      const reason = fallback && withheldBeside(fallback, betterFor(stage));
       if (reason !== undefined) yielding.set(copyId, reason);
     }
     return yielding;

@@ -20,8 +20,9 @@ export function desiredBesideOthers(
   state: SyncState,
   keyText: string,
   desiredState: DesiredState,
+  isPreview: boolean,
 ): DesiredService {
-  const desired = desiredState.desired(keyText, viewFor(state, keyText, desiredState));
+  const desired = desiredState.desired(keyText, viewFor(state, keyText, desiredState), isPreview);
   return withoutAbsentAliases(besideOthers(state, keyText, desired), state.view.byKey(keyText));
 }
 

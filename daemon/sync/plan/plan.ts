@@ -9,6 +9,7 @@ import { serviceContentHash } from '../rules/copy.ts';
 import { isListOutdated } from './access-lists.ts';
 import { contentOwner } from './conflicts.ts';
 import { whenEmpty, withContracts, type EmptyService } from './contracts.ts';
+import type { DesiredState } from './desired-state.ts';
 import type { Contribution, DesiredInstance, DesiredService } from './desired.ts';
 import { findRemovalCause } from './evidence.ts';
 import type { RemovalCause } from './guard.ts';
@@ -62,14 +63,15 @@ export interface PlanInput {
   readonly cause: (copy: LocalCopy, local: LocalService) => RemovalCause;
 }
 
-/** Plans a service from what is known now; pass a `desiredState` to plan under other rules. */
+/** Plans a service from what is known now; a preview passes its desired state, which may have other rules. */
 export function computePlan(
   state: SyncState,
   keyText: string,
-  desiredState = state.desired,
+  preview?: DesiredState,
 ): ServicePlan {
+  const desiredState = preview ?? state.desired;
   const local = state.view.byKey(keyText);
-  const desired = desiredBesideOthers(state, keyText, desiredState);
+  const desired = desiredBesideOthers(state, keyText, desiredState, preview !== undefined);
   const leftOut = new Map(desired.leftOut.map((each) => [each.copyId, each]));
   const maker = local?.madeBy === undefined ? undefined : state.peers.all.get(local.madeBy);
   const offered = [...desiredState.withAliases(keyText)];

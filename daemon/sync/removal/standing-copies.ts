@@ -9,7 +9,7 @@ import type { HeldRemovals } from './held-removals.ts';
 import { hostLocalReason } from '../rules/address-scope.ts';
 import { heedsStatus } from '../rules/copy-status.ts';
 import { isRouted } from '../rules/routed-copy.ts';
-import { isCallable } from '../plan/alternatives.ts';
+import { isCallable, stageToYieldTo } from '../plan/alternatives.ts';
 import { isInQuarantine } from '../plan/copy-policy.ts';
 import { findRemovalCause } from '../plan/evidence.ts';
 import { offerOf, withheldBeside, type Better, type Fallback } from '../plan/offer.ts';
@@ -77,7 +77,7 @@ export function reviewStanding(sources: StandingSources, plan: ServicePlan): Sta
     const reason =
       barred.get(idOf(each)) ??
       state.desired.bars.ofUnheard(each.copy, each.local) ??
-      (fallback && withheldBeside(fallback, betterFor(isRegistered)));
+      (fallback && withheldBeside(fallback, betterFor(stageToYieldTo(isRegistered))));
     if (reason === undefined) continue;
     state.lost.park(each, reason);
     parked.add(idOf(each));
