@@ -105,7 +105,7 @@ export interface Queries {
   /** What would be written now, or with `rules`, what these rules would change. Writes nothing. */
   planInSteps(rules?: Rules): Steps<PlanView>;
   held(): readonly HeldRow[];
-  quarantineEffect(site: string): QuarantineResponse;
+  quarantineEffect(site: string, hasEnded?: boolean): QuarantineResponse;
   /** What `close` would remove. */
   closing(site: string | undefined): readonly ClosingService[];
   /** Services of our export (by exact name, or `*` for all) with their instances. */

@@ -57,7 +57,8 @@ export const changeCalls = (change: End['change'], caller: string, consent?: Con
             ],
           }
         : { lines: [t('cli.calls.unchanged', { site })], kind: 'skipped' },
-    reach: () => (action === 'allow' || action === 'revoke' ? { to: [site] } : { of: [site] }),
+    // No pause holds a revocation back.
+    reach: () => (action === 'revoke' ? {} : action === 'allow' ? { to: [site] } : { of: [site] }),
     async apply({ daemon }, plan) {
       // The consent comes first, so that no copy is out of service meanwhile.
       const there = consent && plan.there && (await send(consent.daemon, plan.there));

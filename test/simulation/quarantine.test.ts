@@ -51,9 +51,10 @@ it('can be undone, survives a restart, and ends for good when the site is back',
 it('marks copies of a site that has not been heard since the start', async () => {
   const site = await withSilentSite();
   const engine = await site.restart();
+  expect(engine.quarantineEffect('b', true).unlisted).toBe(0);
   engine.quarantine('b', true);
   expect(await site.statuses()).toBe('OUTOFSERVICE,OUTOFSERVICE');
-  expect(engine.quarantineEffect('b').unlisted).toBe(2);
+  expect(engine.quarantineEffect('b', true).unlisted).toBe(2);
   site.snapshot(engine, 2);
   expect(await site.statuses()).toBe('UP,UP');
 });

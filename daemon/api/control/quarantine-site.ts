@@ -25,5 +25,5 @@ export function quarantineSite(
     throw new SyncerError('request.not-quarantinable', { cluster, why });
   }
   if (action !== 'plan') engine.quarantine(cluster, action === 'start', by);
-  return engine.quarantineEffect(cluster);
+  return engine.quarantineEffect(cluster, action === 'end');
 }

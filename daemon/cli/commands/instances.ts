@@ -68,7 +68,7 @@ export const instancesCommand: CommandSpec = {
       },
       {
         title: t('cli.column.status'),
-        cell: (row) => (row.unreachable === undefined ? row.status : '–'),
+        cell: (row) => (row.unreachable !== undefined && row.status === 'UP' ? '–' : row.status),
       },
       { title: t('cli.column.origin'), cell: (row) => row.originCluster },
       {

@@ -95,3 +95,8 @@ export function lastKnownSites(status: SyncStatus, sites: Iterable<string>) {
     return cause === undefined ? [] : [{ cluster, cause }];
   });
 }
+
+/** Whether a copy only stays until its instance has another one. */
+export function awaitsReplacement({ stateReason }: InstanceRow): boolean {
+  return stateReason?.key === 'reason.place-later';
+}

@@ -10,7 +10,7 @@ import { hostLocalReason, hostOf } from '../../sync/rules/address-scope.ts';
 import { audienceOf } from '../../sync/rules/audience.ts';
 import type { InstanceRow, KnownService, Trace } from '../../sync/types.ts';
 import { answer, isReachable, type Answer } from './answer.ts';
-import { registryProblem, type Site, type WhyFacts } from './facts.ts';
+import { awaitsReplacement, registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { invisibleCopies } from './invisible.ts';
 import { shellWord } from '../../../proto/text/typed-text.ts';
 
@@ -110,6 +110,7 @@ function assessSituation(found: InstanceRow, site?: Site, trace?: Trace): Situat
     case 'quarantined':
       return unreachability(stateReason) ?? 'silent';
     case 'kept':
+      if (awaitsReplacement(found)) return site?.paused === true ? 'paused' : 'leaving';
       return site?.link === 'connected' ? 'doubtful' : 'silent';
     case 'pending':
       if (site?.paused === true)

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { renderText } from '../../../proto/status/health.ts';
+import { because } from '../../model/reason.ts';
 import { factsOf, found, nowMs, say, silent, site } from './facts.fixture.ts';
+import { answerFromInstances } from './present.ts';
 import { siteLines } from './sites.ts';
 
 describe('the answer for each site', () => {
@@ -27,6 +29,16 @@ describe('the answer for each site', () => {
     const instances = [found('shanghai', 'in-sync'), found('shanghai', 'held')];
     const [, line] = siteLines(factsOf('payments', { instances, sites: [site('shanghai')] }));
     expect(renderText(line!.text, say, nowMs)).toBe('offers 1 instance; 1 removal is held here');
+  });
+
+  it('counts a copy that waits for its replacement once, and does not call it unlisted', () => {
+    const stateReason = because('place-later', { place: '' });
+    const instances = [{ ...found('shanghai', 'kept'), stateReason }, found('shanghai', 'pending')];
+    const facts = factsOf('payments', { instances, sites: [site('shanghai', { paused: true })] });
+    expect(renderText(siteLines(facts)[1]!.text, say, nowMs)).toBe(
+      'paused; offers 1 instance, 1 UP',
+    );
+    expect(answerFromInstances(facts)?.code).toBe('paused');
   });
 
   it('says which instances of a site are left out, also if local ones are here', () => {

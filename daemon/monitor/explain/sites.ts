@@ -7,8 +7,9 @@ import type { UnexportedService } from '../../model/consumer-view.ts';
 import { isRegisteredTwice } from '../../model/move.ts';
 import type { Decision } from '../../model/service-presence.ts';
 import { isReserve } from '../../sync/plan/offer.ts';
+import type { InstanceRow } from '../../sync/types.ts';
 import { isCalled } from './absent.ts';
-import { registryProblem, type Site, type WhyFacts } from './facts.ts';
+import { awaitsReplacement, registryProblem, type Site, type WhyFacts } from './facts.ts';
 import { silentSince } from './present.ts';
 
 type SiteLine = WhySite & { readonly text: Text };
@@ -33,11 +34,14 @@ export function siteLines(facts: WhyFacts): SiteLine[] {
     ),
     ({ originCluster }) => originCluster,
   );
+  const idOf = (row: InstanceRow): string => `${row.originCluster}\n${row.originInstanceId}`;
+  const replacing = new Set(instances.filter(({ state }) => state === 'pending').map(idOf));
   let lost = 0;
   for (const row of instances) {
     const { originCluster, instance, state } = row;
     const decision = row.removal?.decision ?? (state === 'held' ? 'waiting' : undefined);
     if (row.hasLeft === true && decision === undefined) continue;
+    if (awaitsReplacement(row) && replacing.has(idOf(row))) continue;
     if (state === 'native' && traces.get(row)?.lostMs !== undefined) {
       lost += 1;
       continue;

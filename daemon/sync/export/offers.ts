@@ -38,7 +38,7 @@ export class OfferingLog extends ExportLog {
   readonly unexportedOrRestricted = new Unexported();
   /** A follower may know of a successor before the leader does, whose rules have written the records. */
   successions: Successions | undefined;
-  pauses: { stopsExportTo(site: string): boolean } | undefined;
+  pauses: { stopsExportTo(site: string | undefined): boolean } | undefined;
   calls: CallExchange | undefined;
   clockSteps: Pick<ClockSteps, 'take'> | undefined;
   /** By site, the last one asked for at the end. A site has two if only some of its syncers heed access lists. */

@@ -6,7 +6,11 @@ import { isAlias } from '../../model/stamp.ts';
 import type { SyncState } from '../plan/state.ts';
 import { servicesWithCopiesOf } from './peer-copies.ts';
 
-export function quarantineEffect(state: SyncState, site: string): QuarantineResponse {
+export function quarantineEffect(
+  state: SyncState,
+  site: string,
+  hasEnded = false,
+): QuarantineResponse {
   const { peers } = state;
   const peer = peers.all.get(site);
   const effect: QuarantineResponse = { copies: 0, losing: [], unlisted: 0 };
@@ -17,7 +21,8 @@ export function quarantineEffect(state: SyncState, site: string): QuarantineResp
       else if (!isAlias(instance)) {
         effect.copies += 1;
         const source = peer?.service(stamp.originService);
-        if (source?.instances.has(stamp.originInstance) !== true) effect.unlisted += 1;
+        const isOut = !hasEnded || instance.status !== 'UP';
+        if (isOut && source?.instances.has(stamp.originInstance) !== true) effect.unlisted += 1;
       }
     }
     if (!hasOther) effect.losing.push(serviceTitle(local.service));

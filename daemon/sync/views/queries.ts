@@ -137,7 +137,7 @@ export function createQueries(deps: QueryDependencies): Queries {
       const gone = { service: '', endpoint: '' };
       return list.map((each) => ({ ...each, ...(names.get(each.id) ?? gone) }));
     },
-    quarantineEffect: (site) => quarantineEffect(state, site),
+    quarantineEffect: (site, hasEnded) => quarantineEffect(state, site, hasEnded),
     closing: (site) => closingServices(state, site, deps.verifier.unconfirmedRemovals()),
     lookup: (service, instance) => lookupExport(log, service, instance),
     lookupOffered: (site, ...asked) =>
