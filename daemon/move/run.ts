@@ -112,12 +112,16 @@ export class MoveRun {
   /** The end of a move removes the copies of one side, and a pause keeps their replacements from a third site. */
   pauseRefusal(): SyncerError | undefined {
     const { from, to } = this.move();
-    const sites = this.parts.engine
-      .status()
-      .peers.filter(
-        ({ cluster, exportPaused }) => exportPaused === true && ![from, to].includes(cluster),
+    const { engine, poolAdmin } = this.parts;
+    // After a restart, a member is no peer until it is heard, unless it has copies here.
+    const known = [
+      ...engine.status().peers.map(({ cluster }) => cluster),
+      ...poolAdmin.view().sites,
+    ];
+    const sites = [...new Set(known)]
+      .filter(
+        (site) => ![from, to].includes(site) && engine.exportSource.isPausedFor?.(site) === true,
       )
-      .map(({ cluster }) => cluster)
       .join(', ');
     return sites === '' ? undefined : new SyncerError('move.export-paused', { sites });
   }
