@@ -50,6 +50,7 @@ async function end(target: RealTarget, verb: 'finish' | 'cancel'): Promise<Outco
     await within(20_000, async () => (await secondState(target)) === 'running');
     return end(target, verb);
   }
+  await within(60_000, async () => (await secondState(target)) !== 'starting');
   if ((await secondState(target)) === 'running') return 'refused';
   throw new Inconclusive(`move ${verb} stopped halfway: ${error}`);
 }
