@@ -18,7 +18,7 @@ const reportWith = (state: string) => () =>
   Promise.resolve(MoveReport.create({ verdict: 'yes', from: { state: 'current' }, to: { state } }));
 
 /** The first or the second daemon of a running move. The registry has two copies from the new site. */
-function runOf(site: 'old' | 'new') {
+function runOf(site: 'old' | 'new', paused?: string) {
   const first = mkdtempSync(join(tmpdir(), 'syncer-ending-'));
   onTestFinished(() => rmSync(first, { recursive: true }));
   mkdirSync(secondDirectory(first));
@@ -32,7 +32,11 @@ function runOf(site: 'old' | 'new') {
     { config: { dataDir }, loggerOf: vi.fn() } as unknown as StartContext,
     {
       site: { cluster: site },
-      engine: { status: () => status },
+      engine: {
+        status: () => status,
+        exportSource: { isPausedFor: (name: string) => name === paused },
+      },
+      poolAdmin: { view: () => ({ sites: ['old', 'new', 'unheard'] }) },
       closeSite,
     } as unknown as ControlParts,
   );
@@ -48,6 +52,11 @@ it.each([
   expect(await cancelMove(runOf('old').run, request, by, reportWith(state))).toMatchObject({
     onlyNew,
   });
+});
+
+it('refuses during a pause of the export to a member that is not heard yet', () => {
+  expect(runOf('old', 'new').run.pauseRefusal()).toBeUndefined();
+  expect(runOf('old', 'unheard').run.pauseRefusal()?.code).toBe('move.export-paused');
 });
 
 it('leaves going back to the first daemon', async () => {
