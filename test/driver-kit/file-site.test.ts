@@ -62,8 +62,9 @@ services:
     };
     return instances.flatMap(({ endpoints: at }) => at);
   };
+  /** The copy at a former address leaves a moment after the new one has come. */
   const untilFound = (endpoint: string): Promise<true> =>
-    poll(async () => ((await printing()).includes(endpoint) ? true : undefined), limitMs);
+    poll(async () => ((await printing()).join() === endpoint ? true : undefined), limitMs);
 
   let serviceId = '';
   let instanceId = '';
