@@ -18,7 +18,7 @@ const reportWith = (state: string) => () =>
   Promise.resolve(MoveReport.create({ verdict: 'yes', from: { state: 'current' }, to: { state } }));
 
 /** The first or the second daemon of a running move. The registry has two copies from the new site. */
-function runOf(site: 'old' | 'new', paused?: string) {
+function runOf(site: 'old' | 'new', pauses = {}) {
   const first = mkdtempSync(join(tmpdir(), 'syncer-ending-'));
   onTestFinished(() => rmSync(first, { recursive: true }));
   mkdirSync(secondDirectory(first));
@@ -32,11 +32,7 @@ function runOf(site: 'old' | 'new', paused?: string) {
     { config: { dataDir }, loggerOf: vi.fn() } as unknown as StartContext,
     {
       site: { cluster: site },
-      engine: {
-        status: () => status,
-        exportSource: { isPausedFor: (name: string) => name === paused },
-      },
-      poolAdmin: { view: () => ({ sites: ['old', 'new', 'unheard'] }) },
+      engine: { status: () => ({ ...status, ...pauses }) },
       closeSite,
     } as unknown as ControlParts,
   );
@@ -54,9 +50,11 @@ it.each([
   });
 });
 
-it('refuses during a pause of the export to a member that is not heard yet', () => {
-  expect(runOf('old', 'new').run.pauseRefusal()).toBeUndefined();
-  expect(runOf('old', 'unheard').run.pauseRefusal()?.code).toBe('move.export-paused');
+it('refuses during a pause of the export to a site that is not heard yet', () => {
+  const refusal = (pauses: object) => runOf('old', pauses).run.pauseRefusal()?.message;
+  expect(refusal({ exportPausedTo: ['new'] })).toBeUndefined();
+  expect(refusal({ exportPausedTo: ['new', 'unheard'] })).toContain('export to unheard is paused');
+  expect(refusal({ exportPaused: true })).toContain('export to all other sites is paused');
 });
 
 it('leaves going back to the first daemon', async () => {

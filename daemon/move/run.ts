@@ -112,18 +112,12 @@ export class MoveRun {
   /** The end of a move removes the copies of one side, and a pause keeps their replacements from a third site. */
   pauseRefusal(): SyncerError | undefined {
     const { from, to } = this.move();
-    const { engine, poolAdmin } = this.parts;
-    // After a restart, a member is no peer until it is heard, unless it has copies here.
-    const known = [
-      ...engine.status().peers.map(({ cluster }) => cluster),
-      ...poolAdmin.view().sites,
-    ];
-    const sites = [...new Set(known)]
-      .filter(
-        (site) => ![from, to].includes(site) && engine.exportSource.isPausedFor?.(site) === true,
-      )
-      .join(', ');
-    return sites === '' ? undefined : new SyncerError('move.export-paused', { sites });
+    const { exportPaused, exportPausedTo = [] } = this.parts.engine.status();
+    const third = exportPausedTo.filter((site) => site !== from && site !== to);
+    if (exportPaused === true)
+      return new SyncerError('move.export-paused', { count: 0, sites: '' });
+    if (third.length === 0) return undefined;
+    return new SyncerError('move.export-paused', { count: third.length, sites: third.join(', ') });
   }
 
   peer(site: string): PeerStatus | undefined {

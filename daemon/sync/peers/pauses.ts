@@ -92,6 +92,11 @@ export class Pauses {
     return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
+  /** The sites whose own pause stops the export, also those that have not been heard since the start. */
+  get withoutExport(): readonly string[] {
+    return [...this.#pauses].flatMap(([site, { shown }]) => (shown.stopsExport && site) ?? []);
+  }
+
   /** Without a `site`, whether that holds for any. */
   stopsExportTo(site: string | undefined): boolean {
     if (this.#awaitsReview) return true;

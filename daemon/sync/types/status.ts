@@ -141,6 +141,8 @@ export interface SyncStatus {
   readonly unconfirmed?: UnconfirmedCause | undefined;
   /** As for a peer. */
   readonly exportPaused?: true | undefined;
+  /** The sites with such a pause of their own. One that is not heard may be missing in `peers`. */
+  readonly exportPausedTo?: readonly string[];
   readonly pausedSinceMs?: number | undefined;
   readonly pausedUntilMs?: number | undefined;
   /** True after `syncer withdraw`: all copies are removed, and none is written. */

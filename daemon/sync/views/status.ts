@@ -76,6 +76,7 @@ export function syncStatus(sources: StatusSources): SyncStatus {
     reviewReason: peers.pauses.reviewReason,
     unconfirmed: peers.pauses.unconfirmed,
     exportPaused: peers.pauses.all?.stopsExport,
+    exportPausedTo: peers.pauses.withoutExport,
     pausedSinceMs: peers.pauses.all?.sinceMs,
     pausedUntilMs: peers.pauses.all?.untilMs,
     withdrawn: peers.withdrawn,
