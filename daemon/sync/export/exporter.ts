@@ -47,7 +47,7 @@ export class Exporter {
   #hasLostNewest = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
-  /** Records of the leader whose instances our own driver has seen leaving. The leader may fail before it sees that. */
+  /** Records that a follower has seen leaving, in case the leader fails first. `StartGap` minds those of an earlier process, which have no record. */
   readonly #seenLeaving = new WeakSet<ExportRecord>();
   /** By the key of the record that could not be made. */
   readonly #invalid = new Map<string, UnexportedService>();

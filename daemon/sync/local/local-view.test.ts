@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { serviceKeyText } from '../../model/service.ts';
 import { canaryService } from '../measure/canary.ts';
 import { buildCopy } from '../rules/copy.ts';
+import { roughName } from '../rules/dubbo-names.ts';
 import { LocalView } from './local-view.ts';
 
 const copy = buildCopy(
@@ -78,4 +79,20 @@ it('shares only an equal copy, and keeps what the registry has set', () => {
   view.share(copy);
   expect(view.copy(copy)?.instance).toEqual(read);
   expect(view.copy(copy)?.instance.properties).toBe(copy.properties);
+});
+
+it('knows which namesakes have natives', () => {
+  const view = new LocalView();
+  const found = () => [...view.nativeNamesakes(roughName(canaryService))];
+  const first = { ...canaryService, version: '1.0.0' };
+  const second = { ...canaryService, version: '2.0.0' };
+  view.putService({ ...first, serviceId: 'first' });
+  view.putInstance(copy);
+  expect(found()).toEqual([]);
+  view.putInstance({ ...copy, instanceId: 'native', properties: {} });
+  expect(found()).toEqual([serviceKeyText(first)]);
+  view.putService({ ...second, serviceId: 'first' });
+  expect(found()).toEqual([serviceKeyText(second)]);
+  view.removeInstance('first', 'native');
+  expect(found()).toEqual([]);
 });

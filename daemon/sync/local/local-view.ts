@@ -90,6 +90,7 @@ export class LocalView {
   readonly #versions = new Map<string, Set<Entry>>();
   /** By `roughName`. */
   readonly #namesakes = new KeysByName();
+  readonly #nativeNamesakes = new KeysByName();
   /** Site → `keyText` → number of its copies there. */
   readonly #copies = new Map<string, Map<string, number>>();
   /** Site → number of all its copies. */
@@ -162,6 +163,10 @@ export class LocalView {
   /** Returns the keys of the services with this `roughName`. */
   namesakes(name: string): Iterable<string> {
     return this.#namesakes.keysOf(name);
+  }
+  /** Returns those of them that have natives. */
+  nativeNamesakes(name: string): Iterable<string> {
+    return this.#nativeNamesakes.keysOf(name);
   }
   /** Whether all services with this `roughName` are versions of `family`. */
   hasOnlyFamily(name: string, family: string): boolean {
@@ -257,6 +262,7 @@ export class LocalView {
     const stamp = readInstanceStamp(instance.properties);
     if (stamp === undefined) {
       entry.natives.set(instance.instanceId, instance);
+      this.#noteNatives(entry);
       this.#natives++;
       this.#nativeChanges++;
     } else {
@@ -350,6 +356,7 @@ export class LocalView {
   #drop(entry: Entry, instanceId: string): boolean {
     entry.revision += 1;
     if (entry.natives.delete(instanceId)) {
+      this.#noteNatives(entry);
       this.#natives--;
       this.#nativeChanges++;
       return true;
@@ -385,8 +392,8 @@ export class LocalView {
   /** Makes a service available by its key. */
   #enter(entry: Entry): void {
     const { keyText } = entry;
-    this.#offer(entry);
     this.#namesakes.set(keyText, roughName(entry.service));
+    this.#offer(entry);
     const name = withoutVersion(keyText);
     const versions = this.#versions.get(name);
     if (versions === undefined) this.#versions.set(name, new Set([entry]));
@@ -402,6 +409,7 @@ export class LocalView {
     this.#byKey.delete(keyText);
     for (const other of this.#withKeyOf(entry)) this.#offer(other);
     if (!this.#byKey.has(keyText)) this.#namesakes.set(keyText, undefined);
+    this.#noteNatives(entry);
   }
   *#withKeyOf({ keyText }: Entry): Iterable<Entry> {
     for (const other of this.#versions.get(withoutVersion(keyText)) ?? []) {
@@ -414,7 +422,13 @@ export class LocalView {
    */
   #offer(entry: Entry): void {
     const holder = this.#byKey.get(entry.keyText);
-    if (holder === undefined || holder.copies.size === 0) this.#byKey.set(entry.keyText, entry);
+    if (holder !== undefined && holder.copies.size > 0) return;
+    this.#byKey.set(entry.keyText, entry);
+    this.#noteNatives(entry);
+  }
+  #noteNatives({ keyText }: Entry): void {
+    const hasNatives = (this.#byKey.get(keyText)?.natives.size ?? 0) > 0;
+    this.#nativeNamesakes.set(keyText, hasNatives ? this.#namesakes.nameOf(keyText) : undefined);
   }
 
   #countAlias(site: string, by: number): void {

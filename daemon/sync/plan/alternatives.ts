@@ -52,7 +52,8 @@ export class Alternatives {
   readonly #naming: Naming;
   readonly #asksForVersions: boolean;
   readonly #byKey = new Map<string, Entry>();
-  readonly #byName = new Map<string, readonly Entry[]>();
+  /** By name, and then by key. */
+  readonly #byName = new Map<string, Map<string, Entry>>();
   /** By service: what its last plan leaves out, and the ids of the dispensable ones once somebody has asked. */
   readonly #leftOut = new Map<string, { all: readonly LeftOut[]; ids?: ReadonlySet<string> }>();
 
@@ -72,27 +73,26 @@ export class Alternatives {
     wanted: readonly DesiredInstance[],
   ): (stage: Stage) => Better {
     const own = this.#working(keyText, wanted, this.#byKey.get(keyText)?.standingWorks === true);
-    if (own === 'registered') return () => 'own-version';
-    const others = (this.#byName.get(lookupName(service, this.#naming)) ?? []).filter(
-      ({ plan, working }) => working !== undefined && plan.keyText !== keyText,
-    );
-    // Nobody is pinned to the version of an instance that has none.
-    const serves = ({ version }: Entry): boolean =>
-      [version, defaultKey.version].includes(service.version) ||
-      (version === defaultKey.version && !this.#asksForVersions);
-    const results = stages.map((_, index): Better => {
-      const counted: readonly Working[] = stages.slice(0, index + 1);
-      const better = others.filter(({ working }) => counted.includes(working));
-      if (counted.includes(own) || better.some(serves)) return 'own-version';
-      return better.length > 0 ? 'other-version' : undefined;
-    });
-    return (stage) => results[stages.indexOf(stage)];
+    const namesakes = this.#byName.get(lookupName(service, this.#naming));
+    const betterAt = (stage: Stage): Better => {
+      const counted: readonly Working[] = stages.slice(0, stages.indexOf(stage) + 1);
+      if (counted.includes(own)) return 'own-version';
+      let better: Better;
+      for (const { plan, working, version } of namesakes?.values() ?? []) {
+        if (plan.keyText === keyText || !counted.includes(working)) continue;
+        if (this.#serves(version, service.version)) return 'own-version';
+        better = 'other-version';
+      }
+      return better;
+    };
+    const results = new Map<Stage, Better>();
+    return (stage) =>
+      (results.has(stage) ? results : results.set(stage, betterAt(stage))).get(stage);
   }
 
   /** Returns the keys of the services with instances that have the same name for callers. */
   around(keyText: string): readonly string[] {
-    const name = this.#byKey.get(keyText)?.name ?? '';
-    return (this.#byName.get(name) ?? []).map(({ plan }) => plan.keyText);
+    return [...(this.#byName.get(this.#byKey.get(keyText)?.name ?? '')?.keys() ?? [])];
   }
 
   /** Whether the last plan of a service leaves this copy out, because callers do not need it. */
@@ -110,25 +110,46 @@ export class Alternatives {
     else this.#leftOut.set(keyText, { all: plan.desired.leftOut });
     const before = this.#byKey.get(keyText);
     const entry = this.#entryOf(plan, standingWorks, before);
-    const name = (entry ?? before)?.name;
+    const { name, version = '' } = entry ?? before ?? {};
     if (name === undefined) return [];
-    const others = (this.#byName.get(name) ?? []).filter((each) => each !== before);
-    const all = entry === undefined ? others : [...others, entry];
-    if (entry === undefined) this.#byKey.delete(keyText);
-    else this.#byKey.set(keyText, entry);
-    if (all.length === 0) this.#byName.delete(name);
-    else this.#byName.set(name, all);
-    const instances = all.reduce((sum, { copies, natives }) => sum + copies + natives, 0);
-    if (entry === undefined) this.contested.delete(keyText);
-    for (const { plan: each, copies } of all) {
-      if (copies > 0 && instances > 1) this.contested.add(each.keyText);
-      else this.contested.delete(each.keyText);
+    const namesakes = this.#byName.get(name) ?? new Map<string, Entry>();
+    namesakes.delete(keyText);
+    const affected =
+      entry?.working === before?.working ? [] : this.#dependingOn(version, namesakes);
+    if (entry === undefined) {
+      this.#byKey.delete(keyText);
+      this.contested.delete(keyText);
+    } else {
+      this.#byKey.set(keyText, entry);
+      namesakes.set(keyText, entry);
+      if (standingWorks !== (before?.standingWorks ?? false)) affected.push(entry);
     }
-    const affected = [
-      ...(entry?.working === before?.working ? [] : others),
-      ...(entry === undefined || standingWorks === (before?.standingWorks ?? false) ? [] : [entry]),
-    ];
+    if (namesakes.size === 0) this.#byName.delete(name);
+    else this.#byName.set(name, namesakes);
+    // Each entry has an instance, so among three or more, the others stay as contested as they were.
+    for (const each of namesakes.size <= 2 ? namesakes.values() : entry ? [entry] : []) {
+      const hasRival = namesakes.size > 1 || each.copies + each.natives > 1;
+      if (each.copies > 0 && hasRival) this.contested.add(each.plan.keyText);
+      else this.contested.delete(each.plan.keyText);
+    }
     return affected.flatMap((each) => (each.copies > 0 ? each.plan.keyText : []));
+  }
+
+  /** Whether an instance of one version does for callers of another. Nobody is pinned to the version of one that has none. */
+  #serves(version: string, asked: string): boolean {
+    if (asked === version || asked === defaultKey.version) return true;
+    return version === defaultKey.version && !this.#asksForVersions;
+  }
+
+  /** Returns the services whose fallbacks may care whether a namesake of this version works. */
+  #dependingOn(version: string, namesakes: ReadonlyMap<string, Entry>): Entry[] {
+    // With two that work, each has another version to yield to anyway.
+    let registered = 0;
+    for (const { working } of namesakes.values())
+      if (working === 'registered' && ++registered === 2) break;
+    return [...namesakes.values()].filter(
+      (each) => registered < 2 || this.#serves(version, each.version),
+    );
   }
 
   #entryOf(plan: Planned, standingWorks: boolean, before?: Entry): Entry | undefined {

@@ -47,7 +47,7 @@ export interface BarsOptions {
   readonly cluster: string;
   readonly driver: NamingDriver;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly view: Pick<LocalView, 'byKey' | 'namesakes' | 'hasOnlyFamily' | 'versionsOf'>;
+  readonly view: Pick<LocalView, 'byKey' | 'namesakes' | 'hasOnlyFamily' | 'nativeNamesakes'>;
   readonly peers: Pick<PeerRegistry, 'originOf'>;
 }
 
@@ -210,13 +210,12 @@ export class Bars {
     const nativesIn = (all: readonly Member[]) => all.filter(({ isNative }) => isNative);
     const rivals = new Map<string, Rival | undefined>();
     if ([view, this.#contributions].every((each) => each.hasOnlyFamily(rough, own.family))) {
-      const used = new Set<string>();
-      for (const { keyText, service, natives } of view.versionsOf(`${own.family}|`))
-        if (natives.size > 0 && roughName(service) === rough) used.add(keyText);
+      const natives = nativesIn(membersIn(view.nativeNamesakes(rough)));
       const members = () => membersIn(this.namesakes(rough));
-      return { natives: nativesIn(membersIn(used)), members, isOneFamily: true, rivals };
+      return { natives, members, isOneFamily: true, rivals };
     }
     const all = membersIn(this.namesakes(rough));
+    // The other families may have no member, such as when a rule excludes them.
     const isOneFamily = all.every(({ family }) => family === own.family);
     const name = isOneFamily ? undefined : this.#nameOf(own);
     const members = all.filter(

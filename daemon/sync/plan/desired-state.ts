@@ -52,7 +52,6 @@ export class DesiredState extends Contributions {
   readonly #addressFacts: DesiredOptions['addressFacts'];
   readonly #alternatives: DesiredOptions['alternatives'];
   readonly #heedsStatus: boolean;
-  readonly #isPreview: boolean;
   readonly routeOf: (contribution: Contribution, source: PeerInstance) => Route | undefined;
   readonly #view: DesiredOptions['view'];
   readonly #moves: DesiredOptions['moves'];
@@ -66,7 +65,6 @@ export class DesiredState extends Contributions {
     this.#addressFacts = options.addressFacts;
     this.#alternatives = options.alternatives;
     this.#heedsStatus = heedsStatus(options.kind);
-    this.#isPreview = options.isPreview === true;
     this.routeOf = (contribution, source) => {
       const copies = options.view.byKey(contribution.keyText)?.copies;
       return options.routeOf(
@@ -103,11 +101,7 @@ export class DesiredState extends Contributions {
    * Returns what should be in the service `keyText`; `view` is what is there now. A preview shows how it ends, when pauses
    * are over and all is written.
    */
-  desired(
-    keyText: string,
-    view: Pick<LocalView, 'byKey'>,
-    isPreview = this.#isPreview,
-  ): DesiredService {
+  desired(keyText: string, view: Pick<LocalView, 'byKey'>, isPreview = false): DesiredService {
     const local = view.byKey(keyText);
     const { instances: offered, leftOut, clusters } = this.#offered(keyText);
     const twins = this.#moves.twinsIn(keyText, offered, (key) => this.#offered(key).instances);

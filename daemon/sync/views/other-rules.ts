@@ -79,7 +79,9 @@ export function replacedUnder(
   /** By service, because thousands of services may be renamed to the same one. */
   const byService = new Map<string, ReadonlyMap<string, LeftOut>>();
   const leftOutIn = (keyText: string): ReadonlyMap<string, LeftOut> =>
-    new Map(under.desired(keyText, view).leftOut.map((each) => [firstIdOf(each.copyId), each]));
+    new Map(
+      under.desired(keyText, view, true).leftOut.map((each) => [firstIdOf(each.copyId), each]),
+    );
   return ({ copy, cause }) => {
     if (cause.kind !== 'unproven' || cause.awaitedKey === undefined) return undefined;
     const byId = byService.get(cause.awaitedKey) ?? leftOutIn(cause.awaitedKey);
