@@ -60,11 +60,17 @@ interface Rival extends Holder {
   readonly ports: ReadonlySet<number | undefined>;
 }
 
+/** By protocol. */
+type Spoken = Map<
+  string,
+  { readonly members: Set<Member>; readonly ports: Set<number | undefined> }
+>;
+
 /** All that callers get under the name of a service, including itself. */
 interface Beside {
-  readonly natives: readonly Member[];
-  /** Seldom needed for one family, which may have thousands of versions. */
-  members(): readonly Member[];
+  /** One family may have thousands of versions, so its members are only made when they are needed. */
+  readonly natives: () => Iterable<Member>;
+  readonly members: () => readonly Member[];
   /** Whether they are all versions of one service, so that none keeps the name from another. */
   readonly isOneFamily: boolean;
   /** The results of `#rivalOf`, by protocols. */
@@ -165,16 +171,17 @@ export class Bars {
     const home = { cluster, kind: undefined, ignoresCase: undefined };
     const family = withoutVersion(keyText);
     const own = { service, here: service, family, local, home, isNative: false };
-    const { natives } = this.#beside(own);
+    const beside = this.#beside(own);
+    const members = () => [...beside.natives()];
     const isTaken = (name: string): boolean => this.isTaken(name, service.name);
     // Without the original's key, nothing tells which parts of this one a rule has set.
     const mayBeRenamed = rules.import.some(({ rename }) => rename !== undefined);
-    const member = mayBeRenamed ? undefined : this.#holderFor(own, natives);
+    const member = mayBeRenamed || beside.isOneFamily ? undefined : this.#holderFor(own, members());
     if (member !== undefined) return barredByEnvironment(own, { member }, rules, isTaken);
     const { protocols: all, port } = speakerOf(instance);
     const protocols = protocolsAt(driver.kind, all);
     if (isDubbo(service) || protocols.length === 0) return undefined;
-    const rival = this.#rivalOf(protocols, { natives, members: () => natives });
+    const rival = this.#rivalOf(protocols, { ...beside, members });
     if (rival === undefined || (port !== undefined && rival.ports.has(port))) return undefined;
     const barred = { protocol: protocols[0] ?? '', original: instance, isWhole: true };
     return barredByProtocol(own, barred, rival, rules, isTaken);
@@ -182,7 +189,7 @@ export class Bars {
 
   /** Returns the services whose natives callers get together with a contribution. */
   nativesBeside(contribution: Contribution): readonly LocalService[] {
-    return this.#beside(memberOf(contribution)).natives.flatMap(({ local }) => local ?? []);
+    return [...this.#beside(memberOf(contribution)).natives()].flatMap(({ local }) => local ?? []);
   }
 
   /** Whether a new copy waits for the rest of its site's first export, which may hold what bars it. */
@@ -207,10 +214,9 @@ export class Bars {
     const { view } = this.#options;
     const rough = roughName(own.here);
     const membersIn = (keys: Iterable<string>) => [...keys].flatMap((key) => this.#membersIn(key));
-    const nativesIn = (all: readonly Member[]) => all.filter(({ isNative }) => isNative);
     const rivals = new Map<string, Rival | undefined>();
     if ([view, this.#contributions].every((each) => each.hasOnlyFamily(rough, own.family))) {
-      const natives = nativesIn(membersIn(view.nativeNamesakes(rough)));
+      const natives = () => this.#nativesIn(view.nativeNamesakes(rough));
       const members = () => membersIn(this.namesakes(rough));
       return { natives, members, isOneFamily: true, rivals };
     }
@@ -221,7 +227,12 @@ export class Bars {
     const members = all.filter(
       (each) => each.family === own.family || (name !== undefined && this.#nameOf(each) === name),
     );
-    return { natives: nativesIn(members), members: () => members, isOneFamily, rivals };
+    const natives = () => members.filter(({ isNative }) => isNative);
+    return { natives, members: () => members, isOneFamily, rivals };
+  }
+
+  *#nativesIn(keys: Iterable<string>): Iterable<Member> {
+    for (const keyText of keys) yield* this.#membersIn(keyText).filter(({ isNative }) => isNative);
   }
 
   #membersIn(keyText: string): readonly Member[] {
@@ -313,37 +324,34 @@ export class Bars {
   }
 
   /** Returns who holds the name with another protocol: the natives or, without any, the preferred copies. */
-  #rivalOf(
-    protocols: readonly string[],
-    beside: Pick<Beside, 'natives' | 'members'>,
-  ): Rival | undefined {
-    const ofNatives = this.#spokenBy(beside.natives);
-    if (ofNatives.length > 0)
-      return ofNatives.some(({ protocol }) => protocols.includes(protocol))
-        ? undefined
-        : ofNatives[0];
+  #rivalOf(protocols: readonly string[], beside: Beside): Rival | undefined {
+    const ofNatives: Spoken = new Map();
+    for (const native of beside.natives()) {
+      this.#addSpoken(ofNatives, native);
+      if (protocols.some((protocol) => ofNatives.has(protocol))) return undefined;
+    }
+    if (ofNatives.size > 0) return preferredIn(ofNatives, protocols);
     // A Service has a port for each protocol of its copies.
     if (protocols.includes(http) || this.#options.driver.kind === 'kubernetes') return undefined;
+    const ofCopies: Spoken = new Map();
     const members = beside.members();
-    const offered = members.filter((each) => this.#holderFor(each, members) === undefined);
-    const [preferred] = this.#spokenBy(offered);
-    return preferred && !protocols.includes(preferred.protocol) ? preferred : undefined;
+    for (const member of members) {
+      if (beside.isOneFamily || this.#holderFor(member, members) === undefined)
+        this.#addSpoken(ofCopies, member);
+    }
+    return preferredIn(ofCopies, protocols);
   }
 
-  /** Returns the protocols of the members' instances, the preferred one first. */
-  #spokenBy(members: readonly Member[]): readonly Rival[] {
-    const spoken = new Map<string, Rival & { readonly ports: Set<number | undefined> }>();
-    for (const member of members.toSorted(byClaim)) {
-      for (const speaker of this.#speakersOf(member, true)) {
-        // Callers at most registries only get the main port.
-        for (const protocol of protocolsAt(this.#options.driver.kind, speaker.protocols)) {
-          const rival = spoken.get(protocol) ?? { member, protocol, ports: new Set() };
-          spoken.set(protocol, rival);
-          rival.ports.add(speaker.port);
-        }
+  #addSpoken(spoken: Spoken, member: Member): void {
+    for (const { protocols, port } of this.#speakersOf(member, true)) {
+      // Callers at most registries only get the main port.
+      for (const protocol of protocolsAt(this.#options.driver.kind, protocols)) {
+        const speakers = spoken.get(protocol) ?? { members: new Set(), ports: new Set() };
+        spoken.set(protocol, speakers);
+        speakers.members.add(member);
+        speakers.ports.add(port);
       }
     }
-    return [...spoken.values()].sort((one, other) => byPreference(one.protocol, other.protocol));
   }
 
   *#speakersOf({ contribution, local, isNative }: Member, holdsName = false): Iterable<Speaker> {
@@ -377,6 +385,15 @@ export class Bars {
     known.delete(key);
     return undefined;
   }
+}
+
+/** Returns who speaks the preferred protocol, unless that is one of `own`. */
+function preferredIn(spoken: Spoken, own: readonly string[]): Rival | undefined {
+  const [preferred] = [...spoken].sort(([one], [other]) => byPreference(one, other));
+  if (preferred === undefined || own.includes(preferred[0])) return undefined;
+  const [protocol, { members, ports }] = preferred;
+  const member = [...members].reduce((best, each) => (byClaim(each, best) < 0 ? each : best));
+  return { member, protocol, ports };
 }
 
 function sampleOf({ contribution, local, isNative }: Member): Instance | undefined {

@@ -3,6 +3,7 @@
 import { environmentRank, stageOf } from '../../model/environment.ts';
 import { withoutVersion, type Service } from '../../model/service.ts';
 import { defaultKey } from '../../registry/codec/service-ids.ts';
+import { memoised } from '../../support/memoised.ts';
 import type { LocalService } from '../local/local-view.ts';
 import type { Contribution } from './desired.ts';
 import { allScopes, partsApart, scopesInUse, type ServiceAtHome } from './lookup-names.ts';
@@ -26,18 +27,19 @@ export function memberOf(contribution: Contribution): Member {
   return { home, service, here, family: withoutVersion(keyText), isNative: false, contribution };
 }
 
+const rankOf = memoised((member: Member): string => {
+  const { isNative, service, home } = member;
+  const flaws = [
+    Number(!isNative),
+    environmentRank(environmentNames(member)),
+    allScopes.filter((scope) => service[scope] !== defaultKey[scope]).length,
+    Number(service.name !== service.name.toLowerCase()),
+  ];
+  return [...flaws, titleOf(service), home.cluster].join(' ');
+});
+
 /** Sorts the service that should keep the name first: a native, then production, then one with default names. */
 export function byClaim(one: Member, other: Member): number {
-  const rankOf = (member: Member): string => {
-    const { isNative, service, home } = member;
-    const flaws = [
-      Number(!isNative),
-      environmentRank(environmentNames(member)),
-      allScopes.filter((scope) => service[scope] !== defaultKey[scope]).length,
-      Number(service.name !== service.name.toLowerCase()),
-    ];
-    return [...flaws, titleOf(service), home.cluster].join(' ');
-  };
   const [left, right] = [rankOf(one), rankOf(other)];
   return left === right ? 0 : left < right ? -1 : 1;
 }
