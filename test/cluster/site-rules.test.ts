@@ -1,11 +1,13 @@
 // Rules belong to the site: all replicas use the same ones, whatever their files say.
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import { overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
+import { applyEdits } from '../../daemon/config/live/edit.ts';
 import { migrateRules } from '../../daemon/ha/migrate/rules.ts';
 import { lose } from '../fail-closed/disk.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
@@ -292,6 +294,17 @@ describe('the rules of a site', () => {
     const start = { input: single.input, loaded, config: loaded.config! };
     await site.done(migrateRules(site.etcd.directClient(), start));
     await expectHidden([await single.start('single')], 'payments');
+  });
+
+  it('can be written into the file of the last syncer, and then survive the loss of its data', async () => {
+    const [, b] = all;
+    for (const one of all) one.kill();
+    const { access, rules } = (await b.start('single')).running;
+    await applyEdits(access, rules.catchingUp);
+    expect(b.conditions).toEqual([]);
+    b.kill();
+    for (const name of readdirSync(b.dataDir)) rmSync(join(b.dataDir, name));
+    await expectHidden([await b.start('single')], 'payments');
   });
 
   it('stay with the replica that goes back to single mode, and its changes return to the cluster', async () => {

@@ -32,7 +32,7 @@ import {
 } from '../rule-values.ts';
 import { keepLevels, newRulesRecord, readRulesRecord } from '../migration.ts';
 import type { Config } from '../schema.ts';
-import type { RulesStatus, RuleStep } from './types.ts';
+import type { ConfigEdit, RulesStatus, RuleStep } from './types.ts';
 import { ConfigFile } from './file.ts';
 
 /** What the settings of this syncer would change. */
@@ -117,6 +117,13 @@ export class ActiveRules {
   /** The keys whose settings are overridden by a change elsewhere. */
   get overridden(): readonly string[] {
     return differingKeys(this.#record.settings.values, this.values);
+  }
+
+  /** The edits that give the settings the rules in force. Keys that a person has changed meanwhile are left alone. */
+  get catchingUp(): readonly ConfigEdit[] {
+    const edited = this.editedKeys(this.#latest);
+    const keys = this.overridden.filter((key) => !edited.includes(key));
+    return keys.map((key) => ({ key, value: this.values[key] }));
   }
 
   status(): RulesStatus & { readonly waiting: number } {
