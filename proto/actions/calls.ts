@@ -57,8 +57,11 @@ export const changeCalls = (change: End['change'], caller: string, consent?: Con
             ],
           }
         : { lines: [t('cli.calls.unchanged', { site })], kind: 'skipped' },
-    // No pause holds a revocation back.
-    reach: () => (action === 'revoke' ? {} : action === 'allow' ? { to: [site] } : { of: [site] }),
+    // Nothing holds back the end of calls: their copies go out of service at once.
+    reach: () =>
+      ({ request: { of: [site] }, allow: { to: [site], isStatus: true }, cancel: {}, revoke: {} })[
+        action
+      ],
     async apply({ daemon }, plan) {
       // The consent comes first, so that no copy is out of service meanwhile.
       const there = consent && plan.there && (await send(consent.daemon, plan.there));

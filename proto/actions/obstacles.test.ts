@@ -34,6 +34,14 @@ it('names the registry here, and an absent site that the state does not list', (
   ]);
 });
 
+it('lets a change of status pass a pause, but not an absence', () => {
+  const causes = (peer: Partial<Peer>, isStatus: boolean) =>
+    obstaclesTo({ from: 'all', isStatus }, stateWith(peer)).map(({ cause }) => cause);
+  expect(causes({ paused: true }, false)).toEqual(['paused']);
+  expect(causes({ paused: true }, true)).toEqual([]);
+  expect(causes({ link: 'silent' }, true)).toEqual(['absent']);
+});
+
 it('leaves what is held back out of what has happened', () => {
   const effects = RuleEffects.fromPartial({ changes: [{ sites: ['wuhan', 'xian'] }] });
   const state = stateOf({ peers: [peerOf('wuhan', { link: 'silent' }), peerOf('xian')] });

@@ -17,6 +17,8 @@ export interface Reach {
   readonly of?: Sites;
   /** The same, if the change also needs the site's present export. */
   readonly from?: Sites;
+  /** Only the status of copies changes, which goes on during a pause. */
+  readonly isStatus?: boolean;
 }
 
 type Cause = 'paused' | 'paused_there' | 'absent' | 'registry' | 'registry_there' | 'other';
@@ -27,18 +29,21 @@ export interface Obstacle {
   readonly sites: readonly string[];
 }
 
-export function reachOf(effects: RuleEffects | undefined): Reach {
+export function reachOf(effects: RuleEffects | undefined) {
   const { changes = [], unknownSites = [], origins } = effects ?? {};
   // Version 0.5.0 does not name the origins.
-  const of = origins?.sites ?? (changes.some(({ here }) => here) ? 'all' : []);
+  const of: Sites = origins?.sites ?? (changes.some(({ here }) => here) ? 'all' : []);
   return {
     to: changes.flatMap(({ here, sites }) => (here ? [] : sites)),
     of,
     from: unknownSites.filter((site) => includes(of, site)),
-  };
+  } satisfies Reach;
 }
 
-export function obstaclesTo({ to, of, from }: Reach, state: State | undefined): Obstacle[] {
+export function obstaclesTo(
+  { to, of, from, isStatus }: Reach,
+  state: State | undefined,
+): Obstacle[] {
   if (state === undefined) return [];
   const sites = siteStates(state);
   const found = sites.flatMap((site) => {
@@ -66,6 +71,7 @@ export function obstaclesTo({ to, of, from }: Reach, state: State | undefined): 
   }
   const groups = new Map<string, Obstacle>();
   for (const { side, cause, name } of found) {
+    if (isStatus === true && (cause === 'paused' || cause === 'paused_there')) continue;
     const key = `${side} ${cause}`;
     groups.set(key, { side, cause, sites: [...(groups.get(key)?.sites ?? []), name] });
   }

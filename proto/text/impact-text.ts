@@ -1,5 +1,6 @@
 // The words for what would happen if a site failed, shared by the page and the command line.
 
+import { listOf } from '../control/held-facts.ts';
 import type { Impact, ImpactedService } from '../gen/syncer/control/v1/impact.ts';
 import type { Translate } from './translate.ts';
 
@@ -20,11 +21,10 @@ export function impactVerdict(
 
 /** Returns what would be left of a service. */
 export function remainderText(service: ImpactedService, t: Translate): string {
-  const list = (names: readonly string[]): string => names.join(t('ui.app.list-separator'));
   if (service.outcome === 'lost') return t('impact.left.none');
   return service.outcome === 'uncertain'
-    ? t('impact.left.uncertain', { sites: list(service.remainingAt) })
-    : t('impact.left.versions', { versions: list(service.versions) });
+    ? t('impact.left.uncertain', { sites: listOf(service.remainingAt, t) })
+    : t('impact.left.versions', { versions: listOf(service.versions, t) });
 }
 
 /** An empty list does not prove that nobody calls the service: registries know only some kinds of callers. */

@@ -164,6 +164,7 @@ function providersCheck(report: MoveReport, t: Translate): MoveCheck {
   const { onlyOld = 0, notMoved = 0, moving = 0, twice = 0 } = report.counts ?? {};
   const doubts = [
     'silent',
+    'paused',
     'registry-away',
     'incomplete',
     'hidden',

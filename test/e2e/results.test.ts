@@ -148,6 +148,22 @@ it('names a pause in the plan and the result of each action, also in JSON', asyn
   await expect.poll(copies, patiently).toEqual(four);
 }, 200_000);
 
+it('says that what a site offers is not sent during its pause of both directions', async () => {
+  await until(beijing, 'In sync with 1 site');
+  await said(beijing, 'pause', '--direction', 'both');
+  expect(await said(beijing, 'plan')).toContain(
+    'at shanghai stay as they are until the pause here',
+  );
+  expect(await said(beijing, 'explain', 'payments')).toContain(
+    'no change is sent to any other site',
+  );
+  expect(await said(beijing, 'query', 'payments')).not.toContain('last kn');
+  const { answers } = JSON.parse(await said(shanghai, 'query', 'nosuch', '--json'));
+  expect(answers).toMatchObject([{ cluster: 'beijing', total: 0, truncated: false }]);
+  await said(beijing, 'resume');
+  await until(beijing, 'In sync with 1 site');
+}, 200_000);
+
 it('shows the stops of a site in its own history', async () => {
   await stop(shanghai);
   await sites.clock.pass(20_000);

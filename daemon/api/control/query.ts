@@ -165,6 +165,8 @@ async function completeAnswer(
     } catch (thrown) {
       // The reason of the system, which each reader gets in their language.
       error = grpcReason((thrown as Error).cause ?? thrown);
+      // A site that must know who asks announces one record, whatever it has.
+      if (total === 1) total = 0;
     }
   }
   const services = records.filter(({ kind }) => kind === Kind.SERVICE).length;

@@ -24,9 +24,17 @@ export const planCommand: CommandSpec = {
     const client = await session.connect();
     const plan = await client.call('plan', { rules });
     // The writes also include those that the present rules have yet to make.
-    const { of = [], ...reach } = reachOf(plan.effects);
+    const { of, from, to } = reachOf(plan.effects);
     const origins = of === 'all' ? of : [...of, ...plan.items.map(({ cluster }) => cluster)];
-    const obstacles = obstaclesTo({ ...reach, of: origins }, await client.call('getState', {}));
+    const state = await client.call('getState', {});
+    // What is listed as offered does not arrive during a pause.
+    const paused =
+      plan.offers.length === 0
+        ? []
+        : (state.peers?.peers ?? []).flatMap((peer) =>
+            peer.exportPaused === true ? peer.cluster : [],
+          );
+    const obstacles = obstaclesTo({ to: [...to, ...paused], of: origins, from }, state);
     if (session.json) session.printJson({ ...plan, ...(obstacles.length > 0 && { obstacles }) });
     if (plan.problems.length > 0) {
       if (!session.json) printProblems(session, plan.problems);

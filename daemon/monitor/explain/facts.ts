@@ -87,8 +87,7 @@ export function registryProblem(site: Site | undefined): 'lost' | 'away' | 'paus
 /** Returns those of `sites` that can only tell what they last knew, with the cause. They may include this one. */
 export function lastKnownSites(status: SyncStatus, sites: Iterable<string>) {
   const causes = new Map(status.peers.map((peer) => [peer.cluster, registryProblem(peer)]));
-  if (status.exportPaused === true) causes.set(status.cluster, 'paused');
-  else if (mayHaveLostData(status.condition)) causes.set(status.cluster, 'lost');
+  if (mayHaveLostData(status.condition)) causes.set(status.cluster, 'lost');
   else if (isAway(status.condition)) causes.set(status.cluster, 'away');
   return [...sites].sort().flatMap((cluster) => {
     const cause = causes.get(cluster);

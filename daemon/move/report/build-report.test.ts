@@ -232,6 +232,7 @@ describe('the verdict', () => {
   it.each<[Partial<ReportSide>, Partial<ReportSide>, string]>([
     [{ state: 'silent' }, {}, 'unknown silent'],
     [{}, { state: 'registry-away' }, 'unknown registry-away'],
+    [{}, { state: 'paused' }, 'unknown paused'],
     [{ state: 'incomplete' }, {}, 'unknown incomplete'],
     [{ hidden: 1 }, {}, 'unknown hidden'],
     [{ hidden: undefined }, {}, 'unknown hidden-unknown'],

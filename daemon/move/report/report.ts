@@ -8,6 +8,7 @@ import type {
   MoveSite,
 } from '../../../proto/gen/syncer/control/v1/move.ts';
 import type { MoveFacts } from '../../../proto/gen/syncer/replication/v1/replication.ts';
+import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import { moveStates } from '../../../proto/text/move-text.ts';
 import type { Move } from '../../model/move.ts';
 import { compareStrings } from '../../support/compare-strings.ts';
@@ -139,6 +140,7 @@ function peerState(
 ): string {
   if (peer?.link !== 'connected') return 'silent';
   if (peer.isWhole === false || peer.excess !== undefined) return 'incomplete';
+  if (hasPausedExport(peer)) return 'paused';
   if (peer.originHealth !== 'healthy' || facts?.answering === false) return 'registry-away';
   return readable < peer.instances ? 'incomplete' : 'current';
 }

@@ -150,7 +150,13 @@ function exportSteps(
     offeredTo === undefined
       ? because('exported', values)
       : because('exported-to', { ...values, ...limits });
-  return [...steps, step('exported', text, record.originTimeMs)];
+  return [...steps, step('exported', text, record.originTimeMs), ...pauseSteps(state)];
+}
+
+function pauseSteps({ peers: { pauses } }: Sources['state']): ExplainStep[] {
+  if (!pauses.stopsExportTo(undefined)) return [];
+  const sites = pauses.all?.stopsExport === true ? [] : pauses.withoutExport;
+  return [step('peer', because('export-paused', { count: sites.length, sites: sites.join(', ') }))];
 }
 
 function importStep({ peer: { cluster }, source, service, verdict }: Contribution): ExplainStep {

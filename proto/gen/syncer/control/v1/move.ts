@@ -107,7 +107,8 @@ export interface MoveSide {
     | undefined;
   /**
    * current. Otherwise the figures are the last that are known: silent (its syncer is not connected), registry-away (its
-   * registry does not answer, or may have lost instances), incomplete (its export has not arrived whole).
+   * registry does not answer, or may have lost instances), paused (it has paused its export), incomplete (its export has not
+   * arrived whole).
    */
   state: string;
   /** Instances that applications have registered there. */
@@ -146,7 +147,7 @@ export interface MoveObstacle {
   /**
    * Makes the verdict `no`: only-old (instances), asked (applications and addresses), lacking (services of third
    * sites), unreached (sites), uncallable (sites), renamed (services), own-group (services).
-   * Makes it `unknown`: silent, registry-away, incomplete, hidden (instances), hidden-unknown,
+   * Makes it `unknown`: silent, paused, registry-away, incomplete, hidden (instances), hidden-unknown,
    * maybe-hidden (instances), blind-spots, no-facts,
    * callers-failed, callers-not-asked, may-ask (services), empty, other-instances, other-configuration,
    * other-unreadable (places), uncompared, calls-unknown.
