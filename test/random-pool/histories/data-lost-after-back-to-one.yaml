@@ -1,4 +1,4 @@
-about: A rule that was set at another replica still holds after the site has gone back to one syncer, and has lost its data.
+about: Rules that were set at two replicas still hold after the site has gone back to one syncer, and has lost its data.
 isClosed: true
 hasManager: true
 sites:
@@ -6,7 +6,8 @@ sites:
   - { id: lima }
   - { id: rome }
 steps:
-  - { do: export-rule, at: oslo, atFollower: true, other: lima, value: to }
+  - { do: export-rule, at: oslo, other: lima, value: to }
+  - { do: import-rule, at: oslo, atFollower: true, other: rome, afterMs: 2000 }
   - { do: back-to-one, at: oslo }
   - { do: recover, at: oslo }
   - { do: lose-data, at: oslo }
