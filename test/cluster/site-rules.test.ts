@@ -307,6 +307,14 @@ describe('the rules of a site', () => {
     await expectHidden([await b.start('single')], 'payments');
   });
 
+  it('are not written into a file whose own change is still to be judged', async () => {
+    const [, b] = all;
+    for (const one of all) one.kill();
+    b.write('rules: { import: [{ match: { service: lab }, action: exclude }] }\n');
+    const { rules } = (await b.start('single')).running;
+    expect([rules.overridden, rules.catchingUp]).toEqual([['rules.export'], []]);
+  });
+
   it('stay with the replica that goes back to single mode, and its changes return to the cluster', async () => {
     const [a, b, c] = all;
     for (const one of all) one.kill();

@@ -119,11 +119,10 @@ export class ActiveRules {
     return differingKeys(this.#record.settings.values, this.values);
   }
 
-  /** The edits that give the settings the rules in force. Keys that a person has changed meanwhile are left alone. */
+  /** The edits that give the settings the rules in force. None while something waits for a person, since they would confirm it. */
   get catchingUp(): readonly ConfigEdit[] {
-    const edited = this.editedKeys(this.#latest);
-    const keys = this.overridden.filter((key) => !edited.includes(key));
-    return keys.map((key) => ({ key, value: this.values[key] }));
+    if (this.editedKeys(this.#latest).length > 0 || this.status().withheld !== undefined) return [];
+    return this.overridden.map((key) => ({ key, value: this.values[key] }));
   }
 
   status(): RulesStatus & { readonly waiting: number } {

@@ -47,7 +47,10 @@ export class Exporter {
   #hasLostNewest = false;
   /** False in a follower: its log is the leader's (`follower-log.ts`). */
   #writes = true;
-  /** Records that a follower has seen leaving, in case the leader fails first. `StartGap` minds those of an earlier process, which have no record. */
+  /**
+   * Records that a follower has seen leaving, in case the leader fails before it does. Instances of an earlier process have
+   * no record, so `StartGap` remembers those by key.
+   */
   readonly #seenLeaving = new WeakSet<ExportRecord>();
   /** By the key of the record that could not be made. */
   readonly #invalid = new Map<string, UnexportedService>();
