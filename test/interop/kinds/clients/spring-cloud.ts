@@ -16,6 +16,7 @@ const registries = {
     '--spring.cloud.kubernetes.client.oauth-token=syncer-admin',
     '--spring.cloud.kubernetes.client.trust-certs=true',
     '--spring.cloud.kubernetes.client.namespace=default',
+    '--spring.cloud.kubernetes.discovery.namespaces=default,imported',
   ],
 } as const;
 
