@@ -6,8 +6,8 @@ sites:
   - { id: lima }
   - { id: rome }
 steps:
-  - { do: export-rule, at: oslo, other: lima, value: to }
-  - { do: import-rule, at: oslo, atFollower: true, other: rome, afterMs: 2000 }
+  - { do: import-rule, at: oslo, atFollower: true, other: rome }
+  - { do: export-rule, at: oslo, other: lima, value: to, afterMs: 2000 }
   - { do: back-to-one, at: oslo }
   - { do: recover, at: oslo }
   - { do: lose-data, at: oslo }
