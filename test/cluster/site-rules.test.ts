@@ -1,7 +1,6 @@
 // Rules belong to the site: all replicas use the same ones, whatever their files say.
 
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
@@ -303,7 +302,7 @@ describe('the rules of a site', () => {
     await applyEdits(access, rules.catchingUp);
     expect(b.conditions).toEqual([]);
     b.kill();
-    for (const name of readdirSync(b.dataDir)) rmSync(join(b.dataDir, name));
+    lose(b.dataDir);
     await expectHidden([await b.start('single')], 'payments');
   });
 
