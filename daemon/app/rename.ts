@@ -5,7 +5,8 @@ import { shellWord } from '../../proto/text/typed-text.ts';
 import { applyEdits } from '../config/live/edit.ts';
 import { memberName } from '../config/site-name.ts';
 import { poolName } from '../config/values.ts';
-import { formerNames, markerLocations, markNames } from '../mesh/trust/closed-marker.ts';
+import { formerNames, markNames } from '../mesh/trust/closed-marker.ts';
+import { outsidePlaces } from '../store/data-dir/outside.ts';
 import type { ControlParts } from './control-parts.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { readMoveRecord, updateMoveRecord } from '../move/record.ts';
@@ -33,7 +34,7 @@ export async function renameSite(
   if (input !== undefined) configOf(loadChecked(input));
   if (dryRun) return;
   parts.site.security.pool?.rename(config.dataDir, name);
-  const markers = markerLocations(config.dataDir, context.configAccess.view().file);
+  const markers = outsidePlaces(config.dataDir, context.configAccess.view().file);
   markNames(markers, [name, config.clusterName, ...formerNames(markers, config.clusterName)]);
   // The membership decides the name, so settings that cannot be written only cause a notice.
   await updateSettings(context, name).catch((error: unknown) =>

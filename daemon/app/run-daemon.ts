@@ -2,7 +2,6 @@
 
 import { asSyncerError, exitCodes, type SyncerError } from '../../proto/errors.ts';
 import type { ConfigInput } from '../config/input.ts';
-import { applyEdits } from '../config/live/edit.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { rememberNode } from '../config/node-name.ts';
 import { rulesOf, withRules } from '../config/rule-values.ts';
@@ -215,11 +214,6 @@ async function runOnce(run: OneRun): Promise<number | 'restart'> {
     'ready',
   );
   inForce.started();
-  // A former replica has the rules of its site only in the data directory. If that is lost, its file counts.
-  if (config.mode === 'single')
-    await applyEdits(configAccess, inForce.catchingUp).catch((error: unknown) =>
-      logger.warn({ err: error }, 'the rules of the site were not written into the settings'),
-    );
   run.onReady?.(addresses, logger);
   run.systemd?.enter('ready');
   if (inForce.isUnjudged) {

@@ -21,7 +21,8 @@ import { awaitingReplicas } from '../ha/single-syncer-start.ts';
 import { openClaimFile } from '../mesh/membership/claim-file.ts';
 import { rememberOwnCa } from '../mesh/stay-closed.ts';
 import { choosePoolSetup } from '../mesh/security-mode.ts';
-import { formerNames, markerLocations, markNames } from '../mesh/trust/closed-marker.ts';
+import { formerNames, markNames } from '../mesh/trust/closed-marker.ts';
+import { outsidePlaces } from '../store/data-dir/outside.ts';
 import type { ClosedPool } from '../mesh/trust/closed-pool.ts';
 import { withReplacedKeys } from '../mesh/trust/replacement.ts';
 import { registryIdentity } from '../model/registry-identity.ts';
@@ -108,7 +109,7 @@ export async function openSite(context: StartContext) {
     logger: loggerOf('membership'),
   });
   // In a new pool, what the rules of other sites refuse to a former name must still hold.
-  const markers = markerLocations(dataDir, configAccess.view().file);
+  const markers = outsidePlaces(dataDir, configAccess.view().file);
   const former = [...new Set([...renamedFrom, ...formerNames(markers, site)])];
   markNames(markers, [site, ...former]);
   const unproven = former.filter((name) => security.pool?.roster.has(name) === false);

@@ -8,7 +8,8 @@ import { hasDataFile, removeDataFile } from '../store/data-dir/files.ts';
 import { StoredFile } from '../store/data-dir/stored-file.ts';
 import { snapshotName } from './loopback-only.ts';
 import { hasOwnCa, waitsForInvitation } from './stay-closed.ts';
-import { findMarkers, markerLocations } from './trust/closed-marker.ts';
+import { findMarkers } from './trust/closed-marker.ts';
+import { outsidePlaces } from '../store/data-dir/outside.ts';
 import { createPool } from './trust/enrolment.ts';
 import { hasPool, leavePool, readPool } from './trust/pool-file.ts';
 
@@ -85,7 +86,7 @@ export function settleDefaultPool(
   if (!config.pool.closed && hasUnusedPool(dataDir, sharesService(config))) {
     const opens = set.includes('pool.closed') || hasOwnCa(config) || !namesNobody(config);
     if (opens || (followsName(config) && readPool(dataDir).content.site !== site)) {
-      for (const file of findMarkers(markerLocations(dataDir, configFile))) rmSync(file);
+      for (const file of findMarkers(outsidePlaces(dataDir, configFile))) rmSync(file);
       // A replica with this file does not ask the others, which are still closed.
       if (opens) new StoredFile(dataDir, snapshotName).write('');
       else removeDataFile(dataDir, snapshotName);

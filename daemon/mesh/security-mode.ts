@@ -17,7 +17,8 @@ import { hasOwnCa, usesPool, waitsForInvitation } from './stay-closed.ts';
 import { namesNobody, settleDefaultPool } from './closed-by-default.ts';
 import { waitingFacts } from './waiting-facts.ts';
 import { newPool } from './trust/enrolment.ts';
-import { markClosed, markerLocations } from './trust/closed-marker.ts';
+import { markClosed } from './trust/closed-marker.ts';
+import { outsidePlaces } from '../store/data-dir/outside.ts';
 import { ClosedPool } from './trust/closed-pool.ts';
 import { catchUp, catchUpTimeoutMs } from './trust/exchange.ts';
 import { firstRing, type Ring } from './trust/gossip-keys.ts';
@@ -79,7 +80,7 @@ export async function choosePoolSetup(
   }
   if (usesPool(config)) {
     const staysClosed = config.pool.closed || (config.pool.closedByDefault && namesNobody(config));
-    if (!markClosed(markerLocations(dataDir, file)) && !staysClosed) {
+    if (!markClosed(outsidePlaces(dataDir, file)) && !staysClosed) {
       const text =
         'nothing outside the data directory is writable, so this site would open if it lost that directory';
       parts.logger.warn({}, `${text}: set pool.closed to true`);

@@ -7,7 +7,8 @@ import type { Config } from '../config/schema.ts';
 import { knownRegistry, memberName } from '../config/site-name.ts';
 import { hasDataFile, removeDataFile } from '../store/data-dir/files.ts';
 import { StoredFile } from '../store/data-dir/stored-file.ts';
-import { findMarkers, findOtherMarkers, markerLocations } from './trust/closed-marker.ts';
+import { findMarkers, findOtherMarkers } from './trust/closed-marker.ts';
+import { outsidePlaces } from '../store/data-dir/outside.ts';
 import { findOrphanedKey, hasPool } from './trust/pool-file.ts';
 
 /** Whether only the holders of a certificate of the configured CA can connect. */
@@ -44,7 +45,7 @@ export function waitsForInvitation(
   set: readonly string[],
 ): readonly string[] | undefined {
   if (keepsOwnCa(config)) return undefined;
-  const places = markerLocations(config.dataDir, configFile);
+  const places = outsidePlaces(config.dataDir, configFile);
   // A change of `dataDir`, or of a key from which its default follows, leaves the membership behind.
   const isOfThisSite = (dataDir: string): boolean => {
     if (!isDeepStrictEqual(knownRegistry(dataDir), config.registry.addresses)) return false;

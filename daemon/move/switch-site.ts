@@ -20,6 +20,7 @@ import type { ConfigEdit } from '../config/live/types.ts';
 import { readConfigText } from '../../proto/system/read-config-text.ts';
 import { differingKeys, isOfRules, ruleValuesOf } from '../config/rule-values.ts';
 import { newRulesRecord, readRulesRecord } from '../config/migration.ts';
+import { outsideEndings } from '../store/data-dir/outside.ts';
 import { writeJson } from '../store/data-dir/json.ts';
 import { declarationOf, type DataFileName } from '../store/data-dir/table.ts';
 import { makeDirectory } from '../../proto/system/make-directory.ts';
@@ -74,8 +75,7 @@ export async function switchSiteIfDue(input: ConfigInput, dataDir: string): Prom
 
 export function removeSecondDirectory(dataDir: string): void {
   const directory = secondDirectory(dataDir);
-  // With the marker of a closed pool, which lies beside it.
-  for (const one of [directory, `${directory}.closed`]) {
+  for (const one of [directory, ...outsideEndings.map((ending) => `${directory}.${ending}`)]) {
     rmSync(one, { recursive: true, force: true, maxRetries: 5 });
   }
 }

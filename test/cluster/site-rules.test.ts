@@ -1,14 +1,14 @@
 // Rules belong to the site: all replicas use the same ones, whatever their files say.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import { overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
-import { applyEdits } from '../../daemon/config/live/edit.ts';
+import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { migrateRules } from '../../daemon/ha/migrate/rules.ts';
-import { lose } from '../fail-closed/disk.ts';
+import { damage, lose } from '../fail-closed/disk.ts';
 import { excluding, fileHiding, RulesSite, type RulesMachine } from '../support/rules-site.ts';
 
 let site: RulesSite;
@@ -295,23 +295,47 @@ describe('the rules of a site', () => {
     await expectHidden([await single.start('single')], 'payments');
   });
 
-  it('can be written into the file of the last syncer, and then survive the loss of its data', async () => {
-    const [, b] = all;
-    for (const one of all) one.kill();
-    const { access, rules } = (await b.start('single')).running;
-    await applyEdits(access, rules.catchingUp);
-    expect(b.conditions).toEqual([]);
-    b.kill();
-    lose(b.dataDir);
-    await expectHidden([await b.start('single')], 'payments');
-  });
+  describe('at a last syncer with an outdated file', () => {
+    let last: RulesMachine;
+    beforeEach(async () => {
+      for (const one of all) one.kill();
+      last = await all[1].start('single');
+      last.kill();
+    });
 
-  it('are not written into a file whose own change is still to be judged', async () => {
-    const [, b] = all;
-    for (const one of all) one.kill();
-    b.write('rules: { import: [{ match: { service: lab }, action: exclude }] }\n');
-    const { rules } = (await b.start('single')).running;
-    expect([rules.overridden, rules.catchingUp]).toEqual([['rules.export'], []]);
+    it('survive each loss of its data', async () => {
+      const text = readFileSync(last.file, 'utf8');
+      for (const _time of [1, 2]) {
+        lose(last.dataDir);
+        await expectHidden([await last.start('single')], 'payments');
+        last.kill();
+      }
+      expect(readFileSync(last.file, 'utf8')).toBe(text);
+    });
+
+    it('survive damage to their record', async () => {
+      damage(dataPath(last.dataDir, 'rules-in-force.json'));
+      await expectHidden([await last.start('single')], 'payments');
+    });
+
+    it('survive a loss that comes with an edit of the file', async () => {
+      last.write(fileHiding('billing'));
+      lose(last.dataDir);
+      await expectHidden([await last.start('single')], 'billing', 'payments');
+    });
+
+    it('do not pass to another site that uses the directory', async () => {
+      last.write('clusterName: other\n');
+      lose(last.dataDir);
+      await expectHidden([await last.start('single')]);
+    });
+
+    it('have a second copy only until the file has them', async () => {
+      expect(existsSync(`${last.dataDir}.rules`)).toBe(true);
+      last.write(fileHiding('payments'));
+      await last.start('single');
+      expect(existsSync(`${last.dataDir}.rules`)).toBe(false);
+    });
   });
 
   it('stay with the replica that goes back to single mode, and its changes return to the cluster', async () => {

@@ -107,7 +107,7 @@ row('rules', {
     },
   ],
   'lost directory': [
-    'those of the file apply; at a replica, those of the site',
+    'they stay, from the file or the other replicas',
     async () => {
       const [, b] = await replicas();
       lose(b.dataDir);

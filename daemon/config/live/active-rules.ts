@@ -12,6 +12,7 @@ import type {
 } from '../../store/data-dir/rules-schema.ts';
 import { isUnused } from '../../store/data-dir/files.ts';
 import { writeJson } from '../../store/data-dir/json.ts';
+import { outsidePlaces } from '../../store/data-dir/outside.ts';
 import { outlineOf } from '../file-outline.ts';
 import type { ConfigInput } from '../input.ts';
 import type { ConfigEntry, LoadedConfig } from '../load.ts';
@@ -32,8 +33,9 @@ import {
 } from '../rule-values.ts';
 import { keepLevels, newRulesRecord, readRulesRecord } from '../migration.ts';
 import type { Config } from '../schema.ts';
-import type { ConfigEdit, RulesStatus, RuleStep } from './types.ts';
+import type { RulesStatus, RuleStep } from './types.ts';
 import { ConfigFile } from './file.ts';
+import { RulesCopy } from './rules-copy.ts';
 
 /** What the settings of this syncer would change. */
 export interface RuleChange {
@@ -59,6 +61,7 @@ export interface ActiveRulesOptions {
   readonly settings: RuleSettings;
   /** Without it, nothing is remembered. */
   readonly dataDir?: string;
+  readonly copy?: RulesCopy;
   /** Called if the data directory cannot be written. */
   readonly unstored?: (error: unknown) => void;
 }
@@ -78,8 +81,8 @@ export class ActiveRules {
   #onExportTaken: ((step: RuleStep) => void) | undefined;
 
   constructor(options: ActiveRulesOptions) {
-    const { dataDir, settings } = options;
-    const found = dataDir === undefined ? undefined : readRulesRecord(dataDir);
+    const { dataDir, copy, settings } = options;
+    const found = dataDir === undefined ? undefined : (readRulesRecord(dataDir) ?? copy?.read());
     const config = found && configOf(found);
     const isNew = dataDir === undefined || isUnused(dataDir);
     this.#options = options;
@@ -117,12 +120,6 @@ export class ActiveRules {
   /** The keys whose settings are overridden by a change elsewhere. */
   get overridden(): readonly string[] {
     return differingKeys(this.#record.settings.values, this.values);
-  }
-
-  /** The edits that give the settings the rules in force. None while something waits for a person, since they would confirm it. */
-  get catchingUp(): readonly ConfigEdit[] {
-    if (this.editedKeys(this.#latest).length > 0 || this.status().withheld !== undefined) return [];
-    return this.overridden.map((key) => ({ key, value: this.values[key] }));
   }
 
   status(): RulesStatus & { readonly waiting: number } {
@@ -323,7 +320,12 @@ export class ActiveRules {
   }
 
   #write(): void {
-    const { dataDir, unstored } = this.#options;
+    const { dataDir, copy, unstored } = this.#options;
+    const isInSettings =
+      differingKeys(this.#latest.values, this.values).length === 0 &&
+      (this.site?.awaited?.withheld ?? []).length === 0;
+    if (isInSettings) copy?.remove();
+    else copy?.write(this.#record);
     try {
       if (dataDir !== undefined) writeJson(dataDir, 'rules-in-force.json', this.#record);
     } catch (error) {
@@ -344,10 +346,11 @@ export async function openRules(
   start: RulesStart,
   unstored: (error: unknown) => void,
 ): Promise<ActiveRules> {
-  const { node, dataDir, mode } = start.config;
+  const { node, dataDir, mode, clusterName } = start.config;
   const file = new ConfigFile(start.input);
   const settings = ruleSettingsOf(start.loaded, file.path, file.read() ?? '');
-  const rules = new ActiveRules({ node, dataDir, settings, unstored });
+  const copy = new RulesCopy(outsidePlaces(dataDir, file.path), clusterName);
+  const rules = new ActiveRules({ node, dataDir, copy, settings, unstored });
   if (mode === 'single') await rules.takeExport();
   return rules;
 }

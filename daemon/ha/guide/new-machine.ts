@@ -8,7 +8,8 @@ import { applyEdits } from '../../config/live/edit.ts';
 import { isOfRules, serveKey } from '../../config/rule-values.ts';
 import { adoptSite } from '../../config/site-name.ts';
 import { snapshotName } from '../../mesh/loopback-only.ts';
-import { findMarkers, markerLocations } from '../../mesh/trust/closed-marker.ts';
+import { findMarkers } from '../../mesh/trust/closed-marker.ts';
+import { outsidePlaces } from '../../store/data-dir/outside.ts';
 import { leavePool } from '../../mesh/trust/pool-file.ts';
 import type { StandbyService } from '../../mesh/trust/site-service.ts';
 import { markDismissed } from '../../store/data-dir/dismissed.ts';
@@ -153,7 +154,7 @@ export async function leaveSite(parts: GuideParts): Promise<void> {
   leavePool(config.dataDir);
   const { file } = configAccess.view();
   // The markers would say that the membership was lost. `pool.closed` keeps the machine closed without them.
-  const places = markerLocations(config.dataDir, file);
+  const places = outsidePlaces(config.dataDir, file);
   const markers = config.pool.closed ? findMarkers(places) : [];
   const inside = [
     dataPath(config.dataDir, siteFilesFolder),

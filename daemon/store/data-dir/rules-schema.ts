@@ -57,6 +57,9 @@ const recordSchema = z.object({
 });
 export type RulesRecord = z.infer<typeof recordSchema>;
 
+/** See config/live/rules-copy.ts. */
+export const rulesCopySchema = z.object({ cluster: z.string(), record: recordSchema });
+
 /** The format of 0.2.0. A record with the level of a later version must not pass for it. */
 const levellessSchema = recordSchema.extend({ levelOfData: z.never().exactOptional() });
 
