@@ -74,6 +74,7 @@ const inCommands: ReadonlySet<string> = new Set(['site', 'node', 'name', 'first'
 const optionalParameters: Partial<Record<ErrorCode, MessageParameters>> = {
   'invite.unreachable': { proxy: 'unknown', cause: 'other' },
   'manage.away': { cause: 'away' },
+  'registry.replaced': { whose: 'none' },
 };
 
 /** Returns what is wrong and what to do, in the translator's language. */

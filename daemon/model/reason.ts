@@ -65,3 +65,11 @@ function isReason(value: unknown): value is Reason {
   if (typeof value !== 'object' || value === null) return false;
   return 'key' in value && 'arguments' in value && Array.isArray(value.arguments);
 }
+
+export type Sites = readonly string[] | 'all';
+
+/** Returns the values with which a text names these sites, or `undefined` if there are none. Texts read a count of 0 as all. */
+export function namingSites(sites: Sites): { count: number; sites: string } | undefined {
+  if (sites === 'all') return { count: 0, sites: '' };
+  return sites.length === 0 ? undefined : { count: sites.length, sites: sites.join(', ') };
+}

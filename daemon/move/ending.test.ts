@@ -54,7 +54,7 @@ it('refuses during a pause of the export to a site that is not heard yet', () =>
   const refusal = (pauses: object) => runOf('old', pauses).run.pauseRefusal()?.message;
   expect(refusal({ exportPausedTo: ['new'] })).toBeUndefined();
   expect(refusal({ exportPausedTo: ['new', 'unheard'] })).toContain('export to unheard is paused');
-  expect(refusal({ exportPaused: true })).toContain('export to all other sites is paused');
+  expect(refusal({ exportPausedTo: 'all' })).toContain('export to all other sites is paused');
 });
 
 it('leaves going back to the first daemon', async () => {

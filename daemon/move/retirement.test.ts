@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Move } from '../model/move.ts';
-import { assessRetirement, type RetirementFacts } from './retirement.ts';
+import type { RetirementFacts } from '../sync/views/ended-moves.ts';
+import { assessRetirement } from './retirement.ts';
 
 type Peer = RetirementFacts['peers'][number];
 

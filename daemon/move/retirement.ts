@@ -1,17 +1,7 @@
 // What a syncer does when it learns that a move has ended, and one of its two sites is retired (`move.retired`). Pure.
 
-import { isBetween, type Move } from '../model/move.ts';
-import type { PeerStatus } from '../sync/types.ts';
-
-export interface RetirementFacts {
-  readonly cluster: string;
-  /** The setting of this site. */
-  readonly move?: Move | undefined;
-  readonly peers: readonly Pick<
-    PeerStatus,
-    'cluster' | 'link' | 'move' | 'isWhole' | 'copies' | 'paused'
-  >[];
-}
+import type { Move } from '../model/move.ts';
+import { endedMoves, type RetirementFacts, type SuccessorsOf } from '../sync/views/ended-moves.ts';
 
 export interface Retirement {
   /** Sites whose copies are to be removed here. */
@@ -23,34 +13,16 @@ export interface Retirement {
 }
 
 export function assessRetirement(
-  { cluster: own, move, peers }: RetirementFacts,
-  successorsOf: (site: string) => readonly string[] = () => [],
+  facts: RetirementFacts,
+  successorsOf: SuccessorsOf = () => [],
 ): Retirement {
-  const peerOf = (site: string | undefined) => peers.find(({ cluster }) => cluster === site);
-  const isGone = ({ from, to, retired }: Move): boolean =>
-    (retired === from || retired === to) &&
-    retired !== own &&
-    peerOf(retired)?.link !== 'connected';
-  // Anybody can announce a move. So a site loses copies on the word of another only if it has named that move, too,
-  // or if the other is its successor.
-  const hasAgreed = ({ from, to, retired }: Move): boolean => {
-    if (retired === from && successorsOf(from).includes(to)) return true;
-    const peer = peerOf(retired);
-    return peer?.copies === 0 || (peer?.move !== undefined && isBetween(peer.move, from, to));
-  };
-  // Only the two sites of a move decide. What a site said before it went away counts only for itself.
-  const told = peers.flatMap(({ cluster, link, move: theirs }) => {
-    if (theirs === undefined || ![theirs.from, theirs.to].includes(cluster)) return [];
-    const counts = link === (theirs.retired === cluster ? 'left' : 'connected');
-    return counts && isGone(theirs) && hasAgreed(theirs) ? [theirs] : [];
-  });
-  const ended = move !== undefined && isGone(move) ? [move, ...told] : told;
-  const close = [...new Set(ended.flatMap(({ retired }) => retired ?? []))]
-    // The copies that replace theirs are not written during a pause.
-    .filter(
-      (site) =>
-        peerOf(site)?.paused !== true || peerOf(site)?.copies === 0 || site === move?.retired,
-    );
+  const { cluster: own, move, peers } = facts;
+  const peerOf = (site: string) => peers.find(({ cluster }) => cluster === site);
+  const { told, sites } = endedMoves(facts, successorsOf);
+  // The copies that replace theirs are not written during a pause.
+  const close = sites.filter(
+    (site) => peerOf(site)?.paused !== true || peerOf(site)?.copies === 0 || site === move?.retired,
+  );
   return { close, leaves: move?.retired === own, move: move && updated(move) };
 
   function updated(setting: Move): Move | undefined {

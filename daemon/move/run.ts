@@ -5,7 +5,7 @@ import { applyEdits } from '../config/live/edit.ts';
 import { hasPool, readPool } from '../mesh/trust/pool-file.ts';
 import type { Move } from '../model/move.ts';
 import type { Person } from '../model/person.ts';
-import type { Reason } from '../model/reason.ts';
+import { namingSites, type Reason } from '../model/reason.ts';
 import { hostPort, isWildcard } from '../support/address.ts';
 import { sleep } from '../support/clock.ts';
 import type { Logger } from '../support/logger.ts';
@@ -112,12 +112,11 @@ export class MoveRun {
   /** The end of a move removes the copies of one side, and a pause keeps their replacements from a third site. */
   pauseRefusal(): SyncerError | undefined {
     const { from, to } = this.move();
-    const { exportPaused, exportPausedTo = [] } = this.parts.engine.status();
-    const third = exportPausedTo.filter((site) => site !== from && site !== to);
-    if (exportPaused === true)
-      return new SyncerError('move.export-paused', { count: 0, sites: '' });
-    if (third.length === 0) return undefined;
-    return new SyncerError('move.export-paused', { count: third.length, sites: third.join(', ') });
+    const { exportPausedTo: paused = [] } = this.parts.engine.status();
+    const third = namingSites(
+      paused === 'all' ? paused : paused.filter((site) => site !== from && site !== to),
+    );
+    return third && new SyncerError('move.export-paused', third);
   }
 
   peer(site: string): PeerStatus | undefined {

@@ -19,6 +19,8 @@ export interface Reach {
   readonly from?: Sites;
   /** Only the status of copies changes, which goes on during a pause. */
   readonly isStatus?: boolean;
+  /** Sites that have ended for good do not count, since the change does not bring them back. */
+  readonly skipsEnded?: boolean;
 }
 
 type Cause = 'paused' | 'paused_there' | 'absent' | 'registry' | 'registry_there' | 'other';
@@ -41,7 +43,7 @@ export function reachOf(effects: RuleEffects | undefined) {
 }
 
 export function obstaclesTo(
-  { to, of, from, isStatus }: Reach,
+  { to, of, from, isStatus, skipsEnded = false }: Reach,
   state: State | undefined,
 ): Obstacle[] {
   if (state === undefined) return [];
@@ -71,6 +73,7 @@ export function obstaclesTo(
   }
   const groups = new Map<string, Obstacle>();
   for (const { side, cause, name } of found) {
+    if (skipsEnded && !sites.some((site) => site.name === name && isCounted(site))) continue;
     if (isStatus === true && (cause === 'paused' || cause === 'paused_there')) continue;
     const key = `${side} ${cause}`;
     groups.set(key, { side, cause, sites: [...(groups.get(key)?.sites ?? []), name] });

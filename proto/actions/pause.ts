@@ -62,7 +62,7 @@ export const resume = (name?: string) =>
     endsObstacle: true,
     reach(names) {
       const sites = names.includes('') ? 'all' : names;
-      return { to: sites, from: sites };
+      return { to: sites, from: sites, skipsEnded: true };
     },
     async apply({ daemon }, [first = '', ...others]) {
       let state = await daemon.resume({ cluster: first });

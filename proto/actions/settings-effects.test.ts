@@ -27,3 +27,16 @@ it('counts all copies that a policy removes, also if the change renames others',
   expect(summary.removes).toBe(60);
   expect(summary.warnings[0]).toContain('shop/orders');
 });
+
+it('does not claim that other sites have all that they are offered', () => {
+  const losses = [
+    { service: 'orders', cluster: '', count: 3 },
+    { service: 'billing', cluster: 'shanghai', count: 2 },
+  ];
+  const summary = describeConsequences({ site: 'beijing', losses }, createTranslator('en'));
+  expect(summary.warnings).toEqual([
+    'Stops offering 3 instances of orders. Other sites remove the copies that they have.',
+    'Removes 2 copies of billing.',
+  ]);
+  expect(summary.typed?.label).toContain('at most 5 copies');
+});

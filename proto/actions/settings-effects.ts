@@ -28,11 +28,23 @@ export function describeConsequences(
   const renamed = sum(({ renames }) => renames?.instanceCount);
   const lost = sum((one) => one.losses?.instanceCount) - renamed;
   // The effects lack what a policy for silent sites removes.
-  const count = lost > 0 ? 0 : losses.reduce((all, loss) => all + loss.count, 0);
-  const services = listOf([...new Set(losses.map(({ service }) => service))], t);
+  const listed = lost > 0 ? [] : losses;
+  const count = countOf(listed);
   // These losses do not say which services would end.
-  const typed = typedCount(count, true, t);
-  const warnings = count > 0 ? [t('ui.many.removes', { count, services })] : [];
+  const typed = typedCount(
+    count,
+    true,
+    t,
+    listed.some(({ cluster }) => cluster === ''),
+  );
+  // Only the offer is known here. A pause, an absence or their own rules may have kept a part of it from other sites.
+  const byKey = Map.groupBy(listed, ({ cluster }) =>
+    cluster === '' ? ('ui.many.stops-offering' as const) : ('ui.many.removes' as const),
+  );
+  const warnings = Array.from(byKey, ([key, some]) => {
+    const services = listOf([...new Set(some.map(({ service }) => service))], t);
+    return t(key, { count: countOf(some), services });
+  });
   const removes = Math.max(lost, count);
   if (effects === undefined) return { lines: [], warnings, removes, typed };
   const parts = planParts(effects, t).map(({ kind, title, lines }) => {
@@ -56,6 +68,10 @@ export function describeConsequences(
     removes,
     typed: typed ?? confirmationOf(effects, { site, changesImport }, t),
   };
+}
+
+function countOf(losses: readonly RuleLoss[]): number {
+  return losses.reduce((all, { count }) => all + count, 0);
 }
 
 /** A service that becomes visible counts once, however many instances it has by then. */

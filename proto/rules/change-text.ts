@@ -40,7 +40,11 @@ export function changeClauses({ values, effects }: RecordedChange): readonly Tex
 /** Returns what rules have done to copies, in the same form. */
 export function effectClauses({ changes, unknownSites, heldBack }: RuleEffects): readonly Text[] {
   const clauses = [
-    ...limited(changes.filter(({ sites }) => sites.length > 0).flatMap(buildClauses)),
+    ...limited(
+      changes
+        .filter(({ sites }) => sites.length > 0)
+        .flatMap((effect) => buildClauses(effect, heldBack?.sites ?? [])),
+    ),
     ...(heldBack ? [textOf('change.held-back', { sites: sitesOf(heldBack.sites) })] : []),
   ];
   if (unknownSites.length > 0)
@@ -48,7 +52,7 @@ export function effectClauses({ changes, unknownSites, heldBack }: RuleEffects):
   return clauses.length > 0 ? clauses : [textOf('change.nothing')];
 }
 
-function buildClauses(effect: SiteEffect): readonly Text[] {
+function buildClauses(effect: SiteEffect, heldBack: readonly string[]): readonly Text[] {
   const { sites, here, addressCount, marked, unmarked } = effect;
   const where = { sites: sitesOf(sites), here: String(here) };
   const services = (kind: 'losses' | 'gains'): readonly Text[] => {
@@ -73,6 +77,8 @@ function buildClauses(effect: SiteEffect): readonly Text[] {
         count,
         whole: String(isWhole),
         copies: changed.instanceCount * sites.length,
+        // What was registered during a pause or an absence has never reached that site.
+        atMost: String(!here && sites.some((site) => heldBack.includes(site))),
       }),
     ];
   };

@@ -182,15 +182,16 @@ function hostsOf(endpoints: readonly string[], others: readonly string[]): strin
 /** With fewer, the button is confirmation enough, unless a service loses its last instance. */
 const manyCopies = 10;
 
-/** A removal of copies is always confirmed by typing their number. */
+/** A removal of copies is always confirmed by typing their number. Other sites may have fewer than they are offered. */
 export function typedCount(
   count: number,
   endsService: boolean,
   t: Translate,
+  isElsewhere = false,
 ): { readonly word: string; readonly label: string } | undefined {
   if (count === 0 || (count < manyCopies && !endsService)) return undefined;
   const word = String(count);
-  return { word, label: t('ui.rules.plan.confirm', { count, word }) };
+  return { word, label: t('ui.rules.plan.confirm', { count, word, atMost: String(isElsewhere) }) };
 }
 
 /** Returns what a person has to type. Where the number of copies is not known, that is the name of this site. */
@@ -203,7 +204,8 @@ export function confirmationOf(
     changes.reduce((sum, effect) => sum + (countOf(effect) ?? 0) * effect.sites.length, 0);
   const count = total((effect) => withoutRenames(effect, 'losses')?.instanceCount);
   const endsService = changes.some(({ losses }) => losses?.services.some((one) => one.noneLeft));
-  const typed = typedCount(count, endsService, t);
+  const isElsewhere = changes.some(({ here, losses }) => !here && losses?.instanceCount);
+  const typed = typedCount(count, endsService, t, isElsewhere);
   if (typed !== undefined) return typed;
   if (total(({ renames }) => renames?.visibleCount) > 0)
     return { word: site, label: t('ui.rules.plan.confirm-rename', { word: site }) };

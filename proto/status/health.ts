@@ -48,6 +48,10 @@ export function textArgument(text: Text | undefined, wanted: string): string | u
 
 /** What a stored incident, or a daemon of version 0.5.0, may lack, by the key of the text. */
 export const laterParameters: Readonly<Record<string, MessageParameters>> = {
+  'errors.registry.replaced.text': { whose: 'none' },
+  'errors.registry.replaced.remedy': { whose: 'none' },
+  'health.remedy.peer-left': { retired: 'false', paused: 'false' },
+  'health.text.peer-left': { retired: 'false' },
   'health.remedy.queue-backlog': { refused: 'no' },
   'reason.trial-undone': { fields: 'none' },
   'reason.view-fields-missing': { later: 'none' },
@@ -64,6 +68,11 @@ export const laterParameters: Readonly<Record<string, MessageParameters>> = {
   'incident.paused': { direction: 'import' },
   'incident.changes': { rewritten: 0, replaced: 0, withheld: 0, offered: 0 },
   'incident.restart': { node: 'none' },
+  'why.site.held': { kept: 0, approved: 0 },
+  'why.text.expired': { link: 'silent' },
+  'why.text.held': { listed: 'false' },
+  'why.text.paused': { listed: 'false' },
+  'why.text.silent': { link: 'silent' },
   'why.text.unreachable': { own: 'false' },
   'why.chain.works': { isDialled: 'false' },
 };

@@ -12,7 +12,12 @@ it.each([
   ['errors.manage.away.remedy', ['sites']],
 ] as const)('adds --at only to the commands of %s that are for the site', (key, commands) => {
   for (const t of [translatorOf('en', en), translatorOf('zh-CN', zh)]) {
-    const text = withCommandsAt(t, 'lab')(key, { subject: 'old', own: 'lab', cause: 'away' });
+    const text = withCommandsAt(t, 'lab')(key, {
+      subject: 'old',
+      own: 'lab',
+      cause: 'away',
+      retired: 'false',
+    });
     expect(text.match(/(?<=“syncer )[^”]+/g)).toEqual(commands);
   }
 });

@@ -50,7 +50,7 @@ it('writes a rule as a sentence, shows its plan, and applies it after a typed co
   await visit('logs');
   await page.getByRole('link', { name: 'Rules Draft' }).click();
   await page.getByRole('heading', { name: '2 changes, not applied yet' }).waitFor();
-  await plan.getByLabel('This removes 12 copies. Type 12 to confirm.').waitFor();
+  await plan.getByLabel('This removes at most 12 copies. Type 12 to confirm.').waitFor();
   expect(await button(page, 'Apply 2 changes').isDisabled()).toBe(true);
   await plan.getByRole('textbox').fill('12');
   await button(page, 'Apply 2 changes').click();
@@ -171,7 +171,7 @@ it('keeps the sum of the plan in view in a narrow window, and undoes the change 
   await showTab(page, 'Sentences');
   expect(await scrolling()).toBe(0);
   await button(page, 'Show the plan').click();
-  const confirmation = page.getByLabel(/^This removes \d+ copies/);
+  const confirmation = page.getByLabel(/^This removes (?:at most )?\d+ copies/);
   await confirmation.fill(/\d+/.exec(await page.getByText(/^This removes/).innerText())![0]);
   await button(page, 'Apply 1 change').click();
   const effect = page.getByText('search is no longer shared with lab-1 (12 copies).');

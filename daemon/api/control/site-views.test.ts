@@ -1,6 +1,8 @@
 // Sites that dial out or are not heard, from the members and links to the words that people read.
 
 import { describe, expect, it } from 'vitest';
+import { obstaclesTo } from '../../../proto/actions/obstacles.ts';
+import { resume } from '../../../proto/actions/pause.ts';
 import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { managedOf } from '../../../proto/status/fleet.fixture.ts';
 import { peerOf } from '../../../proto/status/state.fixture.ts';
@@ -102,6 +104,26 @@ function start(situation: Situation) {
       viewState(backend).summary!.conditions.filter((one) => one.code === code),
   };
 }
+
+it.each(['left', 'silent'] as const)(
+  'shows a paused site as retired once its successor says so: %s',
+  (link) => {
+    const move = { from: 'old', to: 'new' };
+    const { backend, say, conditions } = start({
+      peers: [
+        { cluster: 'old', link, move, paused: true, copies: 2 },
+        { cluster: 'new', move: { ...move, retired: 'old' } },
+      ],
+    });
+    const [{ text, remedy } = {}] = conditions('peer-left');
+    expect(say(text)).toMatch(/^old was retired by a move/);
+    expect(say(remedy)).toContain('“syncer resume old” removes them');
+    for (const name of ['old', '']) {
+      const obstacles = obstaclesTo(resume(name).reach!([name]), viewState(backend));
+      expect(obstacles.flatMap(({ sites }) => sites)).not.toContain('old');
+    }
+  },
+);
 
 describe('a site in the member list that is not heard', () => {
   const expected = ['shanghai', 'lab'];

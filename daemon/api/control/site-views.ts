@@ -10,6 +10,7 @@ import { expiringMap } from '../../support/expiring-map.ts';
 import { byOurClock } from '../../sync/peers/reported-imports.ts';
 import { hostOf } from '../../sync/rules/address-scope.ts';
 import type { PeerStatus, SyncEngine, SyncStatus } from '../../sync/types.ts';
+import { endedMoves } from '../../sync/views/ended-moves.ts';
 import { networksOf, rewriteRuleLine } from './rewrite-proposal.ts';
 
 export interface SiteViews {
@@ -23,7 +24,10 @@ export interface SiteViews {
 export interface SiteViewSources {
   readonly engine: Pick<SyncEngine, 'status' | 'incidents' | 'originalEndpoints'>;
   readonly clock: Clock;
-  readonly directory: Pick<Directory, 'expected' | 'sites' | 'routes' | 'admissions'>;
+  readonly directory: Pick<
+    Directory,
+    'expected' | 'sites' | 'routes' | 'admissions' | 'successors'
+  >;
   /** Whether the syncer finds out by itself if that host of a site can be reached. */
   mayProbe(site: string, host: string): boolean;
 }
@@ -56,7 +60,7 @@ export function createSiteViews(sources: SiteViewSources): SiteViews {
 
   const views: SiteViews = {
     status() {
-      const sync = withUnheard(withExpelled(engine.status(), sources), sources);
+      const sync = withUnheard(withEnded(engine.status(), sources), sources);
       return sync.withdrawn === true
         ? { ...sync, peers: sync.peers.map(withSuspendedPause) }
         : sync;
@@ -82,15 +86,16 @@ function withSuspendedPause(peer: PeerStatus): PeerStatus {
   return { ...peer, paused: true, pausedSinceMs: pause.sinceMs, pausedUntilMs: pause.untilMs };
 }
 
-/** Nobody waits for an expelled site, even if that happened before this syncer has heard it. */
-function withExpelled(sync: SyncStatus, { directory }: SiteViewSources): SyncStatus {
+/** Nobody waits for a site that was expelled, even before this syncer has heard it, or that a move has retired. */
+function withEnded(sync: SyncStatus, { directory }: SiteViewSources): SyncStatus {
   if (sync.peers.every(({ link }) => link === 'connected')) return sync;
   const admissions = directory.admissions();
-  const peers = sync.peers.map((peer): PeerStatus =>
-    admissions.get(peer.cluster)?.state === 'expelled'
-      ? { ...peer, link: 'left', awayUntilMs: undefined }
-      : peer,
-  );
+  const moved = endedMoves(sync, (site) => directory.successors.successorsOf(site)).sites;
+  const peers = sync.peers.map((peer): PeerStatus => {
+    const left = { ...peer, link: 'left', awayUntilMs: undefined } as const;
+    if (admissions.get(peer.cluster)?.state === 'expelled') return left;
+    return moved.includes(peer.cluster) ? { ...left, isMovedAway: true } : peer;
+  });
   return { ...sync, peers };
 }
 

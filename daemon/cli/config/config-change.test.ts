@@ -71,7 +71,7 @@ it.each<[string, string[], Record<string, string>]>([
 ])('shows the plan and hides a service at once, with %s', async (_what, flags, environment) => {
   const set = ['config', 'set', ...flags, hide];
   const unanswered = await run(set, { environment });
-  expect(unanswered).toMatchObject({ code: 1, out: expect.stringContaining('12 copies') });
+  expect(unanswered).toMatchObject({ code: 1, out: expect.stringContaining('12 instances') });
   expect(text()).not.toContain('payroll');
   expect(await run([...set, '--yes'], { environment })).toMatchObject({ code: 0, error: '' });
   expect(inForce.rules.export).toHaveLength(1);

@@ -174,8 +174,8 @@ export function hasLeft({ link, linkReason, absence }: PeerStatus): boolean {
 }
 
 /** A move ends one of its two sites for good. */
-export function isRetired({ move, cluster }: PeerStatus): boolean {
-  return move?.retired === cluster;
+export function isRetired({ move, cluster, isMovedAway }: PeerStatus): boolean {
+  return isMovedAway === true || move?.retired === cluster;
 }
 
 /** The note that a site was stopped becomes a warning once that has lasted, or at once if no restart can bring it back. */
@@ -183,7 +183,11 @@ function stop(peer: PeerStatus, nowMs: number, admission: Admission | undefined)
   const { cluster: subject, absence } = peer;
   const sinceMs = absence?.sinceMs ?? peer.sinceMs;
   const isBrief = nowMs - sinceMs < longStopMs && admission?.state !== 'refused';
-  const values = { ...countdown(peer), ...(isRetired(peer) && { retired: 'true' }) };
+  const values = {
+    ...countdown(peer),
+    retired: String(isRetired(peer)),
+    paused: String(peer.paused),
+  };
   if (isBrief || isRetired(peer)) return condition('peer-left', { subject, sinceMs, values });
   const time = { atMs: sinceMs };
   return condition('peer-stopped', { subject, sinceMs, values: { ...values, time } });

@@ -2,6 +2,7 @@
 
 import type { PauseDirection } from '../../../proto/control/pause-choices.ts';
 import type { ReviewReason, UnconfirmedCause } from '../../model/review.ts';
+import type { Sites } from '../../model/reason.ts';
 import type { Successions } from '../../model/succession.ts';
 import { overrideKeys, type OverrideStore } from '../../store/overrides.ts';
 import { Moment, type Clock } from '../../support/clock.ts';
@@ -92,8 +93,9 @@ export class Pauses {
     return this.#shown(this.#namesOf(site).find((name) => this.#pauses.has(name)));
   }
 
-  /** The sites whose own pause stops the export, also those that have not been heard since the start. */
-  get withoutExport(): readonly string[] {
+  /** The sites that get no changes, also those that have not been heard since the start. */
+  get withoutExport(): Sites {
+    if (this.all?.stopsExport === true) return 'all';
     return [...this.#pauses].flatMap(([site, { shown }]) => (shown.stopsExport && site) ?? []);
   }
 

@@ -10,7 +10,7 @@ import type { DifferenceFigures, LagFigures } from '../../model/import-report.ts
 import type { Merge } from '../../model/merge.ts';
 import type { AwaitedGrant, Move } from '../../model/move.ts';
 import type { ObjectiveStatus } from '../../model/objective.ts';
-import type { Reason } from '../../model/reason.ts';
+import type { Reason, Sites } from '../../model/reason.ts';
 import type { StreamState, ReportedImport } from '../../model/records.ts';
 import type { UnexportedPlaces, RegistryCondition, RegistryFacts } from '../../registry/driver.ts';
 
@@ -88,6 +88,8 @@ export interface PeerStatus extends Partial<DifferenceFigures> {
   readonly exportPaused?: true | undefined;
   /** Set while a person has taken its copies out of service. */
   readonly quarantined?: true | undefined;
+  /** A move has retired the site. Only views set it (api/control/site-views.ts). */
+  readonly isMovedAway?: true;
   /** How many of its copies are out of service under their absence policy. */
   readonly marked?: number | undefined;
   /** Milliseconds since 1970; missing if it is not paused, or the time is not known. */
@@ -141,8 +143,8 @@ export interface SyncStatus {
   readonly unconfirmed?: UnconfirmedCause | undefined;
   /** As for a peer. */
   readonly exportPaused?: true | undefined;
-  /** The sites with such a pause of their own. One that is not heard may be missing in `peers`. */
-  readonly exportPausedTo?: readonly string[];
+  /** The sites with such a pause. One that is not heard may be missing in `peers`. */
+  readonly exportPausedTo?: Sites;
   readonly pausedSinceMs?: number | undefined;
   readonly pausedUntilMs?: number | undefined;
   /** True after `syncer withdraw`: all copies are removed, and none is written. */

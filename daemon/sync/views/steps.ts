@@ -2,7 +2,7 @@
 // registry made of them.
 
 import type { ExplainStep } from '../../../proto/gen/syncer/control/v1/control.ts';
-import { because, type Reason } from '../../model/reason.ts';
+import { because, namingSites, type Reason } from '../../model/reason.ts';
 import { instanceRecordKey, serviceRecordKey } from '../../model/records.ts';
 import { serviceKeyText, serviceTitle, type Service } from '../../model/service.ts';
 import type { RegistryDriver } from '../../registry/driver.ts';
@@ -154,9 +154,8 @@ function exportSteps(
 }
 
 function pauseSteps({ peers: { pauses } }: Sources['state']): ExplainStep[] {
-  if (!pauses.stopsExportTo(undefined)) return [];
-  const sites = pauses.all?.stopsExport === true ? [] : pauses.withoutExport;
-  return [step('peer', because('export-paused', { count: sites.length, sites: sites.join(', ') }))];
+  const sites = namingSites(pauses.withoutExport);
+  return sites === undefined ? [] : [step('peer', because('export-paused', sites))];
 }
 
 function importStep({ peer: { cluster }, source, service, verdict }: Contribution): ExplainStep {

@@ -121,7 +121,7 @@ it(
       .toMatch(/# The bank[^]*# Not ready[^]*10\.91\.8\.0/);
     await field.fill((await field.inputValue()).replace('to: [shanghai]', 'except: [shanghai]'));
     await page.getByText('none left').waitFor();
-    await page.getByLabel('This removes 1 copy. Type 1 to confirm.').fill('1');
+    await page.getByLabel('This removes at most 1 copy. Type 1 to confirm.').fill('1');
     await page.keyboard.press('Enter');
     await endpointsAt(farSite).not.toContain(payments);
 
