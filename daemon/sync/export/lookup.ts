@@ -57,7 +57,9 @@ export function* lookupOffered(
     yield* lookupExport(source, service, instance, 'own');
     return;
   }
-  if (!source.isCurrent) return;
+  // A site sends a snapshot when it first offers a service to some sites only, and we are current only from its next heartbeat.
+  const isArriving = source.streamState === 'connected' && source.health.state === 'healthy';
+  if (!source.isCurrent && !isArriving) return;
   for (const { record, unproven, instances: all } of source.services()) {
     if (record === undefined || unproven || !isNamed(record.service, service)) continue;
     const instances = [...all].flatMap(([id, one]) =>

@@ -4,6 +4,9 @@ import type { ExportHealth, ExportRecord, Position } from '../../model/records.t
 import { hash52 } from '../../support/hash.ts';
 import { VirtualClock } from '../../support/virtual-clock.fixture.ts';
 import { DigestTable } from '../../model/digest.ts';
+import { sampleService } from '../../driver-kit/conformance/native-application.ts';
+import { encodeService } from '../../model/record-codec.ts';
+import { lookupOffered } from '../export/lookup.ts';
 import { PeerState } from './peer-state.ts';
 
 const healthy: ExportHealth = { state: 'healthy', reason: '' };
@@ -45,6 +48,17 @@ describe('PeerState', () => {
     expect(peer.registryKind).toBe('eureka');
     beat(at(1), of('consul'));
     expect(peer.registryKind).toBe('consul');
+  });
+
+  it('answers lookups between a snapshot and the next heartbeat, but not during a silence', () => {
+    const { peer, snapshot } = setUp();
+    const payload = encodeService(sampleService({ serviceId: 's' }));
+    const found = () => [...lookupOffered(peer, '*', undefined)].length;
+    peer.setStreamState('connected', '');
+    snapshot(at(1), [{ ...record(1), kind: 'service', key: 's/s', payload }]);
+    expect(found()).toBe(1);
+    peer.setStreamState('silent', '');
+    expect(found()).toBe(0);
   });
 
   it('treats what a healthy snapshot omits as absent', () => {
