@@ -8,18 +8,18 @@ import {
   type Service,
 } from '../../model/service.ts';
 import {
-  isAdopted,
   isAlias,
   readInstanceStamp,
   readServiceStamp,
-  stampKeys,
   type InstanceStamp,
 } from '../../model/stamp.ts';
 import { hasSameContent, hasSameEndpoints } from '../../registry/codec/instance-fields.ts';
 import type { RegistryChange, ServiceRef } from '../../registry/driver.ts';
 import { copyHash } from '../rules/copy.ts';
 import { roughName } from '../rules/dubbo-names.ts';
+import { AdoptedCopies, type AdoptedCopy } from './adopted-copies.ts';
 import { CopyAddresses } from './copy-addresses.ts';
+import { CopyCounts } from './copy-counts.ts';
 import { KeysByName } from './keys-by-name.ts';
 
 /** An instance in the local registry that a syncer wrote. */
@@ -91,14 +91,8 @@ export class LocalView {
   /** By `roughName`. */
   readonly #namesakes = new KeysByName();
   readonly #nativeNamesakes = new KeysByName();
-  /** Site → `keyText` → number of its copies there. */
-  readonly #copies = new Map<string, Map<string, number>>();
-  /** Site → number of all its copies. */
-  readonly #totals = new Map<string, number>();
-  /** By `originText`. */
-  readonly #adopted = new Map<string, Pick<LocalCopy, 'instance' | 'stamp'>>();
-  /** By site. */
-  readonly #aliases = new Map<string, number>();
+  readonly #counts = new CopyCounts();
+  readonly #adopted = new AdoptedCopies();
   #natives = 0;
   #nativeChanges = 0;
   #newestEpoch = 0;
@@ -184,24 +178,24 @@ export class LocalView {
   }
 
   /** Returns the adopted copy of an instance of a peer, in whichever service it is. */
-  adopted(site: string, instanceId: string): Pick<LocalCopy, 'instance' | 'stamp'> | undefined {
-    return this.#adopted.size === 0 ? undefined : this.#adopted.get(originText(site, instanceId));
+  adopted(site: string, instanceId: string): AdoptedCopy | undefined {
+    return this.#adopted.get(site, instanceId);
   }
 
   /** Returns the `keyText` of each service that contains copies from `site`. */
   keysWithCopiesOf(site: string): Iterable<string> {
-    return this.#copies.get(site)?.keys() ?? [];
+    return this.copyCounts.get(site)?.keys() ?? [];
   }
   /** By site, and then by `keyText`. */
   get copyCounts(): ReadonlyMap<string, ReadonlyMap<string, number>> {
-    return this.#copies;
+    return this.#counts.bySite;
   }
   copiesOf(site: string): number {
-    return this.#totals.get(site) ?? 0;
+    return this.#counts.total(site);
   }
   /** Returns how many of `copiesOf` repeat another copy under a second spelling. */
   aliasesOf(site: string): number {
-    return this.#aliases.get(site) ?? 0;
+    return this.#counts.aliases(site);
   }
   /** Returns the service and the address by which people know these copies, by the copy's id. */
   namesOf(copyIds: ReadonlySet<string>): ReadonlyMap<string, CopyName> {
@@ -216,7 +210,7 @@ export class LocalView {
   }
   /** Returns the sites from which there are copies. */
   clusters(): Iterable<string> {
-    return this.#copies.keys();
+    return this.copyCounts.keys();
   }
   get nativeInstances(): number {
     return this.#natives;
@@ -268,11 +262,10 @@ export class LocalView {
     } else {
       const copy = new StampedCopy(instance, hash ?? copyHash(instance));
       entry.copies.set(instance.instanceId, copy);
-      this.#noteAdopted(copy);
+      this.#adopted.put(copy);
       this.addresses.put(instance);
       this.#newestEpoch = Math.max(this.#newestEpoch, stamp.epoch);
-      this.#count(stamp.originCluster, entry.keyText, 1);
-      if (isAlias(instance)) this.#countAlias(stamp.originCluster, 1);
+      this.#counts.add(stamp.originCluster, entry.keyText, 1, isAlias(instance));
       this.#offer(entry);
     }
     return entry.keyText;
@@ -341,18 +334,6 @@ export class LocalView {
     return true;
   }
 
-  /** A stand-in keeps the id of an adopted copy while that is registered again. Otherwise a second copy would be written. */
-  #noteAdopted(copy: Pick<LocalCopy, 'instance' | 'stamp'>): void {
-    const instanceId = copy.instance.properties[stampKeys.adopted];
-    if (instanceId === undefined) return;
-    const { instance, stamp } = copy;
-    const origin = originText(stamp.originCluster, stamp.originInstance);
-    if (isAdopted(instance)) this.#adopted.set(origin, copy);
-    else if (!this.#adopted.has(origin)) {
-      this.#adopted.set(origin, { instance: { ...instance, instanceId }, stamp });
-    }
-  }
-
   #drop(entry: Entry, instanceId: string): boolean {
     entry.revision += 1;
     if (entry.natives.delete(instanceId)) {
@@ -365,25 +346,16 @@ export class LocalView {
     if (copy === undefined) return false;
     entry.copies.delete(instanceId);
     this.addresses.drop(copy.instance);
-    const { originCluster, originInstance } = copy.stamp;
-    const adoptedId = copy.instance.properties[stampKeys.adopted];
-    const adopted = this.adopted(originCluster, originInstance)?.instance;
-    if (adopted?.serviceId === entry.service.serviceId && adopted.instanceId === adoptedId) {
-      this.#adopted.delete(originText(originCluster, originInstance));
-      for (const other of entry.copies.values()) {
-        if (other.instance.properties[stampKeys.adopted] === adoptedId) this.#noteAdopted(other);
-      }
-    }
-    this.#count(originCluster, entry.keyText, -1);
-    if (isAlias(copy.instance)) this.#countAlias(originCluster, -1);
+    this.#adopted.drop(copy, entry.copies.values());
+    this.#counts.add(copy.stamp.originCluster, entry.keyText, -1, isAlias(copy.instance));
     return true;
   }
 
   #rekey(entry: Entry, keyText: string): void {
     this.#leave(entry);
     for (const { stamp } of entry.copies.values()) {
-      this.#count(stamp.originCluster, entry.keyText, -1);
-      this.#count(stamp.originCluster, keyText, 1);
+      this.#counts.add(stamp.originCluster, entry.keyText, -1);
+      this.#counts.add(stamp.originCluster, keyText, 1);
     }
     entry.keyText = keyText;
     this.#enter(entry);
@@ -430,23 +402,7 @@ export class LocalView {
     const hasNatives = (this.#byKey.get(keyText)?.natives.size ?? 0) > 0;
     this.#nativeNamesakes.set(keyText, hasNatives ? this.#namesakes.nameOf(keyText) : undefined);
   }
-
-  #countAlias(site: string, by: number): void {
-    this.#aliases.set(site, this.aliasesOf(site) + by);
-  }
-
-  #count(site: string, keyText: string, by: number): void {
-    let perKey = this.#copies.get(site);
-    if (perKey === undefined) this.#copies.set(site, (perKey = new Map<string, number>()));
-    const count = (perKey.get(keyText) ?? 0) + by;
-    if (count > 0) perKey.set(keyText, count);
-    else perKey.delete(keyText);
-    this.#totals.set(site, this.copiesOf(site) + by);
-    if (perKey.size === 0) this.#copies.delete(site);
-  }
 }
-
-const originText = (site: string, instanceId: string): string => `${site}\n${instanceId}`;
 
 /** Returns the ids of a service in the local registry. */
 export function refOf(service: Service): ServiceRef {
