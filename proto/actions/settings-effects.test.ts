@@ -38,5 +38,5 @@ it('does not claim that other sites have all that they are offered', () => {
     'Stops offering 3 instances of orders. Other sites remove the copies that they have.',
     'Removes 2 copies of billing.',
   ]);
-  expect(summary.typed?.label).toContain('at most 5 copies');
+  expect(summary.typed?.label).toContain('at most 5 copies per site');
 });

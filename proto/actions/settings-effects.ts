@@ -31,12 +31,8 @@ export function describeConsequences(
   const listed = lost > 0 ? [] : losses;
   const count = countOf(listed);
   // These losses do not say which services would end.
-  const typed = typedCount(
-    count,
-    true,
-    t,
-    listed.some(({ cluster }) => cluster === ''),
-  );
+  const isElsewhere = listed.some(({ cluster }) => cluster === '');
+  const typed = typedCount(count, true, t, isElsewhere ? 'per_site' : 'exact');
   // Only the offer is known here. A pause, an absence or their own rules may have kept a part of it from other sites.
   const byKey = Map.groupBy(listed, ({ cluster }) =>
     cluster === '' ? ('ui.many.stops-offering' as const) : ('ui.many.removes' as const),

@@ -187,11 +187,11 @@ export function typedCount(
   count: number,
   endsService: boolean,
   t: Translate,
-  isElsewhere = false,
+  bound: 'exact' | 'in_all' | 'per_site' = 'exact',
 ): { readonly word: string; readonly label: string } | undefined {
   if (count === 0 || (count < manyCopies && !endsService)) return undefined;
   const word = String(count);
-  return { word, label: t('ui.rules.plan.confirm', { count, word, atMost: String(isElsewhere) }) };
+  return { word, label: t('ui.rules.plan.confirm', { count, word, bound }) };
 }
 
 /** Returns what a person has to type. Where the number of copies is not known, that is the name of this site. */
@@ -205,7 +205,7 @@ export function confirmationOf(
   const count = total((effect) => withoutRenames(effect, 'losses')?.instanceCount);
   const endsService = changes.some(({ losses }) => losses?.services.some((one) => one.noneLeft));
   const isElsewhere = changes.some(({ here, losses }) => !here && losses?.instanceCount);
-  const typed = typedCount(count, endsService, t, isElsewhere);
+  const typed = typedCount(count, endsService, t, isElsewhere ? 'in_all' : 'exact');
   if (typed !== undefined) return typed;
   if (total(({ renames }) => renames?.visibleCount) > 0)
     return { word: site, label: t('ui.rules.plan.confirm-rename', { word: site }) };

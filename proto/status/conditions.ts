@@ -3,7 +3,7 @@
 import type { Condition, Text } from '../gen/syncer/control/v1/control.ts';
 import type { ConditionFacts, Severity } from './condition-facts.ts';
 import { conditionTable, type HealthCode } from './condition-table.ts';
-import { textOf } from './health.ts';
+import { textArgument, textOf } from './health.ts';
 
 export type Coded = Pick<Condition, 'code' | 'severity' | 'subject'>;
 
@@ -58,4 +58,9 @@ export function isAbsence(condition: Coded): boolean {
 
 export function faultHeadline(condition: Coded): Text {
   return textOf('health.verdict.fault', { topic: factsOf(condition).headline ?? 'other' });
+}
+
+/** Whether a condition says that its site has left because a move has retired it. */
+export function isRetirement(condition: Condition | undefined): boolean {
+  return textArgument(condition?.text, 'retired') === 'true';
 }

@@ -5,7 +5,7 @@ import type { Condition, Incident, Text } from '../gen/syncer/control/v1/control
 import type { Translate } from '../text/translate.ts';
 import type { Failure } from './failures.ts';
 import type { ConditionFacts } from './condition-facts.ts';
-import { factsOf, isAbsence, severityOf } from './conditions.ts';
+import { factsOf, isAbsence, isRetirement, severityOf } from './conditions.ts';
 import type { FleetSite } from './fleet-site.ts';
 import { textArgument, textOf } from './health.ts';
 import { siteTones, type SiteTone } from './site-kinds.ts';
@@ -80,7 +80,8 @@ const looks = {
 
 /** `site` is the subject of the condition, if that is another site. */
 export function conditionIncident(condition: Condition, site = ''): OpenIncident {
-  const { badge = severityOf(condition), siteState = 'unknown' } = factsOf(condition);
+  const { badge = severityOf(condition), siteState: usual = 'unknown' } = factsOf(condition);
+  const siteState = isRetirement(condition) ? 'retired' : usual;
   const look =
     badge === 'site'
       ? { tone: siteTones[siteState], word: textOf(`health.site.word.${siteState}`) }

@@ -11,11 +11,11 @@ import type {
   Text,
 } from '../gen/syncer/control/v1/control.ts';
 import { compareNames } from '../text/compare-names.ts';
-import { having, preventsSync, factsOf } from './conditions.ts';
+import { having, isRetirement, preventsSync, factsOf } from './conditions.ts';
 import type { Failure } from './failures.ts';
 import { siteTones, type SiteKind, type SiteTone } from './site-kinds.ts';
 import { oldDelay, type OldDelay } from './delay.ts';
-import { isPausedReason, textArgument, textOf, type TextValue } from './health.ts';
+import { isPausedReason, textOf, type TextValue } from './health.ts';
 
 export interface Syncer {
   readonly name: string;
@@ -297,7 +297,7 @@ function absenceOf(
   if (expulsion !== undefined) return { kind: 'expelled', sinceMs: expulsion.sinceMs };
   const departure = has('left');
   if (departure !== undefined || peer.link === 'left') {
-    const kind = textArgument(departure?.text, 'retired') === 'true' ? 'retired' : 'left';
+    const kind = isRetirement(departure) ? 'retired' : 'left';
     return { kind, sinceMs: departure?.sinceMs };
   }
   const unheard = has('unheard');

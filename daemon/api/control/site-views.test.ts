@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { obstaclesTo } from '../../../proto/actions/obstacles.ts';
 import { resume } from '../../../proto/actions/pause.ts';
+import { conditionIncident } from '../../../proto/status/incidents.ts';
 import { renderSentence, renderText } from '../../../proto/status/health.ts';
 import { managedOf } from '../../../proto/status/fleet.fixture.ts';
 import { peerOf } from '../../../proto/status/state.fixture.ts';
@@ -115,7 +116,9 @@ it.each(['left', 'silent'] as const)(
         { cluster: 'new', move: { ...move, retired: 'old' } },
       ],
     });
-    const [{ text, remedy } = {}] = conditions('peer-left');
+    const [left] = conditions('peer-left');
+    const { text, remedy } = left!;
+    expect(say(conditionIncident(left!, 'old').word)).toBe('Retired');
     expect(say(text)).toMatch(/^old was retired by a move/);
     expect(say(remedy)).toContain('“syncer resume old” removes them');
     for (const name of ['old', '']) {
