@@ -1,11 +1,13 @@
 // Rules belong to the site: all replicas use the same ones, whatever their files say.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { chownSync, existsSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ModelEtcd } from '../../daemon/support/etcd/model.fixture.ts';
 import { epochKey } from '../../daemon/ha/election/terms.ts';
 import { overridesPrefix } from '../../daemon/store/etcd/overrides.ts';
 import { loadChecked } from '../../daemon/app/load-checked.ts';
+import { openRules } from '../../daemon/config/live/active-rules.ts';
+import { findOutside, outsidePlaces } from '../../daemon/store/data-dir/outside.ts';
 import { dataPath } from '../../daemon/store/data-dir/table.ts';
 import { migrateRules } from '../../daemon/ha/migrate/rules.ts';
 import { damage, lose } from '../fail-closed/disk.ts';
@@ -322,6 +324,23 @@ describe('the rules of a site', () => {
       last.write(fileHiding('billing'));
       lose(last.dataDir);
       await expectHidden([await last.start('single')], 'billing', 'payments');
+    });
+
+    it('survive a loss after a rename that has not reached the file', async () => {
+      const { input } = last;
+      const loaded = loadChecked(input);
+      const config = { ...loaded.config!, clusterName: 'renamed' };
+      (await openRules({ input, loaded, config }, () => undefined)).save();
+      lose(last.dataDir);
+      await expectHidden([await last.start('single')], 'payments');
+    });
+
+    it('are not taken from the file of another user', async (context) => {
+      if (process.getuid?.() !== 0) context.skip('only root can give a file away');
+      for (const file of findOutside(outsidePlaces(last.dataDir, last.file), 'rules'))
+        chownSync(file, 12_345, 12_345);
+      lose(last.dataDir);
+      await expectHidden([await last.start('single')]);
     });
 
     it('do not pass to another site that uses the directory', async () => {

@@ -349,7 +349,9 @@ export async function openRules(
   const { node, dataDir, mode, clusterName } = start.config;
   const file = new ConfigFile(start.input);
   const settings = ruleSettingsOf(start.loaded, file.path, file.read() ?? '');
-  const copy = new RulesCopy(outsidePlaces(dataDir, file.path), clusterName);
+  const configured = start.loaded.entries.find(({ key }) => key === 'clusterName')?.value;
+  const names = [clusterName, ...(typeof configured === 'string' ? [configured] : [])];
+  const copy = new RulesCopy(outsidePlaces(dataDir, file.path), names);
   const rules = new ActiveRules({ node, dataDir, copy, settings, unstored });
   if (mode === 'single') await rules.takeExport();
   return rules;

@@ -1,7 +1,7 @@
 // A second copy of the rules in force, outside the data directory, for as long as the settings have other rules: those of a
 // replica are often outdated. Without it, a loss of that directory would export what the site hides.
 
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import { replaceFile } from '../../../proto/system/replace-file.ts';
 import {
   findOutside,
@@ -13,27 +13,34 @@ import { rulesCopySchema, type RulesRecord } from '../../store/data-dir/rules-sc
 
 export class RulesCopy {
   readonly #places: OutsidePlaces;
-  readonly #cluster: string;
+  readonly #names: readonly string[];
 
-  constructor(places: OutsidePlaces, cluster: string) {
+  /** `names` are those of the site: after a rename, its settings may still have the former one. */
+  constructor(places: OutsidePlaces, names: readonly string[]) {
     this.#places = places;
-    this.#cluster = cluster;
+    this.#names = names;
   }
 
   read(): RulesRecord | undefined {
     const copies = findOutside(this.#places, 'rules').map((file) =>
-      ifAccessible(() => rulesCopySchema.parse(JSON.parse(readFileSync(file, 'utf8')))),
+      ifAccessible(() => readOwn(file)),
     );
     // Another site may use this data directory by now.
-    return copies.find((copy) => copy?.cluster === this.#cluster)?.record;
+    return copies.find((copy) => copy?.names.some((name) => this.#names.includes(name)))?.record;
   }
 
   write(record: RulesRecord): void {
-    const text = `${JSON.stringify({ cluster: this.#cluster, record })}\n`;
+    const text = `${JSON.stringify({ names: this.#names, record })}\n`;
     writeOutside(this.#places, 'rules', (file) => replaceFile(file, text));
   }
 
   remove(): void {
     for (const file of findOutside(this.#places, 'rules')) ifAccessible(() => rmSync(file));
   }
+}
+
+/** Other users may be able to create files beside the data directory. */
+function readOwn(file: string) {
+  if (statSync(file).uid !== (process.getuid?.() ?? 0)) return undefined;
+  return rulesCopySchema.parse(JSON.parse(readFileSync(file, 'utf8')));
 }

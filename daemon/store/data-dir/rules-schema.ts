@@ -58,7 +58,7 @@ const recordSchema = z.object({
 export type RulesRecord = z.infer<typeof recordSchema>;
 
 /** See config/live/rules-copy.ts. */
-export const rulesCopySchema = z.object({ cluster: z.string(), record: recordSchema });
+export const rulesCopySchema = z.object({ names: z.array(z.string()), record: recordSchema });
 
 /** The format of 0.2.0. A record with the level of a later version must not pass for it. */
 const levellessSchema = recordSchema.extend({ levelOfData: z.never().exactOptional() });
