@@ -10,3 +10,8 @@ export function compareVersions(one: string, other: string): number {
 function numbersOf(version: string): string {
   return /^\d+(?:\.\d+)*/.exec(version)?.[0] ?? '';
 }
+
+/** Whether a version knows recovery keys, and stops for good when it is removed or replaced. */
+export function knowsDismissals(version: string): boolean {
+  return compareVersions(version, '0.6.0') >= 0;
+}

@@ -1,15 +1,11 @@
 // Which members run a version that knows neither recovery keys nor dismissals.
 
-import { compareVersions } from '../../proto/versions.ts';
+import { knowsDismissals } from '../../proto/versions.ts';
 import type { Directory } from './directory/directory.ts';
 import type { ClosedPool } from './trust/closed-pool.ts';
 
-const firstWithRecovery = '0.6.0';
-
 export function olderMembers(directory: Pick<Directory, 'syncers'>): string[] {
-  const older = directory
-    .syncers()
-    .filter(({ info }) => compareVersions(info.version ?? '0', firstWithRecovery) < 0);
+  const older = directory.syncers().filter(({ info }) => !knowsDismissals(info.version ?? '0'));
   return [...new Set(older.map(({ info }) => info.cluster))];
 }
 

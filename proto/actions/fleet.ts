@@ -6,6 +6,7 @@ import { SyncerError } from '../errors.ts';
 import type { ManagedSite, Pool, ServiceRow, State } from '../gen/syncer/control/v1/control.ts';
 import { isWorkstation } from '../status/workstation.ts';
 import type { Translate } from '../text/translate.ts';
+import { knowsDismissals } from '../versions.ts';
 import { describeCopies, type Daemon, type Effects, type Summary } from './action.ts';
 import { runAtSites } from './run.ts';
 
@@ -73,6 +74,16 @@ export function isRunning({ state, reached }: Survey, site: string): boolean {
     reached.some(({ name }) => name === site) ||
     members.some(({ cluster, status }) => cluster === site && status === 'alive')
   );
+}
+
+/** Says whether these sites have a syncer that is too old to stop by itself once it is expelled. */
+export function olderSyncerOf({ state }: Survey, sites: readonly string[]) {
+  const older = (state.members?.members ?? []).filter(
+    ({ cluster, tags }) =>
+      sites.includes(cluster) && !knowsDismissals(tags['syncer-version'] ?? '0'),
+  );
+  if (older.length === 0) return undefined;
+  return older.some(({ status }) => status === 'alive') ? 'running' : 'offline';
 }
 
 /** Returns the sites that cannot be dialled, and have no other site to dial than these. */

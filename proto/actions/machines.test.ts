@@ -26,6 +26,13 @@ function fleetOf(...managed: ManagedSite[]): Fleet {
   const daemon = {
     state: async () => ({
       identity: { cluster: 'ops', dialsOut: true },
+      members: {
+        members: managed.map(({ name, connected }) => ({
+          cluster: name,
+          status: connected ? 'alive' : 'failed',
+          tags: { 'syncer-version': name === 'old' ? '0.5.0' : '0.6.0' },
+        })),
+      },
       pool: { standing: 'closed', sites, expelled: [], workstations: { names: ['ops'] }, limited },
     }),
     services: async () => ({ rows: [] }),
@@ -77,4 +84,17 @@ it('warns if the rules of the former machine are not known', async () => {
   const fleet = fleetOf(siteOf('hub'), siteOf('edge', [], { settings: undefined }));
   const { summary } = await planOf(replaceMachine({ site: 'edge', addresses: [] }, fleet));
   expect(summary.warnings).toEqual([expect.stringContaining('starts paused')]);
+});
+
+it.each([
+  ['removal', (fleet: Fleet) => removeMachine('old', fleet)],
+  ['replacement', (fleet: Fleet) => replaceMachine({ site: 'old', addresses: [] }, fleet)],
+])('promises no stop of 0.5.0 in a %s', async (_name, actionAt) => {
+  const summaryIf = async (connected: boolean) =>
+    (await planOf(actionAt(fleetOf(siteOf('hub'), siteOf('old', [], { connected }))))).summary;
+  expect(await summaryIf(true)).toMatchObject({
+    kind: 'refused',
+    lines: [expect.stringContaining('Upgrade it or stop it first')],
+  });
+  expect((await summaryIf(false)).warnings?.[0]).toContain('does not stop by itself');
 });

@@ -14,6 +14,7 @@ import {
   isRunning,
   membersOf,
   namesOf,
+  olderSyncerOf,
   survey,
   totalOf,
   type Fleet,
@@ -63,6 +64,7 @@ export const removeMachine = (name: string, fleet: Fleet) =>
         others: others.filter((one) => !one.isWorkstation),
         copies: await copiesEverywhere(facts, names),
         isRunning: names.some((one) => isRunning(facts, one)),
+        older: olderSyncerOf(facts, members),
         isWorkstation: members.length > 0 && !pool.sites.includes(name),
         hasFile: pool.recovery?.sites.includes(name) === true,
         hasReplicas: syncers.filter(({ status }) => status !== 'left').length > 1,
@@ -70,12 +72,14 @@ export const removeMachine = (name: string, fleet: Fleet) =>
       };
     },
     describe(plan, t) {
-      const { names, members, withdrawing, edges } = plan;
+      const { names, members, withdrawing, edges, older } = plan;
       const site = listOf(names, t);
       const cutOff = t('action.remove.edges', { site, names: listOf(edges, t) });
       if (edges.length > 0 && plan.isRunning) return { lines: [cutOff], kind: 'refused' };
+      const tooOld = older === undefined ? [] : [t('action.remove.older', { site, older })];
+      if (older === 'running') return { lines: tooOld, kind: 'refused' };
       const typed = typedName(name, t);
-      const warnings = plan.hasFile ? [t('recovery.expel', { site })] : [];
+      const warnings = [...tooOld, ...(plan.hasFile ? [t('recovery.expel', { site })] : [])];
       if (plan.isWorkstation)
         return { lines: [t('action.remove.workstation', { site })], warnings, typed };
       const copies = describeEverywhere(plan.copies, 'removed', t);
@@ -85,7 +89,8 @@ export const removeMachine = (name: string, fleet: Fleet) =>
         const left = describeEverywhere({ ...plan.copies, unasked: [] }, 'removed', t);
         return { ...left, notes: [t('action.remove.expelled', { site }), ...left.notes], typed };
       }
-      const how = withdrawing.length > 0 ? 'now' : plan.hasReplicas ? 'leases' : 'itself';
+      const withdrawsItself = !plan.hasReplicas && older === undefined;
+      const how = withdrawing.length > 0 ? 'now' : withdrawsItself ? 'itself' : 'leases';
       const isEmpty = how === 'now' && plan.withdrawn === 0;
       const own = isEmpty ? [] : [t('action.remove.registry', { how, count: plan.withdrawn })];
       return {

@@ -15,6 +15,7 @@ import {
   edgesOf,
   isRunning,
   namesOf,
+  olderSyncerOf,
   settingOf,
   survey,
   type Fleet,
@@ -77,6 +78,7 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
         inviter,
         inviters: inviters.map(({ name }) => name),
         isRunning: isRunning(facts, site),
+        older: olderSyncerOf(facts, [site]),
         isMember: pool.sites.includes(site),
         isMoving: namesOf(pool, site).length > 1,
         syncers: former?.report?.syncers.filter(({ status }) => status !== 'left').length ?? 1,
@@ -88,9 +90,12 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
       };
     },
     describe(plan, t) {
-      const { inviter, registry, settings, missing, edges, unmanaged } = plan;
+      const { inviter, registry, settings, missing, edges, unmanaged, older } = plan;
       if (plan.isMoving && plan.isRunning)
         return { lines: [t('action.replace.moving', { site })], kind: 'refused' };
+      const tooOld = older === undefined ? [] : [t('action.remove.older', { site, older })];
+      // It would go on writing to the registry, beside the new machine.
+      if (older === 'running') return { lines: tooOld, kind: 'refused' };
       const say = (applies: boolean, key: Note, names: readonly string[] = []) =>
         applies
           ? [t(`action.replace.${key}`, { site, via: inviter.name, names: listOf(names, t) })]
@@ -111,6 +116,7 @@ export const replaceMachine = (wish: Replacement, fleet: Fleet) => {
           ...say(plan.isMoving, 'move-ends'),
         ],
         warnings: [
+          ...tooOld,
           ...say(plan.rulesMark === undefined, 'no-rules'),
           ...say(registry === '', 'no-registry'),
           ...say(plan.isRegistryLocal, 'local-registry'),

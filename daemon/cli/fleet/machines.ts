@@ -37,11 +37,12 @@ export const removeCommand: CommandSpec = {
     refuseAt(session);
     return actionCommand({
       action: removeMachine(site, await fleetOf(session)),
-      planJson: ({ members, withdrawn, edges, copies }) => ({
+      planJson: ({ members, withdrawn, edges, older, copies }) => ({
         site,
         done: members.length === 0 && copies.sites.every(({ services }) => services.length === 0),
         withdrawn,
         cutOff: edges,
+        older,
         ...copiesJson(copies),
       }),
       resultJson: ({ isExpelled, isWithdrawn, left, invited }) => ({
@@ -121,8 +122,16 @@ export const replaceCommand: CommandSpec = {
     if (node !== undefined)
       return withLine(replaceReplica(wish, node, fleet), ({ via }) => ({ via }));
     return withLine(replaceMachine(wish, fleet), (plan) => {
-      const { inviter, registry, settings, missing, edges, copies } = plan;
-      return { via: inviter.name, registry, settings, missing, edges, ...copiesJson(copies) };
+      const { inviter, registry, settings, missing, edges, older, copies } = plan;
+      return {
+        via: inviter.name,
+        registry,
+        settings,
+        missing,
+        edges,
+        older,
+        ...copiesJson(copies),
+      };
     });
   }),
 };

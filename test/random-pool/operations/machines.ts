@@ -112,12 +112,14 @@ export const machines: Operations = {
     async run({ pool, site, real }) {
       const manager = await managerOf(pool, site);
       if (manager === undefined) return 'refused';
-      await dismissing(pool, site, [real], async () => {
+      const isDone = await dismissing(pool, site, [real], async () => {
         const { json, error } = await manager.run(`sites remove ${site.name} --yes`);
+        if (site.isReleased && json?.older === 'running') return false;
         // A site that is down does not confirm it.
         if (json?.left === undefined) throw new Inconclusive(`the removal has failed: ${error}`);
         return true;
       });
+      if (!isDone) return 'refused';
       for (const { dataDir } of [real.syncer, real.second].slice(0, registriesOf(site).length))
         clearDismissed(dataDir);
       await real.start();
