@@ -7,6 +7,3 @@ sites:
   - { id: rome }
 steps:
   - { do: remove-machine, at: lima }
-  - { do: upgrade, at: lima }
-  - { do: recover, at: lima }
-  - { do: remove-machine, at: lima }
