@@ -21,7 +21,7 @@ import { followConfig } from '../config/live/watcher.ts';
 import { configOf, loadChecked } from './load-checked.ts';
 import { switchSiteIfDue } from '../move/switch-site.ts';
 import { secretsOf } from './log-secrets.ts';
-import { countOf } from '../api/control/rules-change.ts';
+import { countOf } from '../../proto/rules/losses.ts';
 import { openRules } from '../config/live/active-rules.ts';
 import { renderText } from '../../proto/status/health.ts';
 import { createTranslator } from '../../proto/text/translate.ts';

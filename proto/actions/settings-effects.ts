@@ -3,6 +3,7 @@
 import { listOf } from '../control/held-facts.ts';
 import type { ConfigProblem, RuleLoss } from '../gen/syncer/control/v1/control.ts';
 import type { RuleEffects, SiteEffect } from '../gen/syncer/control/v1/rules.ts';
+import { countOf } from '../rules/losses.ts';
 import { confirmationOf, planParts, typedCount } from '../rules/plan-text.ts';
 import { describeConfigProblem } from '../text/config-problem.ts';
 import type { Translate } from '../text/translate.ts';
@@ -64,10 +65,6 @@ export function describeConsequences(
     removes,
     typed: typed ?? confirmationOf(effects, { site, changesImport }, t),
   };
-}
-
-function countOf(losses: readonly RuleLoss[]): number {
-  return losses.reduce((all, { count }) => all + count, 0);
 }
 
 /** A service that becomes visible counts once, however many instances it has by then. */

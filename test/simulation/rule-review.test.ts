@@ -2,7 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { countOf, lossesUnder } from '../../daemon/api/control/rules-change.ts';
+import { lossesUnder } from '../../daemon/api/control/rules-change.ts';
+import { countOf } from '../../proto/rules/losses.ts';
 import { defaultGuardLimits, defaultRules, type Rule } from '../../daemon/model/rules.ts';
 import { serviceKeyText } from '../../daemon/model/service.ts';
 import { finish } from '../../daemon/support/steps.ts';

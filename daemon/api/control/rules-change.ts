@@ -1,6 +1,7 @@
 // What other rules would remove: copies here, and our own services at other sites.
 
 import type { RuleLoss } from '../../../proto/gen/syncer/control/v1/control.ts';
+import { countOf } from '../../../proto/rules/losses.ts';
 import { hasPausedExport } from '../../../proto/status/site-state.ts';
 import type { GuardLimits, Rules } from '../../model/rules.ts';
 import { serviceTitle } from '../../model/service.ts';
@@ -71,9 +72,4 @@ export function isMassLoss(
     const copies = site === '' ? exportedInstances : (copiesOf.get(site) ?? 0);
     return judgeAbsences({ lost, copies, limits }) !== undefined;
   });
-}
-
-/** Returns how many copies go in all. */
-export function countOf(losses: readonly RuleLoss[]): number {
-  return losses.reduce((sum, { count }) => sum + count, 0);
 }
