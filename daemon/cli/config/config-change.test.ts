@@ -123,7 +123,9 @@ it('does not plan again with --expect', async () => {
   const { version } = backend.config.view();
   changeMeanwhile('apply');
   const { code } = await run(['config', 'set', '--expect', version, 'guard.count=70']);
-  expect([code, text().includes('70')]).toEqual([exitCodes.temporary, false]);
+  // The name of the directory is random, and may have these digits.
+  const settings = text().replace(directory, '');
+  expect([code, settings.includes('70')]).toEqual([exitCodes.temporary, false]);
 });
 
 it('never rolls back the change of somebody else in place of the planned one', async () => {
